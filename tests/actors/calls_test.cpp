@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/actors/calls.hpp>
+#include <understudy/actors/reply_slots.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/actors/pending_calls.hpp>
+#include <understudy/actors/reply_slots.hpp>
 
 #include <doctest/doctest.h>
 
@@ -43,6 +44,19 @@ TEST_CASE("each ticket is answered once, and a place that is used again has anot
   CHECK_FALSE(calls.answer(first, with(3)));
   CHECK(calls.answer(second, with(4)));
   CHECK(next.get() == 4);
+}
+
+TEST_CASE("an answer can be delivered later, after its ticket has ended") {
+  pending_calls calls;
+  auto one = std::make_shared<slot>(true);
+  auto future = one->future();
+  const auto first = calls.add(std::move(one));
+  const auto deliver = calls.answer_later(first, with(1));
+  CHECK(calls.size() == 0);
+  CHECK_FALSE(calls.answer(first, with(2)));
+  deliver();
+  CHECK(future.get() == 1);
+  calls.answer_later(first, with(3))(); // means nothing
 }
 
 TEST_CASE("tickets that were never given out mean nothing") {

@@ -5,6 +5,7 @@
 #include <understudy/understudy.hpp>
 
 #include <chrono>
+#include <functional>
 #include <iostream>
 #include <map>
 #include <string>
@@ -37,7 +38,13 @@ struct inventory {
 };
 UNDERSTUDY_MESSAGES(inventory_messages, inventory::restock, inventory::in_stock)
 
+/// Stands for the application's own threads.
+struct thread_pool {
+  void post(const std::function<void()>& task) { task(); }
+};
+
 int main() {
+  thread_pool pool;
   const auto ours = understudy::security::credentials::load(
       {.certificate = "shop-b.crt", .key = "shop-b.key", .authority = "ca.crt"});
   const auto seed = understudy::tcp_seed("10.0.0.7:7000");
@@ -63,6 +70,11 @@ int main() {
   const auto roughly
       = node->query(inventory::in_stock{"apple"}, {.consistency = understudy::consistency::local})
             .get();
+
+  const auto calls = node->async([&](auto task) { pool.post(std::move(task)); });
+  calls.submit(inventory::restock{"apple", 3}).then([](const understudy::expected<int>& now) {
+    std::cout << now.value_or(0) << " apples\n";
+  });
 
   const auto client = understudy::spawn_client<inventory>(
       system, {*seed}, {}, 0, understudy::over_tcp({.certificates = *ours}));

@@ -180,15 +180,22 @@ inline caf::mailbox_element_ptr envelope(any_actor sender, caf::message what) {
 
 } // namespace detail
 
+/// Runs actors: CAF's threads, or an event loop.
+#if UNDERSTUDY_CAF_1
+using actor_runner = caf::scheduler;
+#else
+using actor_runner = caf::execution_unit;
+#endif
+
+/// What `enqueue` of an actor returns.
+using enqueue_result = decltype(std::declval<caf::abstract_actor&>().enqueue(
+    caf::mailbox_element_ptr{}, static_cast<actor_runner*>(nullptr)));
+
 /// In whose name, and where, an actor sends. Not a template, so that sending is compiled once for
 /// all actors.
 struct origin {
   any_actor sender = nullptr;
-#if UNDERSTUDY_CAF_1
-  caf::scheduler* context = nullptr;
-#else
-  caf::execution_unit* context = nullptr;
-#endif
+  actor_runner* context = nullptr;
 };
 
 /// The actor `self` as an origin, for the message that it handles now.

@@ -4,15 +4,19 @@
 /// \file
 /// What a node and a client have in common for an application: one can ask them.
 
+#include <understudy/actors/async_calls.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/node_body.hpp>
+#include <understudy/actors/reply_slots.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 
 #include <future>
 #include <memory>
+#include <ranges>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -47,6 +51,23 @@ public:
     return call<C, answered<typename C::reply>>(detail::command_request<M>(what), true, deadline);
   }
 
+  /// Replicates many commands together, which costs less than one by one. The results are in the
+  /// order of the commands, and each command succeeds or fails by itself.
+  template <std::ranges::input_range Commands>
+    requires command_of<std::ranges::range_value_t<Commands>, M>
+  [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
+    using asked = std::ranges::range_value_t<Commands>;
+    std::promise<std::vector<expected<typename asked::reply>>> promise;
+    auto results = promise.get_future();
+    body_->template call_all<asked>(
+        detail::command_requests<M>(what), deadline,
+        [promise = std::move(promise)](auto all) mutable { promise.set_value(std::move(all)); });
+    return results;
+  }
+
+  /// The same calls for callbacks and coroutines, which run on `on`.
+  [[nodiscard]] async_calls<M> async(executor on) const { return {body_, std::move(on)}; }
+
   /// Asks the machine, as fresh as `how` says: linearizable unless told otherwise.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
@@ -79,10 +100,7 @@ private:
                                                    interval deadline) const {
     auto slot = std::make_shared<promised_reply<Asked, Result>>(changes_data);
     auto result = slot->future();
-    if (what)
-      body_->call(std::move(*what), deadline, std::move(slot));
-    else
-      slot->answer(tl::unexpected<failure>{std::move(what.error())});
+    body_->begin_call(std::move(what), deadline, std::move(slot));
     return result;
   }
 

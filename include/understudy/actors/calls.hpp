@@ -13,9 +13,9 @@
 #include <understudy/machine.hpp>
 
 #include <cstdint>
-#include <future>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -73,36 +73,18 @@ private:
   bool done_ = false;
 };
 
-/// A slot with a future at its other end, for the reply to `Asked`: plain, or with its receipt.
-template <class Asked, class Result> class promised_reply final : public call_slot {
-public:
-  explicit promised_reply(bool changes_data) : call_slot{changes_data} {}
-  ~promised_reply() override { abandon(); }
-
-  [[nodiscard]] std::future<expected<Result>> future() { return promise_.get_future(); }
-
-private:
-  void deliver(expected<reply> result) override {
-    if (!result)
-      return promise_.set_value(tl::unexpected<failure>{std::move(result.error())});
-    auto value = decode_reply<Asked>(result->body);
-    if (!value)
-      return promise_.set_value(tl::unexpected<failure>{std::move(value.error())});
-    if constexpr (std::is_same_v<Result, typename Asked::reply>)
-      promise_.set_value(std::move(*value));
-    else
-      promise_.set_value(
-          Result{std::move(*value), receipt{result->index, result->copies, result->age}});
-  }
-
-  std::promise<expected<Result>> promise_;
+/// A request, and where its answer goes.
+struct slotted_request {
+  request_body body = {};
+  std::shared_ptr<call_slot> slot = nullptr;
 };
 
-/// A call on its way to a front.
+/// Calls on their way to a front.
 struct call_from_outside {
   request_body body = {};
   instant deadline = {};
   std::shared_ptr<call_slot> slot = nullptr;
+  std::vector<slotted_request> more = {};
 };
 
 } // namespace understudy

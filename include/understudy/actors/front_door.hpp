@@ -7,10 +7,12 @@
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/machine_messages.hpp>
+#include <understudy/actors/on_loop.hpp>
 #include <understudy/actors/pending_calls.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/core/machine_port.hpp>
 
+#include <cstddef>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -21,8 +23,7 @@ namespace understudy {
 /// The shell around `Component`, which takes `local_call` and answers each with `local_answer`: the
 /// request forwarder of a node, or the caller's side of a client.
 template <component Component>
-class front_door final : public basic_shell<front_door<Component>, Component>,
-                         private request_taker {
+class front_door : public basic_shell<front_door<Component>, Component>, private request_taker {
   using super = basic_shell<front_door<Component>, Component>;
   friend typename super::work;
 
@@ -57,12 +58,18 @@ private:
   }
 
   void take_call(call_from_outside& call) {
+    if (call.slot)
+      take_call(std::move(call.body), std::move(call.slot), call.deadline);
+    for (auto& one : std::exchange(call.more, {}))
+      take_call(std::move(one.body), std::move(one.slot), call.deadline);
+  }
+
+  void take_call(request_body what, std::shared_ptr<call_slot> slot, instant deadline) {
     if (closed_)
-      return call.slot.reset();
-    call.slot->in_flight();
-    this->tell(local_call{.id = waiting_.add(std::move(call.slot)),
-                          .body = std::move(call.body),
-                          .deadline = call.deadline});
+      return;
+    slot->in_flight();
+    this->tell(local_call{
+        .id = waiting_.add(std::move(slot)), .body = std::move(what), .deadline = deadline});
   }
 
   /// A command that can not be read would stop every machine once it is in the log. It can come
@@ -85,9 +92,14 @@ private:
 
   bool take(sibling_message& notice) {
     auto* answer = std::get_if<local_answer>(&notice);
-    if (answer)
+    if (!answer)
+      return false;
+    if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
+      this->system().spawn([deliver = waiting_.answer_later(answer->id, std::move(answer->result))](
+                               caf::event_based_actor*) { deliver(); });
+    else
       waiting_.answer(answer->id, std::move(answer->result));
-    return answer != nullptr;
+    return true;
   }
 
   /// The component knows best which calls have had no effect for certain.
@@ -102,6 +114,9 @@ private:
     closed_ = true;
     waiting_.abandon_all();
   }
+
+  /// A larger reply takes long to decode. On an event loop, CAF's threads do that.
+  static constexpr std::size_t small_reply_max = std::size_t{64} << 10;
 
   const machine_interface machine_;
   pending_calls waiting_;

@@ -14,6 +14,7 @@
 
 #include <exception>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -52,6 +53,14 @@ template <class M, class C> [[nodiscard]] expected<request_body> command_request
   if (auto good = check_command<M>(*body); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   return command{.session = {}, .number = {}, .answered_below = {}, .body = std::move(*body)};
+}
+
+template <class M, class Commands>
+[[nodiscard]] std::vector<expected<request_body>> command_requests(const Commands& what) {
+  std::vector<expected<request_body>> all;
+  for (const auto& one : what)
+    all.push_back(command_request<M>(one));
+  return all;
 }
 
 template <class M, class Q>

@@ -8,6 +8,7 @@
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/leave_result.hpp>
+#include <understudy/actors/reply_slots.hpp>
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -19,9 +20,11 @@
 #include <understudy/membership/journal_line.hpp>
 #include <understudy/recovery/remains.hpp>
 
+#include <cstddef>
 #include <functional>
 #include <future>
 #include <memory>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -54,6 +57,34 @@ struct node_body {
 
   /// Answers `slot` at the deadline at the latest; 0: that of the options.
   void call(request_body what, interval deadline, std::shared_ptr<call_slot> slot) const;
+  /// Sends all requests in one message.
+  void call(std::vector<slotted_request> what, interval deadline) const;
+
+  /// Sends a request that could be encoded, and answers any other.
+  void begin_call(expected<request_body> what, interval deadline,
+                  std::shared_ptr<call_slot> slot) const {
+    if (what)
+      call(std::move(*what), deadline, std::move(slot));
+    else
+      slot->answer(tl::unexpected<failure>{std::move(what.error())});
+  }
+
+  /// Begins many calls together, and passes all results to `then` at once.
+  template <class Asked, class Then>
+  void call_all(std::vector<expected<request_body>> what, interval deadline, Then then) const {
+    using collected = detail::collected_replies<Asked, Then>;
+    const auto all = std::make_shared<collected>(what.size(), std::move(then));
+    std::vector<slotted_request> good;
+    good.reserve(what.size());
+    for (std::size_t i = 0; i < what.size(); ++i) {
+      auto slot = collected::slot(all, i);
+      if (what[i])
+        good.push_back({std::move(*what[i]), std::move(slot)});
+      else
+        slot->answer(tl::unexpected<failure>{std::move(what[i].error())});
+    }
+    call(std::move(good), deadline);
+  }
   void subscribe(caf::actor who) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 

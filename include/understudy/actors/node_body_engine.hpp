@@ -81,6 +81,13 @@ UNDERSTUDY_SEAM void node_body::call(request_body what, interval deadline,
   post_from_outside(doors.front, call_from_outside{std::move(what), until, std::move(slot)});
 }
 
+UNDERSTUDY_SEAM void node_body::call(std::vector<slotted_request> what, interval deadline) const {
+  if (stage->closed || what.empty())
+    return; // the slots answer by themselves
+  const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
+  post_from_outside(doors.front, call_from_outside{.deadline = until, .more = std::move(what)});
+}
+
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who) const {
   post_from_outside(supervisor, understudy::subscribe{std::move(who)});
 }

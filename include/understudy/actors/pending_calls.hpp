@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -32,14 +33,19 @@ public:
 
   /// Delivers an answer. Returns whether anybody waited for it.
   bool answer(ticket id, expected<reply> result) {
-    const auto place = static_cast<std::size_t>(id.value & place_mask);
-    if (place >= entries_.size() || entries_[place].id != id || !id)
-      return false;
-    auto waiting = std::move(entries_[place]);
-    entries_[place] = {};
-    free_.push_back(place);
-    conclude(waiting, std::move(result));
-    return true;
+    auto waiting = take(id);
+    if (waiting.id)
+      conclude(waiting, std::move(result));
+    return bool{waiting.id};
+  }
+
+  /// Returns a function that delivers an answer, once and in any thread.
+  [[nodiscard]] std::function<void()> answer_later(ticket id, expected<reply> result) {
+    return [waiting = std::make_shared<entry>(take(id)),
+            result = std::make_shared<expected<reply>>(std::move(result))] {
+      if (waiting->id)
+        conclude(*waiting, std::move(*result));
+    };
   }
 
   /// Answers everybody. Whether a command was applied is not known here.
@@ -68,6 +74,15 @@ private:
     std::shared_ptr<call_slot> slot = nullptr;
     bool writes = false;
   };
+
+  /// Removes and returns the entry of a ticket; an empty one if nobody waits.
+  entry take(ticket id) {
+    const auto place = static_cast<std::size_t>(id.value & place_mask);
+    if (place >= entries_.size() || entries_[place].id != id || !id)
+      return {};
+    free_.push_back(place);
+    return std::exchange(entries_[place], {});
+  }
 
   ticket add(entry what) {
     if (free_.empty()) {
