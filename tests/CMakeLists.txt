@@ -161,7 +161,8 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   set_tests_properties(processes.torture PROPERTIES LABELS processes TIMEOUT 600)
 
   # They are asked over HTTP, so this compiles in seconds.
-  set(lives processes/lives_test.cpp processes/paused_leader_test.cpp)
+  set(lives processes/founding_test.cpp processes/identity_test.cpp processes/lives_test.cpp
+    processes/paused_leader_test.cpp)
   add_executable(test_lives ${lives})
   add_dependencies(test_lives node)
   target_include_directories(test_lives PRIVATE "${PROJECT_SOURCE_DIR}/examples")
@@ -170,7 +171,8 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   target_link_libraries(test_lives PRIVATE understudy_test_main understudy::httplib)
   understudy_test_files(test_lives ${lives})
   # Their nodes need the processors, as those of a service have them.
-  set_tests_properties(processes.lives processes.paused_leader PROPERTIES RUN_SERIAL ON)
+  set_tests_properties(processes.founding processes.identity processes.lives processes.paused_leader
+    PROPERTIES RUN_SERIAL ON)
 
   # Strangers at the ports of one. What they say needs no CAF.
   understudy_room(hostile)

@@ -46,14 +46,15 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-          # Only the first pod founds the cluster, and only at its first start. --advertise gives the
-          # other nodes the pod's DNS name, because its IP address changes with every restart.
+          # --expect is the number of replicas at the first start. Later it has no effect, so keep it
+          # when you scale. --advertise gives the other nodes the pod's DNS name, because its IP
+          # address changes with every restart.
           command:
             - /bin/sh
             - -c
             - >-
-              exec understudy-node --name "$POD_NAME" $([ "$POD_NAME" != store-0 ] || echo --found)
-              --seed store:7000 --listen 0.0.0.0:7000 --advertise "$POD_NAME.store:7000"
+              exec understudy-node --name "$POD_NAME" --expect 3 --seed store:7000
+              --listen 0.0.0.0:7000 --advertise "$POD_NAME.store:7000"
               --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy
               --http 0.0.0.0:8080 --admin 127.0.0.1:9080
           ports:

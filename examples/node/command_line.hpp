@@ -69,6 +69,11 @@ EXAMPLES
     node --name b --seed 127.0.0.1:7001 --listen 127.0.0.1:7002 --http 127.0.0.1:8002 &
     node --name c --seed 127.0.0.1:7001 --listen 127.0.0.1:7003 --http 127.0.0.1:8003 &
 
+  Three hosts with the same configuration file, for the first start and all later ones:
+    node --config node.toml
+      expect = 3
+      seed   = ["a.example:7000", "b.example:7000", "c.example:7000"]
+
   A node with an admin API for nodectl:
     node --name a --found --admin 127.0.0.1:9080
     nodectl --admin 127.0.0.1:9080 status
@@ -102,6 +107,11 @@ inline void add_cluster_options(CLI::App& app, program_options& o) {
       ->type_name("NAME")
       ->group(group);
   app.add_flag("--found", o.found, "found a new cluster, unless a seed already belongs to one")
+      ->group(group);
+  app.add_option("--expect", o.expect,
+                 "found a new cluster when exactly N nodes with this option have\n"
+                 "found each other; all N have the same --seed list")
+      ->type_name("N")
       ->group(group);
   app.add_option("--recover", o.recover,
                  "found a new cluster with the data of a lost one: a file from\n"

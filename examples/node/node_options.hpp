@@ -54,8 +54,11 @@ struct trust {
 /// Returns the node's options. `from` must be valid, as checked by `complaints`.
 [[nodiscard]] inline understudy::expected<understudy::node_options>
 make_node_options(const program_options& from, const trust& trusted) {
-  understudy::node_options made{
-      .name = from.name, .found = from.found, .directory = from.data, .log = {}};
+  understudy::node_options made{.name = from.name,
+                                .found = from.found,
+                                .expect = static_cast<std::uint32_t>(from.expect),
+                                .directory = from.data,
+                                .log = {}};
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;

@@ -5,6 +5,7 @@
 /// The node program's options, and their validation.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/membership/options.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/roster/settings.hpp>
 
@@ -30,6 +31,7 @@ struct program_options {
   std::string name = {};
 
   bool found = false;
+  std::int64_t expect = 0; ///< 0: not set
   std::string recover = {};
   std::vector<std::string> seeds = {};
   std::int64_t max_voters = 5;
@@ -104,11 +106,16 @@ inline void check_file(std::string_view option, const std::string& path, complai
 
 /// Checks the options that found, enter or recover a cluster.
 inline void check_beginning(const program_options& o, complaint_list& found) {
-  if (!o.found && o.seeds.empty() && o.recover.empty())
+  if (!o.found && o.expect != 1 && o.seeds.empty() && o.recover.empty())
     found.emplace_back("set --found for the first node of a cluster, or --seed HOST:PORT for all "
                        "other nodes");
-  if (!o.recover.empty() && (o.found || !o.seeds.empty()))
-    found.emplace_back("--recover founds a new cluster, so remove --found and --seed");
+  if (!o.recover.empty() && (o.found || o.expect != 0 || !o.seeds.empty()))
+    found.emplace_back("--recover founds a new cluster, so remove --found, --expect and --seed");
+  if (o.found && o.expect != 0)
+    found.emplace_back("--found and --expect cannot be used together; use --expect on all nodes");
+  if (o.expect < 0 || o.expect > std::int64_t{understudy::contacts_limit})
+    found.push_back("--expect must be from 1 to " + std::to_string(understudy::contacts_limit)
+                    + ", but is " + std::to_string(o.expect));
   std::error_code why;
   if (!o.recover.empty() && !std::filesystem::exists(o.recover, why))
     found.push_back("--recover: the file or directory " + in_quotes(o.recover) + " does not exist");

@@ -20,11 +20,24 @@
 
 namespace understudy {
 
+namespace detail {
+
+template <class M, class C>
+inline constexpr bool has_check = requires(const C& what) { M::check(what); };
+
+/// Returns true if `M` has a `check` for one of the commands.
+template <class M, class... Cs> [[nodiscard]] constexpr bool has_any_check(commands<Cs...>) {
+  return (has_check<M, Cs> || ...);
+}
+
+} // namespace detail
+
 template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
   static const machine_kind kind{.service = service_name_of<M>(),
                                  .version = version_of<M>,
                                  .accepts_offline = allows_offline<M>,
                                  .can_freeze = freezable<M>,
+                                 .calls_check = detail::has_any_check<M>(typename M::commands{}),
                                  .since_in = since_in<M>,
                                  .check = check_command<M>,
                                  .name_of = command_name<M>};

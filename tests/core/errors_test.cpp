@@ -57,6 +57,8 @@ constexpr bool is_listed(errc code) {
   case errc::not_trusted:
   case errc::version_not_in_use:
   case errc::service_mismatch:
+  case errc::directory_copied:
+  case errc::directory_outdated:
   case errc::outcome_unknown:
     return true;
   }
@@ -77,8 +79,8 @@ TEST_CASE("every error has a name of its own") {
     ++listed;
     names.insert(name);
   }
-  CHECK(listed == 41);
-  CHECK(names.size() == 41);
+  CHECK(listed == 43);
+  CHECK(names.size() == 43);
 }
 
 TEST_CASE("only an unknown outcome is uncertain") {

@@ -141,7 +141,7 @@ TEST_CASE("what goes on with what is left makes a cluster, and joins none") {
   CHECK_FALSE(read({"--recover", "/"}).over);
   CHECK(says(refused({"--recover", "/", "--found"}), "--recover founds a new cluster"));
   CHECK(says(refused({"--recover", "/", "--listen", "127.0.0.1:1", "--seed", "127.0.0.1:2"}),
-             "remove --found and --seed"));
+             "remove --found, --expect and --seed"));
   CHECK(says(refused({"--recover", "/tmp", "--data", "/tmp/../tmp"}), "the same directory"));
   CHECK(says(refused({"--recover", "/no/such/file"}), "'/no/such/file' does not exist"));
 }

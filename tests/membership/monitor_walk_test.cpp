@@ -237,16 +237,20 @@ private:
       return text.str();
     }();
     CAPTURE(picture);
+    // A leader that has not seen the end of a voter's process replaces it, but does not remove it.
+    const bool has_successors = std::ranges::any_of(now.members, [&](const member& m) {
+      return alive_.contains(m.id) && !has_vote(now, m.id);
+    });
     for (const auto& m : now.members)
       if (!alive_.contains(m.id)) {
-        REQUIRE(m.status != standing::present);
+        REQUIRE((m.status != standing::present || !has_successors));
         REQUIRE(has_vote(now, m.id)); // kept by the floor, else it would be dropped
       }
     for (auto id : alive_) // those that know dead seeds only can not enter
       REQUIRE((b_.state(id.value) != membership::member || find(now, id) != nullptr
                || b_.end_of(id.value).has_value()));
     REQUIRE(open_seats(now) == 0);
-    if (now.voters.size() > now.rules.min_voters)
+    if (now.voters.size() > now.rules.min_voters && has_successors)
       for (auto id : now.voters)
         REQUIRE(alive_.contains(id));
     if (alive_.contains(b_.leader()))

@@ -48,6 +48,12 @@ TEST_CASE("each option that makes no sense is named") {
         == list{"contacts must name at most 64 seeds, but names 65"});
   CHECK(after([](auto& o) { o.found = true, o.cluster = {5}; })
         == list{"found and cluster are both set: use found only for a new cluster"});
+  CHECK(after([](auto& o) { o.self.name = "a", o.found = true, o.expect = 3; })
+        == list{"found and expect are both set: use only one of them"});
+  CHECK(after([](auto& o) { o.self.name = "a", o.expect = 65; })
+        == list{"expect must be at most 64, and is 65"});
+  CHECK(after([](auto& o) { o.self.name.clear(), o.expect = 3; })
+        == list{"expect needs a name, which must differ between the nodes"});
   CHECK(after([](auto& o) { o.retry = 0ns; }) == list{"retry must be positive, and is 0 ns"});
   CHECK(after([](auto& o) { o.founding_patience = -1ns; })
         == list{"founding_patience must be positive, and is -1 ns"});

@@ -188,8 +188,9 @@ void torture(cluster& all, std::uint64_t seed, const std::function<void(ledger&)
       REQUIRE(told.wait_for_done(50));
       const auto patience = std::chrono::steady_clock::now() + 30s;
       while (!all.is_whole()) {
+        all.supervise();
         REQUIRE(told.wait_for_done(20));
-        REQUIRE(std::chrono::steady_clock::now() < patience);
+        REQUIRE_MESSAGE(std::chrono::steady_clock::now() < patience, all.words());
       }
     }
   }

@@ -65,6 +65,11 @@ struct end {
   }
 
   void collect(channel_outbox& out) {
+    if (out.said.starts) {
+      channel_outbox more;
+      it.accept(more);
+      collect(more);
+    }
     if (out.said.introduced)
       met = std::move(out.said.introduced);
     std::ranges::move(out.said.messages, std::back_inserter(messages));

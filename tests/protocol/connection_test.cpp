@@ -82,6 +82,11 @@ struct end {
 
 private:
   void collect(connection_outbox& out) {
+    if (out.starts) {
+      connection_outbox more;
+      it.accept(more);
+      collect(more);
+    }
     if (out.introduced)
       met = out.introduced;
     for (auto& m : out.messages)
@@ -244,8 +249,10 @@ TEST_CASE("SEC3: who has the key is known, once each has proved it to the other"
   REQUIRE(p.a.met);
   REQUIRE(p.b.met);
   CHECK(p.a.met->name == "n2");
-  CHECK(p.a.frames == std::vector{frame_kind::hello, frame_kind::proof, frame_kind::service});
-  CHECK(p.b.frames == std::vector{frame_kind::hello, frame_kind::proof, frame_kind::service});
+  const std::vector all{frame_kind::hello, frame_kind::proof, frame_kind::service,
+                        frame_kind::start_report, frame_kind::start_verdict};
+  CHECK(p.a.frames == all);
+  CHECK(p.b.frames == all);
   CHECK(p.a.it.send(presence{}));
   CHECK(p.b.it.send(presence{}));
   exchange(p.a, p.b);
@@ -257,7 +264,7 @@ TEST_CASE("SEC3: a proof comes with whatever else the network delivers, cut anyw
   for (std::size_t piece = 1; piece < 40; ++piece) {
     end a{fresh(1), keyed('k')};
     end b{fresh(2), keyed('k'), side::acceptor};
-    for (int i = 0; i < 4; ++i) {
+    for (int i = 0; i < 5; ++i) {
       const auto carry = [&](end& from, end& to) {
         const auto all = from.take_output();
         for (std::size_t at = 0; at < all.size(); at += piece)
@@ -265,8 +272,8 @@ TEST_CASE("SEC3: a proof comes with whatever else the network delivers, cut anyw
                       all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), at + piece))});
       };
       carry(a, b);
-      if (b.it.is_introduced() && i == 1)
-        CHECK(b.it.send(presence{})); // right behind its proof
+      if (b.it.is_introduced() && i == 2)
+        CHECK(b.it.send(presence{})); // right behind its verdict
       carry(b, a);
     }
     REQUIRE(a.met);
@@ -324,7 +331,8 @@ TEST_CASE("SEC3: a proof that is given back to whom it came from is none") {
   a.take_output();
   a.receive(on_the_wire({protocol::encode(mirror)}));
   const auto own_proof = a.take_output();
-  REQUIRE(own_proof.size() == frame_header_bytes + 32 + frame_header_bytes); // and its service
+  const auto starts = protocol::encode(start_report{}).body.size();
+  REQUIRE(own_proof.size() == 3 * frame_header_bytes + 32 + starts); // and its service
   a.receive(own_proof);
   CHECK(has_refused(a));
   // Nor is its hello: that is its own name.

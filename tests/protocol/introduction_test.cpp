@@ -57,7 +57,7 @@ TEST_CASE("before version 3 and without a key a hello is all that is said") {
 }
 
 TEST_CASE("from version 3 on both peers have to send the name of the same service") {
-  introduction a{node(1), side::opener, {.service = "stock"}};
+  introduction a{node_of_version(1, 3), side::opener, {.service = "stock"}};
   introduction b{node(2), side::acceptor, {.service = "stock"}};
   const auto by_a = *a.received(b.opening());
   REQUIRE(by_a.size() == 1);
@@ -67,7 +67,7 @@ TEST_CASE("from version 3 on both peers have to send the name of the same servic
   const auto by_b = *b.received(a.opening());
   CHECK(a.received(by_b[0])->empty());
   CHECK(a.is_complete());
-  CHECK(a.version() == version_max);
+  CHECK(a.version() == 3);
 
   introduction other{node(2), side::acceptor, {.service = "orders"}};
   REQUIRE(other.received(a.opening()));
@@ -92,7 +92,7 @@ TEST_CASE("what is no name of a service is refused") {
 }
 
 TEST_CASE("with a key the opener proves it first, and nobody names its service before") {
-  introduction a{node(1), side::opener, with_key()};
+  introduction a{node_of_version(1, 3), side::opener, with_key()};
   introduction b{node(2), side::acceptor, with_key()};
   const auto by_a = *a.received(b.opening());
   const auto nothing = *b.received(a.opening());
@@ -111,7 +111,59 @@ TEST_CASE("with a key the opener proves it first, and nobody names its service b
   CHECK_FALSE(a.is_complete());
   CHECK(a.received(by_b[1])->empty());
   CHECK(a.is_complete());
+  CHECK(a.version() == 3);
+}
+
+TEST_CASE("from version 4 on two nodes wait until both have accepted the other's starts") {
+  const start_report of_a{{.listed = {{.number = 5}}}, "tcp:a:1/1"};
+  introduction a{node(1), side::opener, {}, of_a};
+  introduction b{node(2), side::acceptor, {}};
+  const auto by_a = *a.received(b.opening());
+  const auto by_b = *b.received(a.opening());
+  REQUIRE(by_a.size() == 2);
+  REQUIRE(by_b.size() == 2);
+  REQUIRE(b.received(by_a[0]));
+  CHECK(b.undecided() == nullptr);
+  REQUIRE(b.received(by_a[1]));
+  REQUIRE(b.undecided() != nullptr);
+  CHECK(*b.undecided() == of_a);
+  const auto yes = b.accept();
+  CHECK(b.undecided() == nullptr);
+  CHECK_FALSE(b.is_complete());
+  REQUIRE(a.received(by_b[0]));
+  REQUIRE(a.received(by_b[1]));
+
+  REQUIRE(a.received(yes)); // the verdict of the peer may come before the own one
+  CHECK_FALSE(a.is_complete());
+  REQUIRE(b.received(a.accept()));
+  CHECK(a.is_complete());
+  CHECK(b.is_complete());
   CHECK(a.version() == version_max);
+}
+
+TEST_CASE("a node learns why its starts are refused") {
+  introduction a{node(1), side::opener, {}};
+  introduction b{node(2), side::acceptor, {}};
+  REQUIRE(a.received(b.opening()));
+  const auto by_b = *b.received(a.opening());
+  for (const auto& f : by_b)
+    REQUIRE(a.received(f));
+  const failure why{errc::directory_copied, "a copy"};
+  const auto refused = a.received(encode_verdict(why));
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error() == why);
+}
+
+TEST_CASE("a client shows no starts") {
+  auto client = node(1);
+  client.role = peer_role::client;
+  introduction a{client, side::opener, {}};
+  introduction b{node(2), side::acceptor, {}};
+  const auto by_b = *b.received(a.opening());
+  REQUIRE(by_b.size() == 1);
+  REQUIRE(a.received(b.opening()));
+  REQUIRE(a.received(by_b[0]));
+  CHECK(a.is_complete());
 }
 
 TEST_CASE("proofs are what they were from the first release on") {

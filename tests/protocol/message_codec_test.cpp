@@ -127,9 +127,31 @@ TEST_CASE("what version 2 has added is written as it was from then on") {
 }
 
 TEST_CASE("what version 3 has added is written as it was from then on") {
-  introduction one{{.id = {1}}, security::side::opener, {.service = "stock"}};
+  introduction one{{.protocol_max = 3, .id = {1}}, security::side::opener, {.service = "stock"}};
   check_golden("version_3.txt", *one.received(protocol::encode(hello{.id = {2}})));
   CHECK(protocol::version_of(frame_kind::service) == 3);
+}
+
+TEST_CASE("what version 4 has added is written as it was from then on") {
+  const start_list starts{.forgotten = 3,
+                          .listed = {{.number = 9, .found = {{{5}, {2}}, {70}}}, {.number = 10}}};
+  const start_report shown{starts, "tcp:10.0.0.7:7000/1f3a"};
+  const peer_record known{.who = {0x1f3a},
+                          .starts = starts,
+                          .confirmed = {{{6}, {1}}, {80}},
+                          .address = shown.address,
+                          .is_void = true};
+  std::vector<frame> samples{
+      protocol::encode(shown), encode_verdict({errc::directory_copied, "a copy"}),
+      protocol::encode(peer_news{.confirmed = {{{6}, {1}}, {81}}, .others = {known}})};
+  for (const auto& m : protocol_samples::of_version_4())
+    samples.push_back(encode(m));
+  check_golden("version_4.txt", samples);
+  CHECK(decode_start_report(samples[0]) == shown);
+  CHECK(decode_verdict(samples[1]).error() == failure{errc::directory_copied, "a copy"});
+  CHECK(decode_peer_news(samples[2])->others.front() == known);
+  for (const auto& f : samples)
+    CHECK(protocol::version_of(f.kind) == 4);
 }
 
 TEST_CASE("settings without a lease are what they were before there was one") {

@@ -446,4 +446,30 @@ TEST_CASE("however connections cross and break, one is left, and it works") {
   }
 }
 
+TEST_CASE("a member that has moved is tried at its new address until the roster has it") {
+  exchange_hall hall{1};
+  auto& one = hall.open(1);
+  const auto moved = exchange_hall::hello_of(2);
+  hall.open_at(20, moved, {}, {.listed = {{.number = 1}}});
+  const auto roster_at = [](std::uint16_t port) {
+    return std::map<member_id, known_member>{
+        {{1}, {"node 1", exchange_hall::address_of(1), version_max}},
+        {{2}, {"node 2", endpoint{"host", port, {2}}, version_max}}};
+  };
+  hall.send(20, exchange_hall::address_of(1));
+  hall.run_for(2s); // the roster is not known yet
+  CHECK(one.reached.empty());
+  one.board.learn({7}, roster_at(2));
+  hall.run_for(2s);
+  REQUIRE_FALSE(one.reached.empty());
+  CHECK(one.reached.front().who == member_id{2});
+  CHECK(one.reached.front().address == "tcp:host:20/2");
+  CHECK(hall.wires_between(1, 20) == 1);
+  CHECK(one.lost.empty());
+  one.board.learn({7}, roster_at(20));
+  one.reached.clear();
+  hall.run_for(3s);
+  CHECK(one.reached.size() <= 1); // one may have been under way
+}
+
 } // namespace switchboard_test

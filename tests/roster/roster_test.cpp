@@ -327,4 +327,15 @@ TEST_CASE("I6: a malformed configuration is seen for what it is") {
   CHECK(says(group(members_limit + 1, 1), "more than 1024 members"));
 }
 
+TEST_CASE("a member keeps its place when its address changes") {
+  const auto before = group(3, 3);
+  const auto after = apply(before, move_member{{2}, "tcp:b:1/2"}, {9});
+  REQUIRE(after);
+  CHECK(after->members[1].address == "tcp:b:1/2");
+  CHECK(after->voters == before.voters);
+  CHECK(apply(before, move_member{{9}, "a"}, {9}).error().code == errc::removed);
+  CHECK(apply(before, move_member{{2}, std::string(256, 'a')}, {9}).error().code
+        == errc::invalid_option);
+}
+
 } // namespace roster_test

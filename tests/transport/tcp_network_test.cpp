@@ -321,8 +321,7 @@ TEST_CASE_FIXTURE(fixture, "nodes, clients and directories of another service ar
   }
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "a durable node comes back to the place where its cluster looks for it") {
+TEST_CASE_FIXTURE(fixture, "a durable node comes back at any address") {
   auto o = options("a");
   o.found = true;
   o.directory = disk.path("a");
@@ -335,19 +334,15 @@ TEST_CASE_FIXTURE(fixture,
     REQUIRE(test_support::is_over(before.stop()));
   }
   o.found = false;
-  SUBCASE("it does") {
-    const auto after = start(o);
-    wait(after, [](const node_status& s) { return s.ready; });
-    CHECK(stock(after) == 2);
-  }
-  SUBCASE("another place is refused, and named") {
+  SUBCASE("where it was") {}
+  SUBCASE("elsewhere") {
     o.network = over_tcp({.listen = free_place()});
-    const auto refused = spawn_node<inventory>(system, o);
-    REQUIRE_FALSE(refused);
-    CHECK(refused.error().code == errc::invalid_option);
-    CHECK(refused.error().detail.find(places[0]) != std::string::npos);
-    CHECK(refused.error().detail.find(places[1]) != std::string::npos);
   }
+  const auto after = start(o);
+  wait(after, [](const node_status& s) { return s.ready; });
+  CHECK(stock(after) == 2);
+  const auto place = "tcp:" + places.back() + "/";
+  wait(after, [&](const node_status& s) { return s.members[0].address.starts_with(place); });
 }
 
 TEST_CASE_FIXTURE(fixture, "SEC1: beyond this machine a node listens only if that is meant") {

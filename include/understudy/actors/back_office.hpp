@@ -18,7 +18,7 @@ namespace understudy {
 
 /// The shell around a node's membership monitor, which takes orders from outside of any actor too.
 /// When the node has left it has the supervisor stop it.
-class back_office final : public basic_shell<back_office, monitor> {
+class back_office : public basic_shell<back_office, monitor> {
   using super = basic_shell<back_office, understudy::monitor>; // CAF's actors have a `monitor` too
   friend typename super::work;
 

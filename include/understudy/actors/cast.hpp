@@ -9,6 +9,7 @@
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/interface.hpp>
 #include <understudy/actors/supervisor.hpp>
+#include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
 
 #include <cstdint>
@@ -37,14 +38,6 @@ namespace detail {
 }
 
 } // namespace detail
-
-/// Spawns an actor, with a thread of its own if `detached`.
-template <class Actor, class... Args>
-[[nodiscard]] any_actor spawn_actor(caf::actor_system& system, bool detached, Args&&... args) {
-  if (detached)
-    return forget_type(system.spawn<Actor, caf::detached>(std::forward<Args>(args)...));
-  return forget_type(system.spawn<Actor>(std::forward<Args>(args)...));
-}
 
 /// The actors of one node, before they know each other.
 class cast {

@@ -14,7 +14,7 @@ struct contact {
   std::string address = {};
 };
 
-/// Where a node's actors run.
+/// The threads of a node's actors. `actors/workplace.hpp` has the details.
 enum class placement : std::uint8_t {
   /// The raft core has a thread of its own: elections do not wait for busy user actors, and an idle
   /// node answers in a fraction of a millisecond.
@@ -22,6 +22,9 @@ enum class placement : std::uint8_t {
   /// Everything shares the actor system's threads. For many nodes in a process, and for tests on
   /// CAF's deterministic scheduler.
   scheduled = 1,
+  /// Everything that passes commands on runs in the thread that serves the sockets. The state
+  /// machine, callbacks and disks have other threads. Without a network, this is `detached_core`.
+  event_loop = 2,
 };
 
 } // namespace understudy

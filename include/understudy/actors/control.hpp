@@ -11,6 +11,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/observe/events.hpp>
 
 #include <array>
 #include <functional>
@@ -73,8 +74,19 @@ struct component_broke {
   std::string why;
 };
 
+/// To the supervisor: other members refuse this node, because its directory is a copy or outdated.
+struct node_disowned {
+  failure why = {};
+};
+
 /// To the supervisor: an actor got something that it has no handler for.
 struct message_unexpected {};
+
+/// To the supervisor: write a line to a log of the application.
+struct log_line {
+  log_sink to = {};
+  std::string text = {};
+};
 
 /// To the supervisor: stop the node; abruptly, without answering what is in its mailboxes.
 struct stop_node {
@@ -120,8 +132,8 @@ struct open_doors {
 /// Carries any of the messages above, so that CAF compiles code for one type only.
 struct node_control {
   std::variant<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
-               watch_peers, peers_gone, component_broke, message_unexpected, stop_node,
-               order_from_outside, leave_from_outside, snapshot_from_outside,
+               watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
+               log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
                core_look_from_outside, look_from_outside, open_doors>
       what = {};
 

@@ -13,7 +13,7 @@
 namespace understudy {
 
 /// The shell around a node's raft core, where an operator can have a snapshot taken, and look.
-class core_office final : public basic_shell<core_office, raft_core> {
+class core_office : public basic_shell<core_office, raft_core> {
   using super = basic_shell<core_office, raft_core>;
   friend typename super::work;
 

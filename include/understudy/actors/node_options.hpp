@@ -24,10 +24,14 @@
 namespace understudy {
 
 /// How a node is started. Every field can stay as it is but one: a node either founds a cluster or
-/// has a seed.
+/// has a seed. With `expect` it does both.
 struct node_options {
-  std::string name = {};           ///< for people; at most 255 bytes
-  bool found = false;              ///< makes a new cluster, unless a seed belongs to one
+  std::string name = {}; ///< for people; at most 255 bytes
+  bool found = false;    ///< makes a new cluster, unless a seed belongs to one
+  /// Number of nodes that found a cluster together, at most 64. All have the same number, different
+  /// names, and all their addresses as seeds. They wait until exactly so many of them run. If there
+  /// is a cluster already, the node enters it. 0: it waits for a cluster.
+  std::uint32_t expect = 0;
   std::vector<contact> seeds = {}; ///< nodes to ask for the cluster
   settings rules = {}; ///< of the cluster that it founds; others are told of differences
   /// Makes a new cluster that begins with this data, of one that has lost its majority for good:
@@ -53,7 +57,7 @@ struct node_options {
   /// Of these `self`, `found`, `rules` and `contacts` are filled in from the rest.
   monitor_options monitor = {};
 
-  understudy::placement placement = placement::detached_core;
+  understudy::placement placement = placement::event_loop;
   /// Called for every command that changed the machine, in log order: see `applied_hook`.
   applied_hook on_applied = {};
   /// Called for every event of this node, one at a time: be brief, and do not throw.

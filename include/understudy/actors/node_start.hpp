@@ -9,6 +9,7 @@
 #include <understudy/actors/directory.hpp>
 #include <understudy/actors/network.hpp>
 #include <understudy/actors/node_options.hpp>
+#include <understudy/actors/start_notes.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
@@ -17,6 +18,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/recovery/head_start.hpp>
@@ -44,6 +46,7 @@ namespace understudy::detail {
   result.self = std::move(self);
   result.returning = std::move(returning);
   result.found = o.found;
+  result.expect = o.expect;
   result.suspect_after = o.core.suspect_after;
   result.rules = o.rules;
   result.contacts.clear();
@@ -66,8 +69,8 @@ namespace understudy::detail {
   add("", complaints(monitor_options_of(o, self, returning)));
   if (!o.directory.empty() && o.store)
     add("", {"directory and store are both set: use only one of them"});
-  if (o.recover && (o.found || !o.seeds.empty()))
-    add("", {"recover founds a new cluster: use it without found and seeds"});
+  if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))
+    add("", {"recover founds a new cluster: use it without found, expect and seeds"});
   if (all.empty())
     return {};
   return fail(errc::invalid_option, std::move(all));
@@ -80,7 +83,10 @@ struct node_start {
   std::optional<any_store> store = {};      ///< none: its log ends with the process
   recovered_state found = {};               ///< state of the previous incarnation
   std::optional<own_record> returning = {}; ///< its entry in the roster, if it resumes
+  start_list starts = {};                   ///< of its directory, with this one
   opened_network network = {};
+
+  [[nodiscard]] node_identity identity() const { return {self.id, self.start}; }
 };
 
 /// Returns a new member, with a name and random ids.
@@ -104,32 +110,41 @@ struct node_start {
   return good;
 }
 
-/// Opens the node's network and publishes its address. A node that resumes must be at the address
-/// in the roster.
+/// Returns the voters in a log, without the node itself.
+[[nodiscard]] inline std::vector<member_place> other_voters(const recovered_state& found,
+                                                            member_id self) {
+  std::vector<member_place> all;
+  if (const auto known = newest_configuration(found).content)
+    for (const auto& m : known->members)
+      if (m.id != self && has_vote(*known, m.id))
+        all.push_back({m.id, m.address});
+  return all;
+}
+
+/// Opens the node's network and publishes its address. A node that resumes may be at another
+/// address than in the roster, if it has a network.
 [[nodiscard]] inline expected<void> connect(const node_options& o, random_source& random,
                                             caf::actor_system& system, node_start& start) {
-  auto opened = (o.network ? o.network : open_local_network)(
-      system, {.id = start.self.id,
-               .start = start.self.start,
-               .name = start.self.name,
-               .machine_version = start.self.machine_version,
-               .service = start.service,
-               .seed = random.next(),
-               .log = o.log});
+  network_wish wish{.id = start.self.id,
+                    .start = start.self.start,
+                    .name = start.self.name,
+                    .machine_version = start.self.machine_version,
+                    .service = start.service,
+                    .resumes = start.returning.has_value(),
+                    .seed = random.next(),
+                    .log = o.log};
+  if (start.returning)
+    wish.voters = other_voters(start.found, start.self.id);
+  read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish);
+  start.starts = wish.starts;
+  auto opened = (o.network ? o.network : open_local_network)(system, std::move(wish));
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
   start.network = std::move(*opened);
   start.self.address = start.network.address;
   start.self.protocol_version = start.network.protocol_version;
-  if (!start.returning)
-    return {};
-  const auto& known = start.returning->self.address;
-  if (!o.network)
-    start.self.address = known;
-  else if (known != start.self.address)
-    return fail(errc::invalid_option, "network: the roster has this node at " + known
-                                          + ", but it would start at " + start.self.address
-                                          + ": start it at the address in the roster");
+  if (start.returning && !o.network)
+    start.self.address = start.returning->self.address;
   return {};
 }
 
@@ -187,12 +202,29 @@ inline void heed_log(node_options& o, const node_start& start) {
   }
 }
 
+[[nodiscard]] expected<node_start> begin_node(node_options& o, random_source& random,
+                                              caf::actor_system& system,
+                                              std::uint32_t machine_version, std::string service);
+
+/// The node's certificate does not contain the name in the roster. So the node enters the cluster
+/// again under its new name and a new id.
+[[nodiscard]] inline expected<node_start> begin_renamed(node_options& o, random_source& random,
+                                                        caf::actor_system& system,
+                                                        std::uint32_t machine_version,
+                                                        node_start& old) {
+  auto done = old.store->retire();
+  if (done)
+    done = old.store->close();
+  if (!done)
+    return tl::unexpected<failure>{std::move(done.error())};
+  return begin_node(o, random, system, machine_version, std::move(old.service));
+}
+
 /// Determines the node's identity, and adds the members in its log to the options. Checks the
 /// options before it reads from a disk.
-[[nodiscard]] inline expected<node_start> begin_node(node_options& o, random_source& random,
-                                                     caf::actor_system& system,
-                                                     std::uint32_t machine_version,
-                                                     std::string service) {
+inline expected<node_start> begin_node(node_options& o, random_source& random,
+                                       caf::actor_system& system, std::uint32_t machine_version,
+                                       std::string service) {
   node_start start{.self = draw_member(o, random, machine_version), .service = std::move(service)};
   const bool may_return = start.self.durable && !o.found && o.seeds.empty();
   const auto supposed = may_return ? std::optional{own_record{.self = start.self}} : std::nullopt;
@@ -224,6 +256,10 @@ inline void heed_log(node_options& o, const node_start& start) {
     good = check_version(start.found, start.self);
   if (good)
     good = connect(o, random, system, start);
+  if (!good && good.error().code == errc::not_trusted && start.returning)
+    return begin_renamed(o, random, system, machine_version, start);
+  if (good)
+    good = store_start(o.directory, start.identity(), start.starts);
   if (!good)
     return tl::unexpected<failure>{std::move(good.error())};
   return start;
@@ -317,6 +353,8 @@ inline void heed_log(node_options& o, const node_start& start) {
   if (!store)
     return tl::unexpected<failure>{std::move(store.error())};
   start.store = std::move(*store);
+  if (auto done = store_start(o.directory, start.identity(), start.starts); !done)
+    return tl::unexpected<failure>{std::move(done.error())};
   return start;
 }
 

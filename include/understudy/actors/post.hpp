@@ -7,8 +7,10 @@
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/interface.hpp>
+#include <understudy/observe/events.hpp>
 
 #include <cstddef>
+#include <string>
 #include <utility>
 
 namespace understudy {
@@ -31,6 +33,13 @@ inline void post_notice(const origin& from, const call_sheet& sheet, sibling_mes
 inline void post_letter(const origin& from, backstage& stage, letter&& what) {
   post(from, stage.peers.find(what.to, receiving_desk(what.what)),
        from_peer{stage.self, std::move(what.what)});
+}
+
+/// Has the supervisor write a line to `log`, because that may take long.
+inline void post_log(const origin& from, const any_actor& supervisor, const log_sink& log,
+                     std::string line) {
+  if (log)
+    post(from, supervisor, node_control{log_line{log, std::move(line)}});
 }
 
 /// Has the supervisor look after what is new in the directory.

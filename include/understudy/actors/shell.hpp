@@ -285,7 +285,7 @@ protected:
 
 /// An actor that hosts one component or several, and takes what they take.
 template <component... Components>
-class shell final : public basic_shell<shell<Components...>, Components...> {
+class shell : public basic_shell<shell<Components...>, Components...> {
   friend typename basic_shell<shell<Components...>, Components...>::work;
 
 public:

@@ -14,6 +14,7 @@
 #include <understudy/actors/shell.hpp>
 #include <understudy/actors/start.hpp>
 #include <understudy/actors/storekeeper.hpp>
+#include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/client.hpp>
 #include <understudy/forwarding/forwarder.hpp>
@@ -43,8 +44,7 @@ template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, cast& all,
                                              const std::shared_ptr<backstage>& stage,
                                              const node_options& options, node_start& start,
-                                             hosted_machine what) {
-  const bool detached = options.placement == placement::detached_core;
+                                             bool detached, hosted_machine what) {
   const bool freezes = what.machine->kind().can_freeze;
   auto keeper = join<replica>(
       all,
@@ -84,27 +84,28 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   stage->board.update([&](status_notes& notes) { notes.name = self.name; });
   cast all{system, stage, {.on_event = options.on_event, .log = options.log}};
 
-  const bool detached = options.placement == placement::detached_core;
+  const workplaces places{options.placement, start->network.loop};
   member_desks desks;
   desks[0] = detail::join<raft_core>(
       all, spawn_actor<core_office>(
-               system, detached, stage,
+               system, places.core(), stage,
                raft_core{self.id, options.core, random.next(), std::exchange(start->found, {})}));
   desks[1] = detail::join<puller>(
-      all, spawn_actor<shell<puller>>(system, false, stage,
-                                      puller{self.id, options.puller, random.next() >> 1}));
+      all, spawn_actor<shell<puller>>(system, places.desk(options.puller.distance != nullptr),
+                                      stage, puller{self.id, options.puller, random.next() >> 1}));
   desks[2] = detail::join<monitor>(
       all,
-      spawn_actor<back_office>(system, false, stage,
+      spawn_actor<back_office>(system, places.desk(options.monitor.admission != nullptr), stage,
                                monitor{detail::monitor_options_of(options, self, start->returning),
                                        random_source{random.next()}}));
   desks[3] = detail::join<forwarder>(
       all, spawn_actor<front_door<forwarder>>(
-               system, false, stage,
+               system, places.desk(kind.calls_check), stage,
                forwarder{self.id, options.forwarder, random_source{random.next()},
                          start->returning ? node_life::resumed : node_life::first},
                machine_interface{&kind, what.handlers}));
-  const auto keeper = detail::start_keepers(system, all, stage, options, *start, std::move(what));
+  const auto keeper = detail::start_keepers(system, all, stage, options, *start,
+                                            places.detaches_writers(), std::move(what));
 
   if (start->network.exchange) {
     all.enlist_exchange(start->network.exchange);
@@ -141,10 +142,11 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   std::vector<member_id> ids;
   for (const auto& n : nodes)
     ids.push_back(n.id);
+  const workplaces places{placement::event_loop, opened->loop};
   const auto front = detail::join<client>(
       all, spawn_actor<front_door<client>>(
-               system, false, stage, client{options, std::move(ids), random_source{random.next()}},
-               machine));
+               system, places.desk(machine.kind->calls_check), stage,
+               client{options, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange) {
     all.enlist_exchange(opened->exchange);
     std::vector<any_actor> desks(desk_count);

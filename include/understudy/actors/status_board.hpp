@@ -10,6 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
@@ -187,6 +188,12 @@ public:
         return;
     }
     changed_.notify_all();
+  }
+
+  /// Returns what the node has confirmed to other members, and `core_view::led_from`.
+  [[nodiscard]] std::pair<confirmed_state, log_index> confirmed() const {
+    const std::lock_guard lock{mutex_};
+    return {notes_.core.confirmed, notes_.core.led_from};
   }
 
   [[nodiscard]] node_status read() const {

@@ -96,9 +96,13 @@ private:
     else if (const auto* gone = what.as<peers_gone>())
       tell_lost(gone->who);
     else if (auto* broken = what.as<component_broke>())
-      give_up(std::move(broken->why));
+      give_up({errc::node_broken, std::move(broken->why)});
+    else if (auto* refused = what.as<node_disowned>())
+      disown(std::move(refused->why));
     else if (what.as<message_unexpected>())
       count_unexpected();
+    else if (const auto* line = what.as<log_line>())
+      line->to(line->text);
     else if (const auto* how = what.as<stop_node>())
       stop(how->abrupt);
   }
@@ -186,13 +190,22 @@ private:
 
   // -- the end ------------------------------------------------------------------------------------
 
-  void give_up(std::string why) {
-    stage_->board.update([&](status_notes& notes) { notes.trouble = {errc::node_broken, why}; });
+  /// Ends the identity of this node, so that the next start in its directory draws a new one.
+  void disown(failure why) {
+    if (sheet_ && !stopping_)
+      for (const auto& actor : sheet_->notices[detail::place_of_notice<sent_away>])
+        post(origin_of(*this), actor, from_sibling{sent_away{}});
+    if (!stopping_)
+      give_up(std::move(why));
+  }
+
+  void give_up(failure why) {
+    stage_->board.update([&](status_notes& notes) { notes.trouble = why; });
     broken_ = true;
     announce({.what = node_event::kind::node_stopped,
               .who = stage_->self,
-              .code = errc::node_broken,
-              .detail = std::move(why)});
+              .code = why.code,
+              .detail = std::move(why.detail)});
     stop(false);
   }
 
@@ -218,7 +231,7 @@ private:
   void own_down() {
     --alive_;
     if (!stopping_ && !stage_->closed && !broken_)
-      give_up("one of the node's actors was terminated from outside");
+      give_up({errc::node_broken, "one of the node's actors was terminated from outside"});
     else if (!stopping_)
       stop(false);
     if (alive_ == 1 && sheet_->exchange)

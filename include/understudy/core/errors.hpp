@@ -64,13 +64,16 @@ enum class errc : std::uint8_t {
   not_trusted = 37,        ///< who the other side is was not proved; the text says what is wrong
   version_not_in_use = 38, ///< a command of a newer version of the machine than the cluster uses
   service_mismatch = 39,   ///< the other side, or the directory, belongs to another service
+  directory_copied = 40, ///< another process has this node's identity, and a copy of its directory
+  directory_outdated
+  = 41, ///< the directory is an old copy, which lacks what the node has confirmed
   // The request may have been applied.
   outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
 };
 
 namespace detail {
 
-inline constexpr std::array<std::pair<errc, std::string_view>, 41> errc_names{{
+inline constexpr std::array<std::pair<errc, std::string_view>, 43> errc_names{{
     {errc::none, "none"},
     {errc::invalid_option, "invalid_option"},
     {errc::cluster_exists, "cluster_exists"},
@@ -111,6 +114,8 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 41> errc_names{{
     {errc::not_trusted, "not_trusted"},
     {errc::version_not_in_use, "version_not_in_use"},
     {errc::service_mismatch, "service_mismatch"},
+    {errc::directory_copied, "directory_copied"},
+    {errc::directory_outdated, "directory_outdated"},
     {errc::outcome_unknown, "outcome_unknown"},
 }};
 

@@ -8,6 +8,7 @@
 /// came by, whatever the message might claim (T6). Nothing here holds a clock reading of the
 /// sender; a deadline travels as the time that is left.
 
+#include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
@@ -170,6 +171,17 @@ struct enter_reply {
   std::string leader_address = {};
 };
 
+/// The state of a node that founds a cluster together with others (since protocol version 4).
+struct founding_report {
+  std::uint32_t expect = 0;        ///< number of founders, the sender included
+  std::uint32_t seen = 0;          ///< number of founders that the sender has contact with
+  member self = {};                ///< as the roster is to show it
+  bool claims = false;             ///< the sender asks for votes in the term of `vote`
+  ballot vote = {};                ///< durable, like all that follows
+  term_number stored = {};         ///< term of the first configuration in the log
+  placed_configuration first = {}; ///< that configuration, unless the receiver has it
+};
+
 /// "My claim is voter, and I hold the data: seat me" (S4, S9).
 struct seat_request {
   log_position last = {};
@@ -273,6 +285,6 @@ using peer_message
     = std::variant<request_vote, vote_reply, append_entries, append_reply, install_snapshot,
                    snapshot_reply, timeout_now, pull_request, pull_reply, census_request,
                    census_reply, enter_request, enter_reply, seat_request, presence, order_request,
-                   order_reply, requests, answers, members_request, members_reply>;
+                   order_reply, requests, answers, members_request, members_reply, founding_report>;
 
 } // namespace understudy

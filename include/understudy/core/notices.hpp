@@ -13,6 +13,7 @@
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/peer_notices.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/core/store_write.hpp>
 
 #include <functional>
@@ -119,6 +120,15 @@ struct peer_progress {
   bool unfit = false;      ///< its machine has stopped
 };
 
+/// What a node without a leader's entry in its log has stored.
+struct founding_view {
+  bool possible = false; ///< no leader has written to the log
+  member_id voted = {};  ///< has this node's vote in its term
+  bool stored = false;   ///< term, vote and log are durable
+
+  friend bool operator==(const founding_view&, const founding_view&) = default;
+};
+
 /// The raft core's state as the other components may know it. Sent when something in it that they
 /// act on changed; indexes may trail by a heartbeat.
 struct core_view {
@@ -129,8 +139,10 @@ struct core_view {
   instant fresh_at = {}; ///< all that a leader had committed then, as far as it said, is applied
   bool leads = false;
   bool campaigning = false;
-  bool term_committed = false; ///< leading, and an entry of the own term is committed
-  bool unfit = false;          ///< this node's machine has stopped
+  bool term_committed = false;    ///< leading, and an entry of the own term is committed
+  bool unfit = false;             ///< this node's machine has stopped
+  confirmed_state confirmed = {}; ///< durable: other nodes may count on it
+  log_index led_from = {};        ///< leading: the first entry of the own term
   log_position last = {};
   log_index commit = {};
   log_index applied = {};
@@ -139,6 +151,7 @@ struct core_view {
   placed_configuration newest = {};      ///< the newest in the log: quorums
   std::vector<peer_progress> peers = {}; ///< leading: voters and tracked claimants
   std::uint32_t copies = 1;              ///< on how many nodes a write is when it is answered
+  founding_view founding = {};
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -181,6 +194,14 @@ struct leader_hint {
 /// Start a cluster of one: this node.
 struct found_cluster {
   configuration first = {};
+};
+
+/// A step of a cluster that several nodes found together. Without effect once a leader has written
+/// to the log.
+struct found_together {
+  ballot vote = {};                  ///< vote for this founder
+  configuration_ptr first = nullptr; ///< its configuration, to store in place of an older one
+  bool all_stored = false;           ///< every member has stored it, so a leader can be elected
 };
 
 /// This node's own enter entry, as the leader said: no campaign before it is in the log.
@@ -352,16 +373,15 @@ struct members_heard {
 };
 
 /// All of the above.
-using sibling_message
-    = std::variant<store_write, store_written, store_failed, apply_entries, restore_snapshot,
-                   take_snapshot, applied_through, snapshot_taken, write_down, not_written,
-                   stage_snapshot, snapshot_staged, machine_failed, rebuild_state, core_view,
-                   pulled_entries, pulled_chunk, pulled_divergence, stored_through, leader_hint,
-                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
-                   change_taken, transfer_leadership, propose, proposed, read_request, read_ready,
-                   applied_outcomes, ask_replica, replica_answer, peer_lost, local_call,
-                   local_answer, node_event, nodes_known, seed_met, local_order, order_snapshot,
-                   order_done, leave_cluster, leave_ended, sent_away, drain_calls, calls_drained,
-                   members_heard, seed_places, cluster_met, lead_alone, seed_refused>;
+using sibling_message = std::variant<
+    store_write, store_written, store_failed, apply_entries, restore_snapshot, take_snapshot,
+    applied_through, snapshot_taken, write_down, not_written, stage_snapshot, snapshot_staged,
+    machine_failed, rebuild_state, core_view, pulled_entries, pulled_chunk, pulled_divergence,
+    stored_through, leader_hint, found_cluster, entered_cluster, track_members, change_roster,
+    change_voters, change_taken, transfer_leadership, propose, proposed, read_request, read_ready,
+    applied_outcomes, ask_replica, replica_answer, peer_lost, local_call, local_answer, node_event,
+    nodes_known, seed_met, local_order, order_snapshot, order_done, leave_cluster, leave_ended,
+    sent_away, drain_calls, calls_drained, members_heard, seed_places, cluster_met, lead_alone,
+    seed_refused, peer_reached, found_together>;
 
 } // namespace understudy

@@ -40,6 +40,12 @@ struct seed_refused {
   failure why = {};
 };
 
+/// The node `who` answers at `address`, which is not its address in the roster.
+struct peer_reached {
+  member_id who = {};
+  std::string address = {};
+};
+
 /// A node of another cluster with the same service answered at `address`, or has connected to this
 /// node; then the address is empty.
 struct cluster_met {

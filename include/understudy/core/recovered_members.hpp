@@ -24,6 +24,13 @@ namespace understudy {
   return newest;
 }
 
+/// Returns true if a log up to `last` has only what several founders store before their cluster has
+/// a leader: a configuration, and an entry for each further member.
+[[nodiscard]] inline bool is_first_only(const placed_configuration& newest, log_index last) {
+  return newest.index == log_index{1} && newest.content->members.size() > 1
+         && last.value == newest.content->members.size();
+}
+
 /// The newest configuration in the log that lists `id`. A node whose log does not show it has
 /// nothing to come back to, and starts as a new incarnation: nobody can tell any more whether the
 /// roster had it and dropped it (B4).

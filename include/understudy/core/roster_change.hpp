@@ -8,6 +8,7 @@
 #include <understudy/core/ids.hpp>
 
 #include <cstdint>
+#include <string>
 #include <variant>
 
 namespace understudy {
@@ -43,6 +44,12 @@ struct drop_member {
   member_id who = {};
 };
 
+/// Updates the address of a member.
+struct move_member {
+  member_id who = {};
+  std::string address = {};
+};
+
 /// Replaces the replicated settings.
 struct set_rules {
   settings rules = {};
@@ -61,8 +68,9 @@ struct use_machine_version {
 };
 
 /// What can change without touching the voters.
-using roster_change = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules,
-                                   declare_versions, use_machine_version, reinstate_member>;
+using roster_change
+    = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules, declare_versions,
+                   use_machine_version, reinstate_member, move_member>;
 
 /// Hand leadership to `to`, if it is caught up (thesis §3.10); to whoever has most if it is none.
 struct transfer_leadership {

@@ -58,6 +58,8 @@ enum class attempt_meaning : std::uint8_t {
   case errc::another_founder:
   case errc::cluster_mismatch:
   case errc::service_mismatch:
+  case errc::directory_copied:
+  case errc::directory_outdated:
   case errc::duplicate_id:
   case errc::no_seed_answers:
   case errc::not_admitted:

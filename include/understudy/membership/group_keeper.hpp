@@ -11,6 +11,7 @@
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/reinstating.hpp>
+#include <understudy/membership/relocating.hpp>
 #include <understudy/membership/scene.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/signs.hpp>
@@ -29,7 +30,7 @@ class group_keeper {
 public:
   explicit group_keeper(const std::shared_ptr<const monitor_options>& options)
       : giver_{options}, evictor_{options}, dropper_{options}, reinstater_{options},
-        hand_back_{options} {}
+        relocator_{options}, hand_back_{options} {}
 
   /// A member asked for a seat.
   void asked_for_seat(member_id from, const core_view& view) { giver_.asked(from, view); }
@@ -37,10 +38,13 @@ public:
   /// A marked voter asked for its rank.
   void asked_for_rank(member_id from, const core_view& view) { reinstater_.asked(from, view); }
 
+  /// A member was reached at an address that the roster does not have.
+  void reached(const peer_reached& m, const core_view& view) { relocator_.reached(m, view); }
+
   /// The core said what became of a change; whether it was one of these.
   bool taken(const change_taken& what, instant now) {
     return giver_.taken(what, now) || evictor_.taken(what, now) || dropper_.taken(what, now)
-           || reinstater_.taken(what, now);
+           || reinstater_.taken(what, now) || relocator_.taken(what, now);
   }
 
   /// `leaves`: this node is on its way out. `hands_over`: it is passing leadership on, and leaves
@@ -49,6 +53,7 @@ public:
     evictor_.pump(s);
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
+    relocator_.pump(s);
     giver_.pump(s, evictor_.substitutes(),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
                     || hands_over);
@@ -77,6 +82,7 @@ private:
   evictor evictor_;
   dropper dropper_;
   reinstater reinstater_;
+  relocator relocator_;
   hand_back hand_back_;
 };
 

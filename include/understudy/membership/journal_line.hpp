@@ -21,6 +21,7 @@ enum class decision : std::uint8_t {
   instruction = 5,   ///< an operator, or a node on its way out, asked for something
   leave = 6,         ///< a step of this node's own leave
   reinstatement = 7, ///< a marked voter gets its rank back
+  move = 8,          ///< a member has another address
 };
 
 [[nodiscard]] constexpr std::string_view to_string(decision what) {
@@ -41,6 +42,8 @@ enum class decision : std::uint8_t {
     return "leave";
   case decision::reinstatement:
     return "reinstatement";
+  case decision::move:
+    return "move";
   }
   return "unlisted";
 }

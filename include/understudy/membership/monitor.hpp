@@ -13,8 +13,10 @@
 #include <understudy/core/random.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
+#include <understudy/membership/census.hpp>
 #include <understudy/membership/entering.hpp>
 #include <understudy/membership/founding.hpp>
+#include <understudy/membership/founding_together.hpp>
 #include <understudy/membership/group_keeper.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/leaving.hpp>
@@ -44,18 +46,19 @@ namespace understudy {
 /// The component.
 class monitor {
 public:
-  using peer_messages = type_list<census_request, census_reply, enter_request, enter_reply,
-                                  seat_request, presence, order_request, order_reply>;
+  using peer_messages
+      = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
+                  order_request, order_reply, founding_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
-                            cluster_met, local_order, leave_cluster, calls_drained>;
+                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
 
   /// `options` must be valid; the cluster id of a founder, and all jitter, come from `random`.
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
-        founding_{options_}, alone_{options_}, entering_{options_}, admission_{options_},
-        asker_{options_}, rank_asker_{options_}, group_{options_}, presence_{options_},
-        office_{options_}, desk_{options_}, leaver_{options_}, settings_watch_{options_},
-        version_watch_{options_}, tickets_{random_.next() >> 1},
+        founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
+        admission_{options_}, asker_{options_}, rank_asker_{options_}, group_{options_},
+        presence_{options_}, office_{options_}, desk_{options_}, leaver_{options_},
+        settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
         mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
     state_ = options_->returning ? membership::member
@@ -75,22 +78,17 @@ public:
     out.send(from, census(what.founding, now));
   }
 
-  /// What this node knows of its cluster.
-  ///
-  /// A cluster whose first entry is not committed may yet be forgotten: its founder starts again
-  /// and founds another one. Only other founders hear of it, with `founding` set, and wait.
   [[nodiscard]] census_reply census(bool for_founder, instant now) {
-    const bool firm = !founded_ || view_.committed.content;
-    census_reply reply{.cluster = firm || for_founder ? known_cluster() : cluster_id{},
-                       .founding = undecided() || !firm};
-    if (is_member()) {
-      describe_cluster(view_, reply);
-    } else if (reply.cluster && state_ == membership::entering) {
-      reply.leader = entering_.leader();
-    } else if (!reply.cluster) {
-      reply.leader = founding_.rival(now);
-    }
-    return reply;
+    return reply_to_census(
+        {.view = view_,
+         .is_member = is_member(),
+         .undecided = undecided(),
+         .founded = founded_,
+         .founds_together = together_.active(),
+         .enters = entering_.cluster(),
+         .leader = state_ == membership::entering ? entering_.leader() : member_id{},
+         .rival = founding_.rival(now)},
+        for_founder);
   }
 
   void on(member_id from, census_reply& what, instant now, outbox& out) {
@@ -103,6 +101,10 @@ public:
       state_ = membership::entering; // and asks for a cluster that is certain
     else if (may_ask_seeds())
       give_up(entering_.heard(from, what), out);
+  }
+
+  void on(member_id from, founding_report& what, instant now, outbox&) {
+    together_.heard(from, what, now);
   }
 
   void on(member_id from, enter_request& what, instant now, outbox& out) {
@@ -169,17 +171,21 @@ public:
       admission_.taken(what, view_, out);
   }
 
-  void on(seed_met& m, instant, outbox&) { founding_.met(m), entering_.met(m), alone_.met(m); }
+  void on(seed_met& m, instant, outbox&) {
+    founding_.met(m), together_.met(m), entering_.met(m), alone_.met(m);
+  }
   void on(seed_places& m, instant, outbox&) {
-    founding_.learn(m), entering_.learn(m), alone_.learn(m);
+    founding_.learn(m), together_.learn(m), entering_.learn(m), alone_.learn(m);
   }
   void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
   void on(seed_refused& m, instant, outbox&) { entering_.refused(m.why); }
+  void on(peer_reached& m, instant, outbox&) { group_.reached(m, view_); }
 
   void on(peer_lost& what, instant now, outbox&) {
     leaver_.lost(what.who, view_, now);
     signs_.lost(what, now);
     founding_.lost(what);
+    together_.lost(what);
     entering_.lost(what.who);
     for (auto& p : view_.peers)
       if (p.id == what.who)
@@ -211,6 +217,7 @@ public:
     const auto s = scene_at(now, out);
     if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
       founded_ = founding_.found(random_, out);
+    together_.pump(view_, entering_, founding_.rival(now), now, random_, out);
     alone_.pump(view_, now, out);
     if (founded_ && is_member() && view_.leads && !options_->contacts.empty())
       founding_.announce(*view_.committed.content, census(false, now), now, out);
@@ -234,7 +241,6 @@ public:
   }
 
   // -- for status ------------------------------------------------------------------------------
-
   [[nodiscard]] membership_status status() const {
     membership_status result{
         .state = state_, .obstacle = failure_, .leaving = leaver_.step(), .plan = group_.plan()};
@@ -242,6 +248,8 @@ public:
       result.obstacle = founding_.obstacle();
     if (may_ask_seeds() && entering_.is_kept_out())
       result.obstacle = entering_.obstacle();
+    if (together_.active())
+      result.obstacle = together_.obstacle();
     if (alone_.obstacle().code != errc::none)
       result.obstacle = alone_.obstacle();
     return result;
@@ -335,15 +343,6 @@ private:
     desk_.abandon(why, scene_at(now, out));
   }
 
-  /// Any cluster that this node has heard of: whoever asks in order to found one must know, even if
-  /// this node is not in it yet.
-  [[nodiscard]] cluster_id known_cluster() const {
-    for (const auto& known : {view_.committed.content, view_.newest.content})
-      if (known)
-        return known->cluster;
-    return founded_ ? founded_ : entering_.cluster();
-  }
-
   void give_up(const std::optional<failure>& why, outbox& out) {
     if (!why)
       return;
@@ -372,6 +371,7 @@ private:
   std::shared_ptr<const monitor_options> options_;
   random_source random_;
   founding founding_;
+  founding_together together_;
   lone_voter alone_;
   entering entering_;
   admission admission_;

@@ -29,13 +29,20 @@ namespace understudy {
     found.push_back("rules: " + std::move(complaint));
   if (o.returning && (o.returning->self.id != o.self.id || o.returning->self.start != o.self.start))
     found.push_back("returning must have the id and the start of self");
-  if (!o.found && !o.returning && o.contacts.empty())
+  if (!o.found && o.expect != 1 && !o.returning && o.contacts.empty())
     found.push_back("contacts must name a seed, unless found is set");
   if (o.contacts.size() > contacts_limit)
     found.push_back("contacts must name at most " + std::to_string(contacts_limit)
                     + " seeds, but names " + std::to_string(o.contacts.size()));
   if (o.found && o.cluster)
     found.push_back("found and cluster are both set: use found only for a new cluster");
+  if (o.found && o.expect > 0)
+    found.push_back("found and expect are both set: use only one of them");
+  if (o.expect > contacts_limit)
+    found.push_back("expect must be at most " + std::to_string(contacts_limit) + ", and is "
+                    + std::to_string(o.expect));
+  if (o.expect > 0 && o.self.name.empty())
+    found.push_back("expect needs a name, which must differ between the nodes");
   positive_time("retry", o.retry);
   positive_time("founding_patience", o.founding_patience);
   positive_time("entering_patience", o.entering_patience);

@@ -8,6 +8,7 @@
 #include <understudy/membership/admission_policy.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -17,6 +18,9 @@ namespace understudy {
 struct monitor_options {
   member self = {};   ///< this incarnation, as the roster is to show it
   bool found = false; ///< makes a new cluster, unless a seed knows one (S8, B1)
+  /// Makes a new cluster together with other nodes, once exactly so many nodes with the same number
+  /// are there and know none; at most `contacts_limit`. 0: it waits for a cluster.
+  std::uint32_t expect = 0;
   /// The node's log came back with it, and shows it so; `self` has the same id and start.
   std::optional<own_record> returning = {};
   cluster_id cluster = {};              ///< the only cluster to enter; none: the one the seeds know

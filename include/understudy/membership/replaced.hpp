@@ -15,13 +15,14 @@
 namespace understudy {
 
 /// Returns true if a newer member has taken the place of `who`. A durable node may return under its
-/// id, unless another one runs at its address: then its directory is lost.
+/// id, unless a node with its name runs at its address: then its directory is lost.
 [[nodiscard]] inline bool has_successor(const configuration& in, const member& who) {
   const auto own = std::ranges::find(in.members, who.id, &member::id);
   const auto place = location_in(who.address);
   return std::any_of(own + 1, in.members.end(), [&](const member& newer) {
     return (!who.durable && !who.name.empty() && newer.name == who.name)
-           || (!place.empty() && location_in(newer.address) == place);
+           || (!place.empty() && location_in(newer.address) == place
+               && (!who.durable || newer.name == who.name));
   });
 }
 

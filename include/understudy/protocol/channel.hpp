@@ -34,8 +34,8 @@ class channel {
 public:
   /// With `tls`, nothing is said to whom has no certificate that is believed.
   channel(hello own, security::side which, const connection_options& options,
-          const std::optional<security::tls_context>& tls, instant now)
-      : end_{std::move(own), which, options, now} {
+          const std::optional<security::tls_context>& tls, instant now, start_report starts = {})
+      : end_{std::move(own), which, options, now, std::move(starts)} {
     if (!tls)
       return;
     auto begun = security::tls_session::begin(*tls, which);
@@ -61,6 +61,16 @@ public:
     if (!done && !out.said.end)
       failed_ = out.said.end = std::move(done.error());
   }
+
+  /// See `connection::accept`, `refuse`, `ask` and `answers`.
+  void accept(channel_outbox& out) { end_.accept(out.said); }
+  void refuse(const failure& why) { end_.refuse(why); }
+  [[nodiscard]] std::uint64_t ask() { return end_.ask(); }
+  [[nodiscard]] std::uint64_t answers() const { return end_.answers(); }
+
+  /// Returns the peer's hello, which the peer may not have proved yet.
+  [[nodiscard]] const hello& theirs() const { return end_.theirs(); }
+  [[nodiscard]] std::uint32_t version() const { return end_.version(); }
 
   /// Returns whether it will be written: see `connection::send`.
   bool send(frame what) { return !is_ended() && end_.send(std::move(what)); }

@@ -24,6 +24,7 @@
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/message_codec.hpp>
 #include <understudy/protocol/send_queue.hpp>
+#include <understudy/protocol/start_report.hpp>
 #include <understudy/security/side.hpp>
 
 #include <algorithm>
@@ -40,8 +41,10 @@ namespace understudy::protocol {
 
 /// Requests to the driver, to carry out in this order.
 struct connection_outbox {
+  std::optional<start_report> starts = {}; ///< of the peer; reply with `accept` or `refuse`
   std::optional<hello> introduced = {};    ///< the peer, which has proved what it had to
   std::vector<peer_message> messages = {}; ///< from the peer
+  std::vector<peer_news> news = {};        ///< from the peer
   std::vector<frame> write = {};           ///< the next write; report its progress to `written`
   std::optional<failure> end = {};         ///< close the connection after the write
   std::optional<instant> wake_at = {};
@@ -51,8 +54,9 @@ struct connection_outbox {
 class connection {
 public:
   /// With a key in `options.trust`, `own` needs a new nonce.
-  connection(hello own, security::side which, const connection_options& options, instant now)
-      : options_{options}, introduction_{std::move(own), which, options.trust},
+  connection(hello own, security::side which, const connection_options& options, instant now,
+             start_report starts = {})
+      : options_{options}, introduction_{std::move(own), which, options.trust, std::move(starts)},
         reader_{hello_bytes_max}, queue_{options.queue_bytes_max}, opened_{now}, heard_{now},
         wrote_{now}, probed_{now} {
     queue_.push(introduction_.opening());
@@ -75,6 +79,30 @@ public:
       take(std::move(**next), out);
     }
   }
+
+  /// Accepts the starts of the peer. The connection can carry messages once both peers have done
+  /// so.
+  void accept(connection_outbox& out) {
+    if (ended_)
+      return;
+    queue_.push(introduction_.accept());
+    if (is_introduced())
+      begin_messages(out);
+  }
+
+  /// Refuses the starts of the peer, and closes the connection.
+  void refuse(const failure& why) {
+    if (!ended_)
+      queue_.push(encode_verdict(why));
+    close(why);
+  }
+
+  /// Asks the peer for a sign of life. `answers` has at least the returned value after the reply.
+  [[nodiscard]] std::uint64_t ask() {
+    ping();
+    return pings_;
+  }
+  [[nodiscard]] std::uint64_t answers() const { return pongs_; }
 
   /// Queues a message. Returns false if the message is dropped. Possible reasons are a peer that is
   /// not identified or too old for the message, a closed connection and a full queue.
@@ -105,7 +133,7 @@ public:
       return give_up(listens() ? failure{errc::timed_out, "the peer is silent"} : unread(), out);
     if (listens() && now >= next_ping()) {
       probed_ = now;
-      queue_.push({frame_kind::ping, {}});
+      ping();
     }
   }
 
@@ -140,6 +168,8 @@ public:
   [[nodiscard]] bool listens() const { return !ended_ && !queue_.is_congested(); }
 
   [[nodiscard]] bool is_introduced() const { return introduction_.is_complete(); }
+  /// Returns the hello of the peer. Call this only after the peer has sent it.
+  [[nodiscard]] const hello& theirs() const { return introduction_.theirs(); }
   [[nodiscard]] bool is_ended() const { return ended_; }
   /// Returns the protocol version that both peers use; 0: not agreed yet.
   [[nodiscard]] std::uint32_t version() const { return introduction_.version(); }
@@ -162,18 +192,30 @@ private:
       queue_.push({frame_kind::pong, {}});
       return;
     }
-    if (what.kind == frame_kind::pong)
+    if (what.kind == frame_kind::pong) {
+      ++pongs_;
       return;
+    }
     if (!may_send(introduction_.theirs().role, what.kind))
       return give_up({errc::not_trusted, "the peer's role does not allow " + describe(what)}, out);
     if (version_of(what.kind) > version())
       return give_up({errc::undecodable, "the peer sent " + describe(what) + ", which version "
                                              + std::to_string(version()) + " does not have"},
                      out);
-    auto read = decode(what);
+    if (what.kind == frame_kind::peer_news)
+      return add(decode_peer_news(what), out.news, out);
+    add(decode(what), out.messages, out);
+  }
+
+  template <class T> void add(expected<T> read, std::vector<T>& to, connection_outbox& out) {
     if (!read)
       return give_up(std::move(read.error()), out);
-    out.messages.push_back(std::move(*read));
+    to.push_back(std::move(*read));
+  }
+
+  void ping() {
+    if (queue_.push({frame_kind::ping, {}}))
+      ++pings_;
   }
 
   [[nodiscard]] static std::string describe(const frame& what) {
@@ -186,8 +228,15 @@ private:
       return give_up(std::move(answer.error()), out);
     for (auto& f : *answer)
       queue_.push(std::move(f));
-    if (!is_introduced())
-      return;
+    if (what.kind == frame_kind::start_report)
+      out.starts = *introduction_.undecided();
+    if (is_introduced())
+      begin_messages(out);
+    else if (introduction_.has_proved())
+      reader_.allow(start_report_bytes_max);
+  }
+
+  void begin_messages(connection_outbox& out) {
     reader_.allow(options_.body_bytes_max);
     out.introduced = introduction_.theirs();
   }
@@ -199,6 +248,7 @@ private:
     if (!is_introduced() || bytes_since_ping_ < bytes_between_pings)
       return;
     frames.insert(frames.begin(), frame{frame_kind::ping, {}});
+    ++pings_;
     bytes_since_ping_ = 0;
   }
 
@@ -242,6 +292,8 @@ private:
   instant wrote_;  ///< begin of the last write
   instant probed_; ///< last ping after silence
   std::size_t bytes_since_ping_ = 0;
+  std::uint64_t pings_ = 0;
+  std::uint64_t pongs_ = 0;
   bool is_writing_ = false;
   bool says_goodbye_ = false;
   bool ended_ = false;

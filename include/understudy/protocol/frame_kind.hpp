@@ -23,7 +23,10 @@ enum class frame_kind : std::uint8_t {
   pong = 3,
   goodbye = 4,
   proof = 5,
-  service = 6, ///< since version 3
+  service = 6,      ///< since version 3
+  start_report = 7, ///< these three: since version 4
+  start_verdict = 8,
+  peer_news = 9,
 
   request_vote = 16,
   vote_reply = 17,
@@ -46,12 +49,19 @@ enum class frame_kind : std::uint8_t {
   answers = 34,
   members_request = 35, ///< these two: since version 2
   members_reply = 36,
+
+  founding_report = 40, ///< since version 4
 };
 
 /// The first version that has this kind: on a connection of an older one it is not sent, and who
 /// sends it all the same is at fault.
 [[nodiscard]] constexpr std::uint32_t version_of(frame_kind kind) {
   switch (kind) {
+  case frame_kind::start_report:
+  case frame_kind::start_verdict:
+  case frame_kind::peer_news:
+  case frame_kind::founding_report:
+    return 4;
   case frame_kind::service:
     return 3;
   case frame_kind::members_request:
@@ -66,13 +76,14 @@ namespace detail {
 
 /// In the order of `peer_message`.
 inline constexpr std::array message_kinds{
-    frame_kind::request_vote,   frame_kind::vote_reply,       frame_kind::append_entries,
-    frame_kind::append_reply,   frame_kind::install_snapshot, frame_kind::snapshot_reply,
-    frame_kind::timeout_now,    frame_kind::pull_request,     frame_kind::pull_reply,
-    frame_kind::census_request, frame_kind::census_reply,     frame_kind::enter_request,
-    frame_kind::enter_reply,    frame_kind::seat_request,     frame_kind::presence,
-    frame_kind::order_request,  frame_kind::order_reply,      frame_kind::requests,
-    frame_kind::answers,        frame_kind::members_request,  frame_kind::members_reply,
+    frame_kind::request_vote,    frame_kind::vote_reply,       frame_kind::append_entries,
+    frame_kind::append_reply,    frame_kind::install_snapshot, frame_kind::snapshot_reply,
+    frame_kind::timeout_now,     frame_kind::pull_request,     frame_kind::pull_reply,
+    frame_kind::census_request,  frame_kind::census_reply,     frame_kind::enter_request,
+    frame_kind::enter_reply,     frame_kind::seat_request,     frame_kind::presence,
+    frame_kind::order_request,   frame_kind::order_reply,      frame_kind::requests,
+    frame_kind::answers,         frame_kind::members_request,  frame_kind::members_reply,
+    frame_kind::founding_report,
 };
 static_assert(message_kinds.size() == std::variant_size_v<peer_message>);
 

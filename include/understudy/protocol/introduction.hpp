@@ -13,6 +13,9 @@
 ///                                ◄── proof, service
 /// \endcode
 ///
+/// From version 4 on, two nodes then send a `start_report` and wait for a verdict on it. The driver
+/// makes the verdict, because it knows the earlier starts of the peer (peer_register.hpp).
+///
 /// A proof is HMAC-SHA256(key, which end, its own hello, the other's hello). Both hellos have a
 /// number in them that was never used before, so a proof is good on this one connection; as it says
 /// which end it is of, it can not be given back to whom it came from. An acceptor shows none before
@@ -30,6 +33,7 @@
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/frame_kind.hpp>
 #include <understudy/protocol/hello.hpp>
+#include <understudy/protocol/start_report.hpp>
 #include <understudy/security/certificate_names.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/nonce.hpp>
@@ -84,8 +88,8 @@ namespace detail {
 class introduction {
 public:
   /// `own.keyed` is set here. With a key `own` needs a nonce that was never used before.
-  introduction(hello own, security::side which, trust_options trust)
-      : own_{std::move(own)}, side_{which}, trust_{std::move(trust)} {
+  introduction(hello own, security::side which, trust_options trust, start_report starts = {})
+      : own_{std::move(own)}, side_{which}, trust_{std::move(trust)}, starts_{std::move(starts)} {
     own_.keyed = trust_.key.has_value();
     UNDERSTUDY_ASSERT(!own_.keyed || own_.nonce != security::nonce{},
                       "a connection with a key has a fresh nonce");
@@ -108,13 +112,39 @@ public:
   /// end then, and the peer may receive the text.
   [[nodiscard]] expected<std::vector<frame>> received(const frame& what) {
     UNDERSTUDY_ASSERT(!is_complete(), "an introduction ends once the peer is identified");
-    if (awaits_ == step::hello)
+    switch (awaits_) {
+    case step::hello:
       return meet(what);
-    return awaits_ == step::proof ? check_proof(what) : check_service(what);
+    case step::proof:
+      return check_proof(what);
+    case step::service:
+      return check_service(what);
+    case step::starts:
+      return take_starts(what);
+    default:
+      return take_verdict(what);
+    }
+  }
+
+  /// Returns the peer's starts while the driver has to decide on them; null otherwise.
+  [[nodiscard]] const start_report* undecided() const {
+    return their_starts_ && !is_accepted_ ? &*their_starts_ : nullptr;
+  }
+
+  /// Accepts the peer's starts. Returns the frame that tells the peer.
+  [[nodiscard]] frame accept() {
+    UNDERSTUDY_ASSERT(undecided(), "the starts of a peer are accepted once");
+    is_accepted_ = true;
+    if (awaits_ == step::acceptance)
+      awaits_ = step::nothing;
+    return encode_verdict({});
   }
 
   /// Returns true if the peer is identified, and has proved what it had to.
   [[nodiscard]] bool is_complete() const { return awaits_ == step::nothing; }
+
+  /// Returns true if the peer has proved that it has the cluster's key, if there is one.
+  [[nodiscard]] bool has_proved() const { return awaits_ > step::proof; }
 
   /// Returns true if the peer's hello has arrived, even if the peer has not proved it yet.
   [[nodiscard]] bool has_met() const { return theirs_.has_value(); }
@@ -130,7 +160,7 @@ public:
 
 private:
   /// The frame that has to come next.
-  enum class step : std::uint8_t { hello, proof, service, nothing };
+  enum class step : std::uint8_t { hello, proof, service, starts, verdict, acceptance, nothing };
 
   expected<std::vector<frame>> meet(const frame& first) {
     auto theirs = decode_hello(first);
@@ -199,7 +229,30 @@ private:
     if (!theirs->empty() && !trust_.service.empty() && *theirs != trust_.service)
       return fail(errc::service_mismatch, "the peer belongs to the service '" + *theirs
                                               + "', and this process to '" + trust_.service + "'");
-    awaits_ = step::nothing;
+    awaits_ = compares_starts() ? step::starts : step::nothing;
+    return std::vector<frame>{};
+  }
+
+  [[nodiscard]] bool compares_starts() const {
+    return version_ >= version_of(frame_kind::start_report) && own_.role == peer_role::node
+           && theirs_->role == peer_role::node;
+  }
+
+  expected<std::vector<frame>> take_starts(const frame& what) {
+    auto shown = decode_start_report(what);
+    if (!shown)
+      return tl::unexpected<failure>{std::move(shown.error())};
+    their_starts_ = std::move(*shown);
+    awaits_ = step::verdict;
+    return std::vector<frame>{};
+  }
+
+  expected<std::vector<frame>> take_verdict(const frame& what) {
+    if (auto good = decode_verdict(what); !good)
+      return tl::unexpected<failure>{std::move(good.error())};
+    if (awaits_ != step::verdict)
+      return fail(errc::undecodable, "the peer has sent two verdicts");
+    awaits_ = is_accepted_ ? step::nothing : step::acceptance;
     return std::vector<frame>{};
   }
 
@@ -214,17 +267,22 @@ private:
     }
     if (after_proof() == step::service)
       all.push_back({frame_kind::service, bytes{std::string_view{trust_.service}}});
+    if (compares_starts())
+      all.push_back(encode(starts_));
     return all;
   }
 
   hello own_;
   security::side side_;
   trust_options trust_;
+  start_report starts_;
   frame own_frame_ = {};
   std::optional<std::vector<std::string>> certified_ = {};
   std::optional<hello> theirs_ = {};
   bytes their_body_ = {}; ///< as it came: that is what is signed
   std::uint32_t version_ = 0;
+  std::optional<start_report> their_starts_ = {};
+  bool is_accepted_ = false;
   step awaits_ = step::hello;
 };
 

@@ -47,21 +47,8 @@ public:
     return found == members_.end() ? nullptr : &found->second;
   }
 
-  /// Returns true if another member runs where `whom` is called. `connected` has the ids of all
-  /// that there is a connection to.
-  ///
-  /// The other member would take a call for `whom` for a newer connection of this node, and close
-  /// the one that it has.
-  template <class Connected>
-  [[nodiscard]] bool is_replaced(const endpoint& whom, const Connected& connected) const {
-    return whom.who && std::ranges::any_of(members_, [&](const auto& m) {
-             const auto& at = m.second.where;
-             return at && m.first != whom.who && at->host == whom.host && at->port == whom.port
-                    && connected.contains(m.first);
-           });
-  }
-
-  /// Checks a peer that has introduced itself to `own`. If it fails, the connection has to end.
+  /// Checks a peer that has introduced itself to `own`. If it fails, the connection has to end. The
+  /// last check is that of the cluster, with `cluster_mismatch`.
   ///
   /// A peer that introduces itself as a member receives what is sent to that member. So it must be
   /// a node, and have the member's name: its certificate is checked against the name.
@@ -69,6 +56,12 @@ public:
   /// A node of an older build does not send the name of its service, and could run any. It is
   /// admitted only while the roster has members of such builds.
   [[nodiscard]] expected<void> check(const hello& theirs, const hello& own) const {
+    const auto good = check_member(theirs, own);
+    return good ? check_cluster(own.cluster, theirs.cluster) : good;
+  }
+
+private:
+  [[nodiscard]] expected<void> check_member(const hello& theirs, const hello& own) const {
     const bool is_node = theirs.role == peer_role::node;
     const auto* known = find(theirs.id);
     if (!known) {
@@ -86,7 +79,6 @@ public:
     return {};
   }
 
-private:
   std::map<member_id, known_member> members_;
   bool has_old_builds_ = false; ///< a member does not send the name of its service
 };

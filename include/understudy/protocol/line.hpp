@@ -5,6 +5,8 @@
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/channel.hpp>
 #include <understudy/protocol/endpoint.hpp>
+#include <understudy/protocol/peer_register.hpp>
+#include <understudy/protocol/start_report.hpp>
 
 #include <optional>
 #include <string>
@@ -18,7 +20,20 @@ struct line {
   instant since;
   member_id peer = {};
   bool listens = true;
+  bool is_probe = false;                   ///< see `dial_plan::probe`
+  std::optional<start_report> starts = {}; ///< of the peer, if both peers compare them
+  peer_register::reader told = {};         ///< what the peer has received of the register
 };
+
+/// Returns true if `older` stays and `newer` is closed, of two connections to one peer. If two
+/// processes connect to each other at the same time, both keep the connection that the smaller id
+/// has opened. Otherwise the newer connection stays, because the peer would not have replaced a
+/// working one. Two connections that both began after `recent` can have crossed.
+[[nodiscard]] inline bool outlives(const line& older, const line& newer, bool is_smaller,
+                                   instant recent) {
+  return older.since > recent && older.dialed.has_value() != newer.dialed.has_value()
+         && older.dialed.has_value() == is_smaller;
+}
 
 /// Returns a human-readable name of the peer.
 [[nodiscard]] inline std::string describe(const line& l) {

@@ -208,6 +208,10 @@ template <class Archive> void serialize(Archive& archive, enter_reply& m) {
   archive(m.code, m.detail, m.roster, m.leader, m.leader_address);
   detail::known_error(archive, m.code);
 }
+template <class Archive> void serialize(Archive& archive, founding_report& m) {
+  archive(m.expect, m.seen, m.self, m.claims, m.vote, m.stored, m.first);
+  detail::known_standing(archive, m.self);
+}
 template <class Archive> void serialize(Archive& archive, seat_request& m) {
   archive(m.last);
 }

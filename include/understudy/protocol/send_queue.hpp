@@ -29,6 +29,8 @@ enum class when_full : std::uint8_t { drop, keep };
   case frame_kind::goodbye:
   case frame_kind::proof:
   case frame_kind::service:
+  case frame_kind::start_report:
+  case frame_kind::start_verdict:
   case frame_kind::answers:
   case frame_kind::order_reply:
     return when_full::keep;

@@ -6,6 +6,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/protocol/dial_plan.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame.hpp>
 
@@ -43,11 +44,13 @@ struct switchboard_outbox {
   std::vector<member_id> introduced = {};                 ///< there is a connection to these now
   std::vector<arrival> messages = {};
   std::vector<peer_lost> lost = {};
-  std::vector<endpoint> dial = {}; ///< then `dialed` or `unreachable`
+  std::vector<dial_plan::call> dial = {}; ///< then `dialed` or `unreachable` with `call::to`
   std::vector<writing> write = {};
   std::vector<attention> listen = {}; ///< whether to read from it
   std::vector<line_id> close = {};    ///< when all of it is written; not spoken of any more
+  std::vector<peer_reached> reached = {};
   std::vector<std::string> complaints = {};
+  std::optional<failure> disowned = {}; ///< other members refuse this node for good: stop it
   std::optional<instant> wake_at = {};
 };
 

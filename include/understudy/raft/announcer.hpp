@@ -23,7 +23,7 @@ public:
            || view.campaigning != last_.campaigning || view.term_committed != last_.term_committed
            || view.committed.index != last_.committed.index
            || view.newest.index != last_.newest.index || view.copies != last_.copies
-           || view.unfit != last_.unfit;
+           || view.unfit != last_.unfit || view.founding != last_.founding;
   }
 
   void announce(core_view view, outbox& out) {

@@ -4,10 +4,9 @@
 /// \file
 /// The raft core: one node's part in the group, as a pure component.
 ///
-/// Messages and the time go in, an outbox comes out. What each role does stands in its own header
-/// (following.hpp, campaigning.hpp, leading.hpp), how one becomes another in roles.hpp, who gets a
-/// vote in voting.hpp, who counts in quorum.hpp; this one finds the role that a message is for. The
-/// core alone writes the log: what a listener pulls goes through it, as does what a leader sends.
+/// It finds the role that a message is for: following.hpp, campaigning.hpp or leading.hpp. The
+/// rules for role changes are in roles.hpp, for votes in voting.hpp, and for majorities in
+/// quorum.hpp. Only the core writes the log, also on listeners.
 ///
 /// Sections (§) are of the Raft paper (Ongaro and Ousterhout 2014) unless the thesis is named.
 
@@ -15,6 +14,7 @@
 #include <understudy/raft/announcer.hpp>
 #include <understudy/raft/compaction.hpp>
 #include <understudy/raft/core_state.hpp>
+#include <understudy/raft/first_entries.hpp>
 #include <understudy/raft/leader_sight.hpp>
 #include <understudy/raft/pull_desk.hpp>
 #include <understudy/raft/pull_intake.hpp>
@@ -34,11 +34,12 @@ class raft_core {
 public:
   using peer_messages = type_list<request_vote, vote_reply, append_entries, append_reply,
                                   install_snapshot, snapshot_reply, timeout_now, pull_request>;
-  using notices = type_list<store_written, store_failed, applied_through, snapshot_taken,
-                            snapshot_staged, machine_failed, pulled_entries, pulled_chunk,
-                            pulled_divergence, leader_hint, found_cluster, entered_cluster,
-                            track_members, change_roster, change_voters, transfer_leadership,
-                            propose, read_request, peer_lost, order_snapshot, lead_alone>;
+  using notices
+      = type_list<store_written, store_failed, applied_through, snapshot_taken, snapshot_staged,
+                  machine_failed, pulled_entries, pulled_chunk, pulled_divergence, leader_hint,
+                  found_cluster, entered_cluster, track_members, change_roster, change_voters,
+                  transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
+                  found_together>;
 
   /// `seed` decides the jitter of timeouts, and nothing else. `found`: what the store kept of an
   /// earlier life of `self`; it must be without gaps.
@@ -143,21 +144,15 @@ public:
 
   // -- founding and membership --------------------------------------------------------------
 
-  /// Writes the first configuration, with this node as the only voter, and leads (S8).
   void on(found_cluster& m, instant now, outbox& out) {
-    UNDERSTUDY_ASSERT(state_.log.last() == log_position{},
-                      "a node founds a cluster on an empty log");
-    state_.raise_term(state_.term().next());
-    state_.give_vote(state_.self);
-    state_.entered = log_index{1};
-    state_.append({.index = log_index{1},
-                   .term = state_.term(),
-                   .stamp = {},
-                   .what = share(configuration_ptr{std::make_shared<configuration>(m.first)})});
-    UNDERSTUDY_ASSERT(state_.is_voter(), "a founder votes in its new cluster");
-    state_.next = become_leader{};
+    found_alone(m, state_);
     take_role(now, out);
     out.tell(node_event{.what = node_event::kind::founded, .who = state_.self});
+  }
+
+  void on(found_together& m, instant now, outbox& out) {
+    take_step(m, state_, out);
+    take_role(now, out);
   }
 
   void on(entered_cluster& m, instant, outbox&) { state_.entered = m.entered; }
@@ -267,7 +262,6 @@ public:
   }
 
   // -- for drivers, tests and status --------------------------------------------------------
-
   [[nodiscard]] const raft_log& log() const { return state_.log; }
   [[nodiscard]] ballot vote() const { return state_.vote(); }
   [[nodiscard]] log_index commit() const { return state_.commit(); }
@@ -369,6 +363,8 @@ private:
             .campaigning = campaigning_now(),
             .term_committed = leader && leader->term_committed(state_),
             .unfit = state_.machine_failed,
+            .confirmed = state_.confirmed(),
+            .led_from = leader ? leader->first_index() : log_index{},
             .last = state_.log.last(),
             .commit = state_.commit(),
             .applied = state_.applied,
@@ -376,7 +372,8 @@ private:
             .committed = state_.committed(),
             .newest = state_.newest(),
             .peers = {},
-            .copies = copies_};
+            .copies = copies_,
+            .founding = view_founding(state_)};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {

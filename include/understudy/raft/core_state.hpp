@@ -9,6 +9,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/raft/abstention.hpp>
 #include <understudy/raft/durability.hpp>
 #include <understudy/raft/log.hpp>
@@ -78,8 +79,9 @@ public:
   bool half_installed = false;           ///< a snapshot has arrived in part
   bool machine_failed = false;           ///< it can not apply, so it should not lead
   std::string why_stopped;               ///< what made it fail
-  bool removed = false;          ///< a committed configuration has left this node out for good
-  bool may_lead_alone = true;    ///< a group in which it has the only vote
+  bool removed = false;       ///< a committed configuration has left this node out for good
+  bool may_lead_alone = true; ///< a group in which it has the only vote
+  bool may_start = false;     ///< all founders have stored the first configuration: see `can_found`
   std::optional<next_role> next; ///< asked for by the handler that runs now
   generation streams;            ///< numbers every life of a peer's stream, in every leadership
   generation rounds;             ///< numbers every round of reads, in every leadership
@@ -100,7 +102,7 @@ public:
       log.append(e);
     ballot_ = found.vote;
     if (ballot_ != ballot{} || log.last() != log_position{})
-      durable.recovered(log.last().index);
+      durable.recovered(log.last().index, ballot_);
     raise_term(log.last().term);
     if (const auto own = find_own_record(found, self))
       entered = own->self.entered;
@@ -139,6 +141,15 @@ public:
   [[nodiscard]] term_number term() const { return ballot_.term; }
   [[nodiscard]] const ballot& vote() const { return ballot_; }
   [[nodiscard]] log_index commit() const { return commit_; }
+
+  /// Returns everything durable that other nodes may count on. Of a node without a vote these are
+  /// no entries.
+  [[nodiscard]] confirmed_state confirmed() const {
+    const auto last = durable.durable();
+    const auto vote = durable.durable_vote();
+    const bool is_counted = holds_seat() && log.term_at(last) == vote.term;
+    return {vote, is_counted ? last : log_index{}};
+  }
   [[nodiscard]] log_index handed() const { return handed_; }
 
   /// The configuration in force: the newest in the log, committed or not (thesis §4.1).
@@ -184,6 +195,13 @@ public:
     return refused_with == log.last() && log.last().index > commit();
   }
 
+  /// Returns true if a founder may still change the first entries of this log: no leader has
+  /// appended an entry yet.
+  [[nodiscard]] bool can_found() const {
+    return commit_ == log_index{}
+           && (log.last() == log_position{} || is_first_only(newest(), log.last().index));
+  }
+
   /// Whether this node may stand for election. A change that takes its vote away may yet be undone
   /// as long as it is not known to be committed, and until then only this node may have the log
   /// that wins (§4.2.2 of the thesis, E12). For the same reason a node whose machine has failed may
@@ -191,7 +209,8 @@ public:
   /// acts on none of them (B5).
   [[nodiscard]] bool may_campaign() const {
     return (holds_seat() || is_understudy() || has_unfinished() || is_in_the_way())
-           && log.last().index >= entered && !removed && (may_lead_alone || !votes_alone());
+           && log.last().index >= entered && !removed && (may_lead_alone || !votes_alone())
+           && (may_start || !can_found());
   }
 
   /// How long this node still votes for nobody, itself included, for the sake of a leader that may

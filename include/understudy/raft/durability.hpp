@@ -53,8 +53,9 @@ public:
   /// The log came back from the store, up to `last`. How much of it was synced nobody knows: a
   /// process that was killed leaves what only the system's memory has. So all of it counts as
   /// written and not as durable, until the store has synced once more.
-  void recovered(log_index last) {
+  void recovered(log_index last, ballot vote) {
     pending_last_ = last;
+    newest_vote_ = vote;
     if (volatile_)
       durable_ = last;
     else
@@ -67,7 +68,7 @@ public:
     if (volatile_)
       return;
     open();
-    pending_.vote = vote;
+    pending_.vote = newest_vote_ = vote;
   }
 
   void appended(const entry& what) {
@@ -124,6 +125,9 @@ public:
   /// All entries up to here are durable, as the log has them now.
   [[nodiscard]] log_index durable() const { return durable_; }
 
+  /// The newest ballot that is durable.
+  [[nodiscard]] const ballot& durable_vote() const { return durable_vote_; }
+
   /// What may be acknowledged while other things wait. Until a snapshot that has taken the log's
   /// place is stored, what is stored below it may be another log: that is of no use to anybody.
   [[nodiscard]] log_index acknowledged() const {
@@ -174,7 +178,7 @@ public:
     if (in_flight_.empty())
       waits_since_ = now;
     pending_.write = ++newest_;
-    in_flight_.push_back({newest_, pending_last_});
+    in_flight_.push_back({newest_, pending_last_, newest_vote_});
     out.tell(std::exchange(pending_, {}));
   }
 
@@ -186,6 +190,9 @@ public:
     ballots_ = std::max({ballots_, confirmed_, what.ballots});
     full_ = ballots_ > confirmed_;
     left_out_ = what.left_out;
+    for (const auto& w : in_flight_)
+      if (w.write <= ballots_)
+        durable_vote_ = w.vote;
     while (!in_flight_.empty() && in_flight_.front().write <= confirmed_) {
       durable_ = std::max(durable_, in_flight_.front().last);
       in_flight_.pop_front();
@@ -204,6 +211,7 @@ private:
   struct write_in_flight {
     generation write;
     log_index last; ///< the end of the log that this write makes durable
+    ballot vote;
   };
   struct held_letter {
     generation write;
@@ -236,6 +244,8 @@ private:
   store_write pending_;
   log_index pending_last_;
   log_index durable_;
+  ballot newest_vote_;
+  ballot durable_vote_;
   std::deque<write_in_flight> in_flight_;
   std::deque<held_letter> held_;
 };

@@ -189,6 +189,9 @@ public:
     return state.commit() >= first_index_;
   }
 
+  /// The first entry of the own term.
+  [[nodiscard]] log_index first_index() const { return first_index_; }
+
   /// Whether reads are answered without a round at the moment.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
     return lease_.holds(state, replication_, reads_, now);

@@ -200,6 +200,17 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   return next;
 }
 
+[[nodiscard]] inline expected<configuration> changed(configuration next, const move_member& what,
+                                                     log_index) {
+  auto who = subject(next, what.who);
+  if (!who)
+    return tl::unexpected{who.error()};
+  (*who)->address = what.address;
+  if (auto good = acceptable_member(**who); !good)
+    return tl::unexpected{good.error()};
+  return next;
+}
+
 [[nodiscard]] inline expected<configuration> changed(configuration next, const set_rules& what,
                                                      log_index) {
   if (auto good = validate(what.rules); !good)

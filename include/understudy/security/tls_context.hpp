@@ -8,6 +8,7 @@
 /// each connection proves that the peer has its key.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/security/certificate_names.hpp>
 #include <understudy/security/openssl.hpp>
 #include <understudy/security/secret_file.hpp>
 #include <understudy/security/side.hpp>
@@ -167,6 +168,9 @@ public:
     const detail::clean_errors scope;
     return detail::complaint_about_use(own(), side::acceptor);
   }
+
+  /// Returns the names in the certificate.
+  [[nodiscard]] std::vector<std::string> names() const { return names_of(own()); }
 
   /// Returns true if the certificate has expired.
   [[nodiscard]] bool has_expired() const {

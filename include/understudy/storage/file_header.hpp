@@ -28,6 +28,7 @@
 /// - snapshot: index, term, log time in nanoseconds, index of the configuration, size and digest of
 ///   the image, 1 if the log in the same directory has the entry at that index
 /// - synced mark: sequence of the segment, offset and chain digest of what is synced, last index
+/// - start: position in the list, random number, and the term, vote and last index that it found
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
@@ -56,6 +57,7 @@ enum class file_kind : std::uint32_t {
   segment = 2,
   snapshot = 3,
   synced_mark = 4,
+  start = 5,
 };
 
 /// The owner of a file.

@@ -12,6 +12,8 @@
 /// | `synced` | the position up to which the log was synced last (synced_mark.hpp) |
 /// | `retired` | the next start moves the node's files to `aside-N/` (aside.hpp) |
 /// | `aside-0/service` | the service that the directory belongs to (service_mark.hpp) |
+/// | `aside-0/starts` | the starts of the node's process (start_file.hpp) |
+/// | `aside-0/peers` | what the node knows of other members' starts (peer_file.hpp) |
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
 ///

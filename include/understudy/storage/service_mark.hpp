@@ -23,6 +23,16 @@ namespace understudy::storage {
 inline constexpr std::string_view service_directory = "aside-0";
 inline constexpr std::string_view service_file = "aside-0/service";
 
+/// Makes `aside-0/` if it does not exist.
+[[nodiscard]] inline expected<void> make_side_directory(directory& in) {
+  const auto names = in.list();
+  if (!names)
+    return tl::unexpected<failure>{names.error()};
+  if (std::ranges::find(*names, std::string{service_directory} + "/") != names->end())
+    return {};
+  return in.make_subdirectory(service_directory);
+}
+
 /// Returns the service that `in` belongs to; none if no node has marked it yet.
 [[nodiscard]] inline std::optional<std::string> service_in(directory& in) {
   const auto opened = in.open(service_file);
@@ -51,13 +61,8 @@ inline constexpr std::string_view service_file = "aside-0/service";
 [[nodiscard]] inline expected<void> mark_service(directory& in, const std::string& service) {
   if (service.empty() || service_in(in))
     return {};
-  const auto names = in.list();
-  if (!names)
-    return tl::unexpected<failure>{names.error()};
   const auto write = [&](file& into) { return into.write(0, std::as_bytes(std::span{service})); };
-  auto done = std::ranges::find(*names, std::string{service_directory} + "/") == names->end()
-                  ? in.make_subdirectory(service_directory)
-                  : expected<void>{};
+  auto done = make_side_directory(in);
   if (done)
     if (auto made = make_file(in, service_file, write); !made)
       done = tl::unexpected<failure>{made.error()};

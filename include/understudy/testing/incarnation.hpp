@@ -2,6 +2,8 @@
 #pragma once
 
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/core/ids.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/testing/file_disk.hpp>
@@ -14,8 +16,32 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string>
 
 namespace understudy::testing {
+
+/// What one start of a node is told, beyond what all are.
+struct start_order {
+  bool found = false;
+  std::uint32_t expect = 0; ///< as in `monitor_options`
+  std::optional<own_record> returning = {};
+  cluster_id cluster = {}; ///< the only one to enter; none: any
+  std::vector<member_id> contacts = {};
+};
+
+/// Returns an address that does not change with the process of a node.
+[[nodiscard]] inline member_id address_of(const std::string& name) {
+  return {digest_of(std::as_bytes(std::span{name})) | 1};
+}
+
+/// Returns the order for each of several nodes that found a cluster together.
+[[nodiscard]] inline start_order expected_with(const std::vector<std::string>& names) {
+  start_order how{.expect = static_cast<std::uint32_t>(names.size())};
+  for (const auto& name : names)
+    how.contacts.push_back(address_of(name));
+  return how;
+}
 
 /// What outlives the process of a node: who it is, and its disk. Several processes may come and go
 /// under one id, one after the other, as long as the disk is there.
@@ -23,6 +49,8 @@ struct incarnation {
   member self = {};
   std::shared_ptr<node_disk> disk = std::make_shared<simulated_disk>();
   std::optional<own_record> returns_as = {}; ///< once its process has ended
+
+  start_order order = {}; ///< of its first process
 
   bool retired = false;  ///< its id is over, and its log the head start of the next one
   bool on_files = false; ///< it keeps its log in a durable store
@@ -39,6 +67,19 @@ struct incarnation {
   /// Whether another process could take up where this one is, if it ended now.
   [[nodiscard]] bool keeps_log() const {
     return self.durable && find_own_record(disk->certain(), self.id);
+  }
+
+  /// Returns the order for the next process, which asks `nodes`. A node that founds its cluster
+  /// with others has only their addresses until there is a cluster.
+  [[nodiscard]] start_order next_order(std::vector<member_id> nodes, bool has_cluster) {
+    start_order next{.expect = order.expect,
+                     .returning = std::exchange(returns_as, std::nullopt),
+                     .contacts = order.contacts};
+    if (order.expect == 0)
+      next.contacts = std::move(nodes);
+    else if (has_cluster)
+      next.contacts.insert(next.contacts.end(), nodes.begin(), nodes.end());
+    return next;
   }
 
   /// The process ended.

@@ -93,7 +93,7 @@ public:
   /// The history of a cluster.
   [[nodiscard]] const history& past(cluster_id of) const { return homes_.at(of).past; }
 
-  /// All clusters that were seen, in the order in which they were.
+  /// All clusters that have committed an entry, in that order.
   [[nodiscard]] const std::vector<cluster_id>& clusters() const { return clusters_; }
 
   [[nodiscard]] const seen_counters& counters() const { return counters_; }
@@ -138,10 +138,7 @@ private:
     if (n.cluster && n.cluster != cluster)
       throw invariant_violated{"I10", o.id, "the node changed to another cluster"};
     n.cluster = cluster;
-    const auto [home, is_new] = homes_.try_emplace(cluster);
-    if (is_new)
-      clusters_.push_back(cluster);
-    return home->second;
+    return homes_[cluster];
   }
 
   /// Keeps the configuration in force for the next look.
@@ -320,6 +317,8 @@ private:
   void extend(const node_record& n, const observation& o, cluster_record& home) {
     auto& past = home.past;
     const auto first = past.committed_through().next();
+    if (first == log_index{1})
+      clusters_.push_back(n.cluster);
     if (first.value > 1 && n.log.chain(first.previous()) != past.committed_chain(first.previous()))
       throw invariant_violated{"I5", o.id,
                                "the log differs from the committed one at entry "

@@ -107,6 +107,11 @@ struct peer_summaries {
   summary operator()(const members_reply& m) const {
     return {"members_reply", {"index", "members"}, {m.index.value, m.members.size()}};
   }
+  summary operator()(const founding_report& m) const {
+    return {"founding_report",
+            {"term", "claims", "stored", "seen"},
+            {m.vote.term.value, m.claims ? 1u : 0u, m.stored.value, m.seen}};
+  }
 };
 
 /// The names alone, in the order of `sibling_message`.
@@ -124,7 +129,7 @@ inline constexpr std::array<std::string_view, std::variant_size_v<sibling_messag
     "local_order",      "order_snapshot",    "order_done",          "leave_cluster",
     "leave_ended",      "sent_away",         "drain_calls",         "calls_drained",
     "members_heard",    "seed_places",       "cluster_met",         "lead_alone",
-    "seed_refused"};
+    "seed_refused",     "peer_reached",      "found_together"};
 
 } // namespace detail
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/testing/history.hpp>
 #include <understudy/testing/log_mirror.hpp>
 #include <understudy/testing/node_rules.hpp>
@@ -32,9 +33,10 @@ struct node_record {
   std::optional<promise> promised = {}; ///< by an earlier process of this node
   log_index kept = {};     ///< stored before, and still to be had, though this process may not know
   log_index replaced = {}; ///< a snapshot took the place of another history's log up to here
-  log_index reached = {};  ///< where the logs of its earlier processes ended, synced or not
-  term_number led = {};    ///< the newest term in which it led
-  log_index led_from = {}; ///< the first entry of that term
+  confirmed_state confirmed = {}; ///< by all its processes
+  log_index reached = {};         ///< where the logs of its earlier processes ended, synced or not
+  term_number led = {};           ///< the newest term in which it led
+  log_index led_from = {};        ///< the first entry of that term
   std::map<member_id, believed_place> peers = {}; ///< in that term
   std::uint64_t looks = 0;
 
@@ -53,6 +55,7 @@ struct node_record {
     const bool moves = o.log.base() != log.base();
     const auto chain = moves ? log.chain(stored) : std::nullopt; // only a snapshot asks for it
     const auto change = log.look(o.id, o.log, past);
+    confirmed = both(confirmed, o.confirmed);
     if (promised) // nothing has changed, it has come back
       return change;
     if (change.installed) {
@@ -76,9 +79,9 @@ struct node_record {
   void returned(const history& past) {
     const auto through = owed();
     if (const auto known = log.chain(through))
-      promised = {through, *known};
+      promised = {through, *known, confirmed};
     else // a snapshot that is not stored yet has taken its place
-      promised = {through, past.committed_chain(through)};
+      promised = {through, past.committed_chain(through), confirmed};
     kept = through;
     reached = std::max(reached, log.last().index);
     replaced = {};

@@ -62,6 +62,7 @@ struct node_state {
 struct promise {
   log_index through = {};
   std::uint64_t chain = 0; ///< of its log up to there
+  confirmed_state confirmed = {};
 };
 
 /// I9: when the node comes back, what was stored is still there. Its ballot is compared as that of
@@ -71,6 +72,10 @@ inline void check_promise(const promise& made, const log_mirror& now, const obse
     throw invariant_violated{"I9", o.id,
                              "the restarted node lacks the stored entry "
                                  + std::to_string(made.through.value) + ", or has another one"};
+  if (!includes(state_at(o.vote, o.log.last()), made.confirmed))
+    throw invariant_violated{"I9", o.id,
+                             "other nodes would take the directory of the restarted node for an "
+                             "old copy"};
 }
 
 /// I1b: term and vote never go back.

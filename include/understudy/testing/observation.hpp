@@ -11,6 +11,7 @@
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/raft/options.hpp>
 #include <understudy/raft/progress.hpp>
 
@@ -93,6 +94,7 @@ struct observation {
   seen_configuration newest = {};
   seen_configuration committed = {};
   std::optional<stored_state> stored = {};              ///< none: the node has no store
+  confirmed_state confirmed = {};                       ///< what other nodes may count on
   std::optional<std::uint64_t> applied_digest = {};     ///< of the state at `applied`
   const snapshot* image = nullptr;                      ///< the newest snapshot of its state
   const std::map<member_id, progress>* peers = nullptr; ///< what a leader knows of the others

@@ -10,6 +10,7 @@
 #include <understudy/testing/fault_kinds.hpp>
 #include <understudy/testing/hand_counters.hpp>
 #include <understudy/testing/random.hpp>
+#include <understudy/testing/random_founding.hpp>
 #include <understudy/testing/random_links.hpp>
 #include <understudy/testing/random_operator.hpp>
 #include <understudy/testing/random_updates.hpp>
@@ -48,10 +49,15 @@ public:
   random_faults(const random_faults&) = delete;
   random_faults& operator=(const random_faults&) = delete;
 
-  /// Starts the first node.
+  /// Starts the nodes that found the cluster. Returns after that.
   void begin() {
-    run_.found("n1");
-    started_ = 1;
+    started_ = std::max<std::size_t>(std::min(plan_.together, plan_.nodes), 1);
+    if (started_ == 1)
+      run_.found("n1");
+    else
+      random_founding{run_, dice_.random().fork("founding")}.found(started_);
+    for (const auto id : run_.nodes())
+      contacts_[id] = run_.nodes();
   }
 
   /// One more thing happens, or one more node enters.

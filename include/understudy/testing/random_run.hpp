@@ -40,6 +40,7 @@ public:
 
   run_summary execute() {
     faults_.begin();
+    plan_.trouble += run_.now() - instant{}; // begins when there is a cluster
     load_.begin();
     live_in_trouble();
     calm_down();

@@ -27,6 +27,7 @@ struct run_plan {
   std::uint64_t seed = 0;
   simulation_options options = {};
   std::size_t nodes = 3;        ///< how many enter, the founder among them
+  std::size_t together = 0;     ///< how many of them found the cluster; 0: the first one alone
   std::size_t callers = 2;      ///< clients, and nodes that call themselves
   interval trouble{0};          ///< how long faults go on
   interval pause_max{0};        ///< between two faults
@@ -51,7 +52,8 @@ struct run_plan {
              + "ms";
     };
     const auto& core = options.core;
-    return "seed " + std::to_string(seed) + ": " + std::to_string(nodes) + " nodes, max_voters "
+    return "seed " + std::to_string(seed) + ": " + std::to_string(nodes) + " nodes"
+           + (together == 0 ? "" : ", " + std::to_string(together) + " founders") + ", max_voters "
            + std::to_string(options.rules.max_voters) + ", " + std::to_string(callers)
            + " callers, heartbeat " + ms(core.heartbeat) + ", election "
            + ms(core.election_timeout_min) + "-" + ms(core.election_timeout_max) + ", delay up to "
@@ -194,6 +196,12 @@ inline void draw_updates(run_plan& plan, random_stream random) {
     plan.faults[fault::update] = random.between(1u, 4u);
 }
 
+/// Some clusters are founded by several nodes together.
+inline void draw_founders(run_plan& plan, random_stream random) {
+  if (plan.nodes > 1 && random.chance(0.25))
+    plan.together = random.between<std::size_t>(2, std::min<std::size_t>(plan.nodes, 6));
+}
+
 /// What is tried once all faults are over. It takes its time, so not every run tries it all.
 inline void draw_rest(run_plan& plan, random_stream random) {
   plan.calm = random.chance(0.25) ? 100 : 20;
@@ -235,6 +243,7 @@ inline void draw_rest(run_plan& plan, random_stream random) {
   detail::draw_rest(plan, random.fork("rest"));
   detail::draw_lease(plan, random.fork("lease"));
   detail::draw_updates(plan, random.fork("updates"));
+  detail::draw_founders(plan, random.fork("founders"));
   return plan;
 }
 

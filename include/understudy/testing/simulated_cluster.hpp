@@ -68,12 +68,18 @@ public:
 
   /// Starts a node that founds a cluster.
   member_id found(const std::string& name, std::vector<member_id> contacts = {}) {
-    return start(name, true, std::move(contacts));
+    return start(name, {.found = true, .contacts = std::move(contacts)});
+  }
+
+  /// Starts a node that founds a cluster together with the others of `names`. It has the addresses
+  /// of all of them as its contacts, also when it starts again.
+  member_id expect(const std::string& name, const std::vector<std::string>& names) {
+    return start(name, expected_with(names));
   }
 
   /// Starts a node that enters the cluster of `contacts`; of all nodes that run if none are given.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {}) {
-    return start(name, false, contacts.empty() ? nodes() : std::move(contacts));
+    return start(name, {.contacts = contacts.empty() ? nodes() : std::move(contacts)});
   }
 
   /// Starts a caller outside the cluster. It is told of every node that starts later, unless it
@@ -102,12 +108,12 @@ public:
     if (party_of(node).alive)
       crash(node);
     auto& own = lives_.at(node);
-    const auto before = std::exchange(own.returns_as, std::nullopt);
-    if (!before)
-      return start(names_.plain(node), false, nodes(), &own);
+    auto how = own.next_order(nodes(), !rules_.clusters().empty());
+    if (!how.returning)
+      return start(names_.plain(node), std::move(how), &own);
     ++counters_.returns;
     rules_.returned(node);
-    return launch(own, {.returning = before, .contacts = nodes()});
+    return launch(own, std::move(how));
   }
 
   /// A node that does not run loses its disk: it comes back as a new incarnation.
@@ -340,18 +346,17 @@ private:
     return *p;
   }
 
-  member_id start(const std::string& name, bool founds, std::vector<member_id> contacts,
-                  const incarnation* before = nullptr) {
+  member_id start(const std::string& name, start_order how, const incarnation* before = nullptr) {
     const auto id = names_.add(name, random_);
     auto& own = lives_[id];
     own.self = {.id = id, .name = name, .address = name, .start = random_.next()};
     own.self.durable = random_.chance(options_.durable);
-    cluster_id cluster;
+    own.order = before ? before->order : how;
     guarded([&] {
       own.use_files(options_.segment_bytes);
-      cluster = before ? own.take_over(*before) : cluster_id{};
+      how.cluster = before ? own.take_over(*before) : cluster_id{};
     });
-    return launch(own, {.found = founds, .cluster = cluster, .contacts = std::move(contacts)});
+    return launch(own, std::move(how));
   }
 
   member_id launch(incarnation& own, start_order how) {
@@ -363,10 +368,21 @@ private:
       auto host = make_node(options_, own, std::move(how), std::move(machine), random_);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
+    introduce(own);
     for (const auto& p : base::parties())
       if (auto* c = p->as<client_host>(); c && !options_.client.follow_members)
         c->get<client>().update_nodes(nodes());
     return id;
+  }
+
+  /// Nodes that found a cluster together learn who answers at their addresses.
+  void introduce(const incarnation& own) {
+    base::answer_at(address_of(own.self.name), own.self.id);
+    for (const auto id : nodes())
+      if (const auto& other = lives_.at(id); own.order.expect > 0 && other.order.expect > 0) {
+        tell(id, seed_met{address_of(own.self.name), own.self.id});
+        tell(own.self.id, seed_met{address_of(other.self.name), id});
+      }
   }
 
   simulation_options options_;

@@ -37,14 +37,6 @@ namespace understudy::testing {
 using node_host
     = host<raft_core, log_writer<disk_store>, replica, puller, monitor, forwarder, snapshot_writer>;
 
-/// What one start of a node is told, beyond what all are.
-struct start_order {
-  bool found = false;
-  std::optional<own_record> returning = {};
-  cluster_id cluster = {}; ///< the only one to enter; none: any
-  std::vector<member_id> contacts = {};
-};
-
 /// A node that has just been started, for the first time or again.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
                                          start_order how, std::unique_ptr<machine_port> machine,
@@ -57,6 +49,7 @@ struct start_order {
   membership.self = own.self;
   membership.rules = options.rules;
   membership.found = how.found;
+  membership.expect = how.expect;
   membership.cluster = how.cluster;
   membership.returning = std::move(how.returning);
   membership.contacts = std::move(how.contacts);
@@ -113,6 +106,7 @@ using client_host = host<client>;
                 .lease_reads = core.state().counts.lease_reads,
                 .newest = seen(core.newest()),
                 .committed = seen(core.committed()),
+                .confirmed = core.state().confirmed(),
                 .image = core.image().get(),
                 .peers = core.leads() ? &core.leadership()->peers() : nullptr,
                 .limits = &core.state().options,

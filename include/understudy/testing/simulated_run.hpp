@@ -44,6 +44,8 @@ public:
 
   /// Starts a node that founds a cluster.
   member_id found(const std::string& name, std::vector<member_id> contacts = {});
+  /// Starts a node that founds a cluster together with the others of `names`.
+  member_id expect(const std::string& name, const std::vector<std::string>& names);
   /// Starts a node that enters the cluster of `contacts`; of all nodes that run if none are given.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {});
   /// Starts a caller outside the cluster.

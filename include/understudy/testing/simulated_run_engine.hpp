@@ -29,6 +29,11 @@ UNDERSTUDY_SEAM member_id simulated_run::found(const std::string& name,
   return all_->found(name, std::move(contacts));
 }
 
+UNDERSTUDY_SEAM member_id simulated_run::expect(const std::string& name,
+                                                const std::vector<std::string>& names) {
+  return all_->expect(name, names);
+}
+
 UNDERSTUDY_SEAM member_id simulated_run::enter(const std::string& name,
                                                std::vector<member_id> contacts) {
   return all_->enter(name, std::move(contacts));

@@ -164,6 +164,9 @@ public:
     timeline_.add(now() + after, action{std::move(what)});
   }
 
+  /// From now on the party `who` receives what is sent to `address`, which is no party's id.
+  void answer_at(member_id address, member_id who) { addresses_[address] = who; }
+
   /// Lets what is held, and `about` says yes to, travel on.
   void release(const network::predicate& about) {
     network_.release(about, now(), [&](instant when, in_flight letter) {
@@ -280,6 +283,8 @@ private:
   }
 
   void post(member_id from, letter what) {
+    if (const auto known = addresses_.find(what.to); known != addresses_.end())
+      what.to = known->second;
     const auto* meant = find(what.to);
     network_.post({from, what.to, std::move(what.what)}, now(),
                   [&](instant when, in_flight letter) {
@@ -378,6 +383,7 @@ private:
   timeline<event> timeline_;
   std::vector<std::unique_ptr<party>> parties_;
   std::unordered_map<member_id, std::size_t> places_;
+  std::unordered_map<member_id, member_id> addresses_; ///< who answers there
   std::vector<letter> sent_;
 };
 

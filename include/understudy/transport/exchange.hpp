@@ -14,6 +14,7 @@
 #include <understudy/actors/network.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/supervisor.hpp>
+#include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
@@ -21,9 +22,10 @@
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/name_book.hpp>
 #include <understudy/protocol/switchboard.hpp>
-#include <understudy/transport/dialer.hpp>
+#include <understudy/transport/errands.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
+#include <understudy/transport/read_size.hpp>
 #include <understudy/transport/seed_name.hpp>
 #include <understudy/transport/socket_switch.hpp>
 
@@ -36,6 +38,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <memory>
@@ -56,6 +59,8 @@ struct exchange_parts {
   interval stall_max{0};      ///< see `connection_options`
   bool knows_by_seed = false; ///< nodes go by the name under which they are called (clients)
   log_sink log = {};
+  std::function<void(const bytes&)> store_records = {}; ///< these two: see `network_wish`
+  std::vector<member_place> voters = {};
 };
 
 /// The state of the broker. All of it runs in the thread that has the sockets.
@@ -108,6 +113,7 @@ private:
     desks_ = std::move(to.desks);
     if (parts_.doorman)
       self_->add_doorman(std::exchange(parts_.doorman, nullptr));
+    use([&](auto& board, outbox&) { board.begin(parts_.voters, now()); });
   }
 
   // -- what comes in ------------------------------------------------------------------------------
@@ -117,9 +123,13 @@ private:
     if (is_deaf())
       return;
     outbox out;
+    const auto [confirmed, led_from] = stage_->board.confirmed();
+    parts_.board.records().confirm_own(confirmed, led_from);
     step(parts_.board, out);
     parts_.board.settle(now(), out);
     carry_out(out);
+    if (auto unsaved = parts_.board.records().take_unsaved(now()))
+      detail::begin_storing(*self_, parts_.store_records, std::move(*unsaved));
     if (stage_)
       stage_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
   }
@@ -129,7 +139,7 @@ private:
     const bool is_served = parts_.knows_by_seed && parts_.board.is_connected(m.to);
     if (!is_served) // a client whose node answers has no use for other addresses
       for (const auto& name : book_.use(m.to, now()))
-        begin_looking_up(name);
+        detail::begin_looking_up(*self_, name);
     if (!protocol::is_name(m.to))
       use([&](auto& board, outbox&) { board.send(m.to, std::move(m.what), now()); });
   }
@@ -172,9 +182,12 @@ private:
     use([&](auto& board, outbox& out) { board.dialed(m.where, id, now(), out); });
   }
 
+  /// Drops what arrives once the node stops. Its directory may soon have another process, and this
+  /// one must not reply to questions about it.
   void received(caf::io::connection_handle at, const auto& data) {
+    self_->configure_read(at, read_after(data.size()));
     const auto found = lines_.find(at);
-    if (found != lines_.end())
+    if (found != lines_.end() && !(stage_ && stage_->closed))
       use([&](auto& board, outbox& out) {
         board.received(found->second, std::as_bytes(std::span{data}), now(), out);
       });
@@ -201,6 +214,7 @@ private:
     if (m.at != alarm_)
       return; // there is a nearer one
     alarm_.reset();
+    learn_cluster();
     use([&](auto& board, outbox& out) { board.wake(now(), out); });
   }
 
@@ -217,7 +231,7 @@ private:
         std::chrono::ceil<std::chrono::milliseconds>(parts_.stall_max).count());
     ::setsockopt(static_cast<int>(at.id()), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms,
                  sizeof timeout_ms);
-    self_->configure_read(at, caf::io::receive_policy::at_most(read_bytes));
+    self_->configure_read(at, read_after(0));
     return id;
   }
 
@@ -256,8 +270,10 @@ private:
       deliver(m);
     for (const auto& lost : out.lost)
       tell(peer_lost{name_of(lost.who), lost.gone});
-    for (const auto& where : out.dial)
-      begin_dialing(where);
+    for (const auto& one : out.reached)
+      tell(one);
+    for (const auto& call : out.dial)
+      detail::begin_dialing(*self_, call, parts_.dial_limit);
     for (auto& w : out.write)
       write(w);
     for (const auto& a : out.listen)
@@ -265,8 +281,10 @@ private:
     for (const auto id : out.close)
       close(id);
     for (const auto& text : out.complaints)
-      if (parts_.log)
-        parts_.log("understudy: node " + std::to_string(stage_->self.value) + ": " + text);
+      post_log(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr, parts_.log,
+               "understudy: node " + std::to_string(stage_->self.value) + ": " + text);
+    if (out.disowned && sheet_)
+      post(origin_of(*self_), sheet_->supervisor, node_control{node_disowned{*out.disowned}});
     set_alarm(out.wake_at);
   }
 
@@ -297,8 +315,7 @@ private:
                     [this](const auto& one) { return !parts_.board.is_connected(one.first); });
     auto& guest = guests_[who];
     if (!guest)
-      guest = forget_type(
-          self_->system().spawn<link>(any_actor{self_->ctrl()}, protocol::endpoint{.who = who}));
+      guest = spawn_link(self_->system(), any_actor{self_->ctrl()}, {.who = who});
   }
 
   void deliver(outbox::arrival& m) {
@@ -313,23 +330,6 @@ private:
     if (sheet_)
       for (const auto& actor : sheet_->notices[detail::place_of_notice<Notice>])
         post(origin_of(*self_), actor, from_sibling{what});
-  }
-
-  /// In a thread of its own: it may take long, and then be for nothing.
-  void begin_dialing(const protocol::endpoint& where) {
-    self_->system().spawn<caf::detached>(
-        [to = any_actor{self_->ctrl()}, where, limit = parts_.dial_limit](caf::event_based_actor*) {
-          auto result = std::make_shared<dial_result>(dial(where.host, where.port, limit));
-          post_from_outside(to, exchange_news{dial_ended{where, std::move(result)}});
-        });
-  }
-
-  /// In a thread of its own: the resolver may take long.
-  void begin_looking_up(const protocol::endpoint& name) {
-    self_->system().spawn<caf::detached>(
-        [to = any_actor{self_->ctrl()}, name](caf::event_based_actor*) {
-          post_from_outside(to, exchange_news{lookup_ended{name, look_up(name.host)}});
-        });
   }
 
   void write(const outbox::writing& w) {
@@ -366,8 +366,6 @@ private:
     alarm_ = when;
     post_to_self_at(*self_, *when, exchange_news{exchange_alarm{*when}});
   }
-
-  static constexpr std::size_t read_bytes = std::size_t{256} << 10;
 
   caf::io::broker* self_;
   exchange_parts parts_;

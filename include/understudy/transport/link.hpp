@@ -8,11 +8,15 @@
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/workplace.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/message_codec.hpp>
 #include <understudy/transport/exchange_messages.hpp>
+
+#include <caf/io/middleman.hpp>
+#include <caf/io/network/multiplexer.hpp>
 
 #include <map>
 #include <memory>
@@ -23,8 +27,8 @@
 
 namespace understudy {
 
-/// One for each node. It encodes on its own, so that the thread with the sockets has little to do.
-class link final : public caf::event_based_actor {
+/// One for each node.
+class link : public caf::event_based_actor {
 public:
   link(caf::actor_config& config, any_actor exchange, protocol::endpoint to)
       : caf::event_based_actor(config), exchange_{std::move(exchange)}, to_{std::move(to)} {
@@ -47,6 +51,13 @@ private:
   protocol::endpoint to_;
 };
 
+/// Starts a link on the event loop of the exchange.
+[[nodiscard]] inline any_actor spawn_link(caf::actor_system& system, any_actor exchange,
+                                          protocol::endpoint to) {
+  return spawn_actor<link>(system, {.loop = &system.middleman().backend()}, std::move(exchange),
+                           std::move(to));
+}
+
 /// The links of one node, by where they lead. Safe from any thread.
 class tcp_links final : public links {
 public:
@@ -66,7 +77,7 @@ public:
     auto& known = links_[*where];
     any_actor found = known.lock();
     if (!found) {
-      found = forget_type(system_->spawn<link>(exchange_, std::move(*where)));
+      found = spawn_link(*system_, exchange_, std::move(*where));
       known = caf::actor_cast<caf::weak_actor_ptr>(found);
     }
     member_desks all;

@@ -6,7 +6,10 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/protocol/endpoint.hpp>
+#include <understudy/protocol/introduction.hpp>
+#include <understudy/protocol/start_report.hpp>
 #include <understudy/protocol/switchboard.hpp>
+#include <understudy/security/tls_context.hpp>
 #include <understudy/transport/exchange.hpp>
 #include <understudy/transport/link.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -42,30 +45,41 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (o.certificates && !wish.is_client)
     if (auto good = o.certificates->accept_connections(); !good)
       return tl::unexpected<failure>{std::move(good.error())};
+  if (o.certificates && wish.resumes)
+    if (const auto names = o.certificates->current().names();
+        !protocol::detail::is_certificate_of(wish.name, names, o.cluster_name))
+      return fail(errc::not_trusted, "the certificate is not for " + wish.name
+                                         + ", the name of this node in the roster");
   auto limits = limits_of(o, wish.service);
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
-  auto parts = std::make_shared<exchange_parts>(
-      exchange_parts{.board = {hello_of(o, wish), std::move(limits), random_source{wish.seed}},
-                     .dial_limit = o.connect_limit,
-                     .stall_max = stall_max,
-                     .knows_by_seed = wish.is_client,
-                     .log = wish.log});
+  caf::io::doorman_ptr doorman;
   if (!wish.is_client) {
-    auto doorman = listen_at(system, places->listen);
-    if (!doorman)
-      return tl::unexpected<failure>{std::move(doorman.error())};
+    auto made = listen_at(system, places->listen);
+    if (!made)
+      return tl::unexpected<failure>{std::move(made.error())};
+    doorman = std::move(*made);
     if (places->advertise.port == 0)
-      places->advertise.port = (*doorman)->port();
-    parts->doorman = std::move(*doorman);
+      places->advertise.port = doorman->port();
   }
   places->advertise.who = wish.id;
+  const protocol::start_report own{wish.starts, protocol::to_address(places->advertise)};
+  auto parts = std::make_shared<exchange_parts>(exchange_parts{
+      .board = {hello_of(o, wish), std::move(limits), random_source{wish.seed}, own, wish.records},
+      .doorman = std::move(doorman),
+      .dial_limit = o.connect_limit,
+      .stall_max = stall_max,
+      .knows_by_seed = wish.is_client,
+      .log = wish.log,
+      .store_records = std::move(wish.store_records),
+      .voters = std::move(wish.voters)});
   const auto exchange = forget_type(system.middleman().spawn_broker(run_exchange, parts));
   return opened_network{.address
                         = wish.is_client ? std::string{} : protocol::to_address(places->advertise),
                         .links = std::make_unique<tcp_links>(system, exchange),
                         .exchange = exchange,
-                        .protocol_version = o.protocol_max};
+                        .protocol_version = o.protocol_max,
+                        .loop = &system.middleman().backend()};
 }
 
 } // namespace detail

@@ -27,9 +27,11 @@ using understudy::protocol::frame_kind;
 using understudy::protocol::hello;
 using understudy::protocol::peer_role;
 
+/// Version 3 is the newest in which a node may send everything at once. Later it has to wait until
+/// its starts are accepted.
 [[nodiscard]] inline hello hello_of(peer_role role, std::uint64_t id,
                                     const std::string& name = "stranger") {
-  return {.role = role, .id = {id}, .start = id, .name = name};
+  return {.protocol_max = 3, .role = role, .id = {id}, .start = id, .name = name};
 }
 
 /// The hello, and what has to follow it before anything else: the name of a service, here any.

@@ -24,6 +24,7 @@ namespace lives {
 struct node_draft {
   std::string name = {};
   bool founds = false;
+  bool expects = false;                ///< founds together with all others
   std::vector<std::size_t> seeds = {}; ///< places in the group; may contain the node itself
   test_support::kept_port listen = {};
   test_support::kept_port http = {};
@@ -46,9 +47,18 @@ namespace detail {
   return "127.0.0.1:" + std::to_string(port.number());
 }
 
-/// Every founder has all other founders among its seeds, and every other node has a founder.
+/// Every founder has all other founders among its seeds, and every other node has a founder. In
+/// some groups all nodes have the same seeds, and found the cluster together.
 inline void draw_seeds(group_draft& group, understudy::testing::random_stream& random) {
   auto& nodes = group.nodes;
+  if (random.fork("together").chance(0.3)) {
+    for (auto& n : nodes) {
+      n.expects = true;
+      for (std::size_t k = 0; k < nodes.size(); ++k)
+        n.seeds.push_back(k);
+    }
+    return;
+  }
   const auto first = static_cast<std::size_t>(random.below(nodes.size()));
   for (std::size_t i = 0; i < nodes.size(); ++i)
     nodes[i].founds = i == first || random.chance(0.4);
@@ -103,6 +113,8 @@ inline void draw_seeds(group_draft& group, understudy::testing::random_stream& r
                  std::to_string(std::chrono::duration<double>{group.drain}.count())};
     if (n.founds)
       n.command.emplace_back("--found");
+    if (n.expects)
+      n.command.insert(n.command.end(), {"--expect", std::to_string(group.nodes.size())});
     for (const auto k : n.seeds)
       n.command.insert(n.command.end(), {"--seed", detail::place(group.nodes[k].listen)});
   }

@@ -188,6 +188,14 @@ public:
     REQUIRE_MESSAGE(one.process->says("event=serving"), one.process->last_words());
   }
 
+  /// Starts the nodes again that have ended by themselves, as a supervisor does: one that lost its
+  /// place may have found no room for its new files.
+  void supervise() {
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      if (!nodes[i].process->is_running())
+        restart(i);
+  }
+
   /// Whether all know all, and every seat is taken by one that lives: another one may go.
   [[nodiscard]] bool is_whole() const {
     std::set<std::string> living;
@@ -201,6 +209,15 @@ public:
       const auto voters = seen["voters"].get<std::set<std::string>>();
       return voters.size() == 3 && std::ranges::includes(living, voters);
     });
+  }
+
+  /// What each node logged last, and its status.
+  [[nodiscard]] std::string words() const {
+    std::string all;
+    for (const auto& n : nodes)
+      all += "\n" + n.name + ": " + status_at(n.process->said("http")).dump() + "\n"
+             + n.process->last_words();
+    return all;
   }
 
   [[nodiscard]] std::vector<contact> places() const {

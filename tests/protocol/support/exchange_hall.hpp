@@ -36,6 +36,8 @@ public:
     std::vector<std::pair<protocol::endpoint, understudy::failure>> refused = {};
     std::vector<understudy::cluster_met> clusters = {};
     std::vector<std::string> complaints = {};
+    std::vector<understudy::peer_reached> reached = {};
+    std::optional<understudy::failure> disowned = {};
   };
 
   explicit exchange_hall(std::uint64_t seed) : random_{seed} {}
@@ -48,9 +50,19 @@ public:
     return open(hello_of(id), options);
   }
   office& open(const protocol::hello& own, protocol::switchboard_options options = {}) {
+    return open_at(own.id.value, own, options);
+  }
+  /// A process that listens at another port than the number of its id. `where` also names it here.
+  office& open_at(std::uint64_t where, const protocol::hello& own,
+                  protocol::switchboard_options options = {},
+                  const understudy::start_list& starts = {},
+                  const understudy::bytes& records = {}) {
+    const protocol::start_report report{
+        starts, protocol::to_address({"host", static_cast<std::uint16_t>(where), own.id})};
     return offices_
-        .try_emplace(own.id.value, office{protocol::switchboard{
-                                       own, options, understudy::random_source{random_.next()}}})
+        .insert_or_assign(
+            where, office{protocol::switchboard{
+                       own, options, understudy::random_source{random_.next()}, report, records}})
         .first->second;
   }
   office& at(std::uint64_t id) { return offices_.at(id); }
@@ -161,8 +173,11 @@ private:
     std::ranges::move(out.refused, std::back_inserter(who.refused));
     std::ranges::move(out.clusters, std::back_inserter(who.clusters));
     std::ranges::move(out.complaints, std::back_inserter(who.complaints));
-    for (const auto& where : out.dial)
-      calls_.push_back({id, where});
+    std::ranges::move(out.reached, std::back_inserter(who.reached));
+    if (out.disowned)
+      who.disowned = out.disowned;
+    for (const auto& call : out.dial)
+      calls_.push_back({id, call});
     for (auto& w : out.write)
       carry(id, w);
     for (const auto line : out.close)
@@ -207,13 +222,14 @@ private:
     calls_.pop_front();
     if (!at(next.from).lives)
       return;
-    const auto found = offices_.find(next.where.port);
+    const auto found = offices_.find(next.what.at.port);
     protocol::switchboard_outbox out;
     if (found == offices_.end() || !found->second.listens) {
-      at(next.from).board.unreachable(next.where, true, now_, out);
+      at(next.from).board.unreachable(next.what.to, true, now_, out);
     } else {
-      wires_.push_back(wire{.ends = {plug{next.from, ++lines_}, plug{next.where.port, ++lines_}}});
-      at(next.from).board.dialed(next.where, wires_.back().ends[0].line, now_, out);
+      wires_.push_back(
+          wire{.ends = {plug{next.from, ++lines_}, plug{next.what.at.port, ++lines_}}});
+      at(next.from).board.dialed(next.what.to, wires_.back().ends[0].line, now_, out);
       accept(wires_.back());
     }
     absorb(next.from, out);
@@ -258,7 +274,7 @@ private:
 
   struct pending_call {
     std::uint64_t from;
-    protocol::endpoint where;
+    protocol::dial_plan::call what;
   };
 
   understudy::random_source random_;

@@ -179,9 +179,24 @@ inline std::vector<peer_message> of_version_2() {
   };
 }
 
+/// What version 4 has added.
+inline std::vector<peer_message> of_version_4() {
+  return {
+      founding_report{.expect = 3,
+                      .seen = 2,
+                      .self = some_member(2),
+                      .claims = true,
+                      .vote = {{5}, {2}},
+                      .stored = {4},
+                      .first = {{1}, some_configuration()}},
+  };
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
+    some.push_back(std::move(more));
+  for (auto& more : of_version_4())
     some.push_back(std::move(more));
   return some;
 }

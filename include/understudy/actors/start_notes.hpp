@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Keeps the notes in a node's directory by which members detect copied and outdated directories.
+///
+/// `core/starts.hpp` explains them. A node with another store than a directory has no such notes.
+
+#include <understudy/actors/network_opener.hpp>
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/starts.hpp>
+#include <understudy/storage/peer_file.hpp>
+#include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/start_file.hpp>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace understudy::detail {
+
+/// Adds this start of the node `who`, and everything that the directory has noted, to `wish`. The
+/// number of the start must be random even if all other random numbers of the node are not.
+inline void read_notes(const std::string& directory, const node_identity& who,
+                       const recovered_state& found, std::uint64_t number, network_wish& wish) {
+  if (directory.empty())
+    return;
+  if (const auto in = storage::posix_directory::open(directory, storage::access::look)) {
+    wish.starts = storage::starts_in(**in, who);
+    wish.records = storage::peers_in(**in);
+  }
+  const auto last = !found.entries.empty() ? found.entries.back().position()
+                    : found.base           ? found.base->at
+                                           : log_position{};
+  wish.starts.add({.number = number, .found = state_at(found.vote, last)});
+  wish.store_records = [directory](const bytes& records) {
+    if (const auto in = storage::posix_directory::open(directory, storage::access::look))
+      static_cast<void>(storage::store_peers(**in, records)); // the next change tries again
+  };
+}
+
+/// Stores the newest start. The node must not send anything before.
+[[nodiscard]] inline expected<void> store_start(const std::string& directory,
+                                                const node_identity& who, const start_list& all) {
+  if (directory.empty())
+    return {};
+  return storage::posix_directory::open(directory, storage::access::look).and_then([&](auto in) {
+    return storage::store_newest_start(*in, who, all);
+  });
+}
+
+} // namespace understudy::detail

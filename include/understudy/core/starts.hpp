@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Describes the starts of a durable node, so that other members notice a copied directory.
+///
+/// Each start draws a random number and adds it to a list in the node's directory. Two processes
+/// that began with the same directory therefore have different lists. A directory that was put back
+/// from an old copy lacks a part of what the node has confirmed to other members.
+
+#include <understudy/core/ballot.hpp>
+#include <understudy/core/entry.hpp>
+#include <understudy/core/ids.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace understudy {
+
+/// A term, the vote in it, and the newest entry of that term.
+///
+/// This never decreases while a node keeps its directory. A log never loses an entry of its own
+/// term before a newer term begins. Older entries can be replaced, and count for a commit only
+/// together with an entry of the newer term (§5.4.2).
+struct confirmed_state {
+  ballot vote = {};
+  log_index last = {}; ///< 0: the log has no entry of this term
+
+  friend bool operator==(const confirmed_state&, const confirmed_state&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(vote, last); }
+};
+
+/// Returns the state of a node with this vote and this end of its log.
+[[nodiscard]] constexpr confirmed_state state_at(ballot vote, log_position last) {
+  if (last.term > vote.term) // the entry was stored, and the ballot was not
+    vote = {last.term, {}};
+  return {vote, last.term == vote.term ? last.index : log_index{}};
+}
+
+/// Returns true if a node that starts with `found` still has everything that it has `confirmed`.
+[[nodiscard]] constexpr bool includes(const confirmed_state& found,
+                                      const confirmed_state& confirmed) {
+  if (found.vote.term != confirmed.vote.term)
+    return found.vote.term > confirmed.vote.term;
+  return (!confirmed.vote.vote || found.vote.vote == confirmed.vote.vote)
+         && found.last >= confirmed.last;
+}
+
+/// Returns everything that a node has confirmed if it has confirmed both `a` and `b`.
+[[nodiscard]] constexpr confirmed_state both(const confirmed_state& a, const confirmed_state& b) {
+  if (a.vote.term != b.vote.term)
+    return a.vote.term > b.vote.term ? a : b;
+  return {.vote = a.vote.vote ? a.vote : b.vote, .last = std::max(a.last, b.last)};
+}
+
+/// One start of a process with a directory.
+struct process_start {
+  std::uint64_t number = 0;   ///< drawn at random
+  confirmed_state found = {}; ///< in the directory at that time
+
+  friend bool operator==(const process_start&, const process_start&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(number, found); }
+};
+
+/// The starts of one node. Only the newest are listed; the older ones are counted.
+struct start_list {
+  static constexpr std::size_t listed_max = 16;
+
+  std::uint64_t forgotten = 0;
+  std::vector<process_start> listed = {}; ///< oldest first
+
+  void add(const process_start& one) {
+    listed.push_back(one);
+    shorten(listed_max);
+  }
+
+  /// Keeps only the newest `most` starts in the list.
+  void shorten(std::size_t most) {
+    if (listed.size() <= most)
+      return;
+    const auto old = listed.size() - most;
+    listed.erase(listed.begin(), listed.begin() + static_cast<std::ptrdiff_t>(old));
+    forgotten += old;
+  }
+
+  /// The number of all starts.
+  [[nodiscard]] std::uint64_t count() const { return forgotten + listed.size(); }
+
+  /// Returns start `place`, counted from 0; null if it is not listed.
+  [[nodiscard]] const process_start* at(std::uint64_t place) const {
+    return place >= forgotten && place < count()
+               ? &listed[static_cast<std::size_t>(place - forgotten)]
+               : nullptr;
+  }
+
+  friend bool operator==(const start_list&, const start_list&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(forgotten, listed); }
+};
+
+/// The relation of a list of starts to a known one.
+enum class lineage : std::uint8_t {
+  same,      ///< it is the known list
+  continued, ///< it begins with the known list
+  past,      ///< the known list begins with it
+  other      ///< the lists contradict each other, so two processes began with one directory
+};
+
+/// Compares two lists. Starts that one of them does not list count as equal.
+[[nodiscard]] inline lineage compare(const start_list& known, const start_list& shown) {
+  const auto common = std::min(known.count(), shown.count());
+  for (auto place = std::max(known.forgotten, shown.forgotten); place < common; ++place)
+    if (known.at(place)->number != shown.at(place)->number)
+      return lineage::other;
+  if (known.count() == shown.count())
+    return lineage::same;
+  return known.count() < shown.count() ? lineage::continued : lineage::past;
+}
+
+/// Returns true if all starts that `shown` has beyond `known` found everything that the node had
+/// `confirmed` until then.
+[[nodiscard]] inline bool has_kept(const start_list& known, const confirmed_state& confirmed,
+                                   const start_list& shown) {
+  const auto first = std::max(known.count(), shown.forgotten);
+  for (auto place = first; place < shown.count(); ++place)
+    if (!includes(shown.at(place)->found, confirmed))
+      return false;
+  return true;
+}
+
+} // namespace understudy

@@ -1,0 +1,319 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Founds a cluster together with other nodes that were started with the same `expect` (B1, B3).
+///
+/// Nodes with `expect` report to their seeds what they have stored. When exactly that many nodes
+/// reply, and none of them knows a cluster, the one with the smallest name is the founder. It asks
+/// all nodes for their vote in a new term. Then it makes the first configuration, with all of them
+/// as members, and each node stores it. No leader is elected before all have stored it.
+///
+/// Reports contain only durable state, so a node can repeat, lose or delay them. If a node loses
+/// its data meanwhile, the founder makes another configuration in a newer term. If too many nodes
+/// lose their data, they may have taken a write to the grave. Then the others wait for an operator.
+/// docs/model/founding_together.pml checks these rules.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/outbox.hpp>
+#include <understudy/core/random.hpp>
+#include <understudy/membership/entering.hpp>
+#include <understudy/membership/first_roster.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/membership/seeds.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// One node's part in founding a cluster together. Does nothing without `expect`, or once a leader
+/// has written to the node's log.
+class founding_together {
+public:
+  explicit founding_together(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)}, seeds_{options_->contacts} {}
+
+  void learn(const seed_places& m) { seeds_.learn(m); }
+
+  /// Records the process at a seed. An earlier process there no longer counts.
+  void met(const seed_met& m) { others_.erase(seeds_.met(m)); }
+
+  void lost(const peer_lost& what) {
+    if (what.gone)
+      others_.erase(what.who);
+  }
+
+  /// Takes the report of another founder. An older report of the same node has no effect.
+  void heard(member_id from, founding_report& what, instant now) {
+    const auto known = others_.find(from);
+    if (from == options_->self.id || what.self.id != from
+        || (known == others_.end() && others_.size() >= others_max))
+      return;
+    if (known != others_.end()) {
+      const auto& last = known->second.last;
+      if (what.vote.term < last.vote.term || what.stored < last.stored)
+        return;
+      if (what.stored == last.stored && !what.first.content)
+        what.first = last.first;
+    }
+    others_.insert_or_assign(from, founder{std::move(what), now});
+  }
+
+  /// Takes the next step, unless the node can enter a cluster. `rival` is a node with `found` that
+  /// has asked this node recently.
+  void pump(const core_view& view, entering& entering, member_id rival, instant now,
+            random_source& random, outbox& out) {
+    const auto& stored = view.newest.content;
+    const auto* self = stored ? find(*stored, options_->self.id) : nullptr;
+    expect_ = stored ? stored->members.size() : options_->expect;
+    active_
+        = view.founding.possible && expect_ > 0 && (stored ? self != nullptr : !entering.cluster());
+    if (!active_)
+      return;
+    if (self && !entering.accepted()) // its place is in its log, as after a restart
+      entering.returned(*self, stored->cluster);
+    std::erase_if(others_, [&](const auto& one) { return now - one.second.heard > lasts; });
+    obstacle_ = what_is_missing(self != nullptr);
+    follow(view, out);
+    if (obstacle_.code == errc::none) {
+      obstacle_ = {errc::no_leader,
+                   "all " + of_expected() + " expected nodes are here, and found their cluster"};
+      proceed(view, rival, random, out);
+    }
+    report(view, now, out);
+    entering.refused(obstacle_);
+    complain(self != nullptr, now, out);
+    out.wake(next_);
+  }
+
+  /// Returns true while the node waits for the first leader of its cluster.
+  [[nodiscard]] bool active() const { return active_; }
+
+  /// Returns what the node waits for, for status.
+  [[nodiscard]] const failure& obstacle() const { return obstacle_; }
+
+private:
+  struct founder {
+    founding_report last;
+    instant heard;
+  };
+
+  static constexpr interval report_every = std::chrono::milliseconds{200};
+  static constexpr interval lasts = std::chrono::seconds{2}; ///< a report without a newer one
+  static constexpr std::size_t others_max = 4 * contacts_limit;
+
+  // -- who is here --------------------------------------------------------------------------------
+
+  /// Returns why the nodes cannot found a cluster; no error if exactly the expected nodes are here.
+  /// A node that has stored a configuration need not ask again whether a seed knows a cluster.
+  [[nodiscard]] failure what_is_missing(bool has_stored) const {
+    std::vector<std::string> names{options_->self.name};
+    for (const auto& [id, one] : others_) {
+      if (one.last.expect != expect_)
+        return {errc::settings_differ, one.last.self.name + " expects "
+                                           + std::to_string(one.last.expect)
+                                           + " nodes, but this node expects " + of_expected()
+                                           + ". Use the same number on all nodes"};
+      names.push_back(one.last.self.name);
+    }
+    std::ranges::sort(names);
+    if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
+      return {errc::duplicate_id, "two nodes have the name " + *twice + ". Stop one of them"};
+    if (names.size() > expect_)
+      return {errc::invalid_option, std::to_string(names.size())
+                                        + " nodes wait for a cluster, but `expect` is "
+                                        + of_expected() + ": " + listed(names)};
+    if (names.size() < expect_)
+      return {errc::no_seed_answers, std::to_string(names.size()) + " of " + of_expected()
+                                         + " expected nodes are here: " + listed(names)};
+    if (const auto silent = silent_seeds(); silent > 0 && !has_stored)
+      return {errc::no_seed_answers, std::to_string(silent)
+                                         + " seed addresses belong to none of the " + of_expected()
+                                         + " expected nodes, and may know a cluster"};
+    for (const auto& [id, one] : others_)
+      if (one.last.seen != expect_)
+        return {errc::no_seed_answers, one.last.self.name + " has contact with "
+                                           + std::to_string(one.last.seen) + " of " + of_expected()
+                                           + " expected nodes"};
+    return {};
+  }
+
+  [[nodiscard]] std::string of_expected() const { return std::to_string(expect_); }
+
+  [[nodiscard]] static std::string listed(const std::vector<std::string>& names) {
+    std::string text;
+    for (const auto& name : names)
+      text += (text.empty() ? "" : ", ") + name;
+    return text;
+  }
+
+  [[nodiscard]] std::ptrdiff_t silent_seeds() const {
+    return std::ranges::count_if(seeds_.places(), [&](member_id place) {
+      const auto who = seeds_.known_as(place);
+      return who != options_->self.id && !others_.contains(who);
+    });
+  }
+
+  /// Returns true if `check` is true for the reports of all other founders.
+  template <class Check> [[nodiscard]] bool all_others(Check check) const {
+    return std::ranges::all_of(others_, [&](const auto& one) { return check(one.second.last); });
+  }
+
+  /// Emits an event with the reason for the wait, each time it has lasted long. A node without a
+  /// place does so as it enters.
+  void complain(bool has_place, instant now, outbox& out) {
+    if (!has_place || complain_at_ == instant{})
+      complain_at_ = now + options_->entering_patience;
+    if (now < complain_at_)
+      return;
+    complain_at_ = now + options_->entering_patience;
+    out.tell(node_event{.what = node_event::kind::enter_failed,
+                        .who = options_->self.id,
+                        .code = obstacle_.code,
+                        .detail = obstacle_.detail + "; the node keeps asking"});
+  }
+
+  // -- as a member --------------------------------------------------------------------------------
+
+  /// Votes for the founder, and stores its configuration.
+  void follow(const core_view& view, outbox& out) const {
+    const auto* first = &options_->self.name;
+    const founding_report* leads = nullptr;
+    for (const auto& [id, one] : others_)
+      if (one.last.self.name < *first)
+        first = &one.last.self.name, leads = &one.last;
+    if (!leads || !leads->claims)
+      return;
+    if (leads->vote.term > view.term)
+      return out.tell(found_together{.vote = leads->vote});
+    const auto& offered = leads->first.content;
+    const auto* self = offered ? find(*offered, options_->self.id) : nullptr;
+    if (leads->vote == own_vote(view) && leads->stored == view.term && view.last.term < view.term
+        && self && self->start == options_->self.start)
+      out.tell(found_together{.vote = leads->vote, .first = offered});
+  }
+
+  [[nodiscard]] static ballot own_vote(const core_view& view) {
+    return {view.term, view.founding.voted};
+  }
+
+  // -- as the founder -----------------------------------------------------------------------------
+
+  /// All expected nodes are here.
+  void proceed(const core_view& view, member_id rival, random_source& random, outbox& out) {
+    const auto own = own_vote(view);
+    const auto& stored = view.newest.content;
+    const bool is_newest = stored && view.last.term == view.term;
+    const bool same = stored && all_others([&](const founding_report& r) {
+                        return find(*stored, r.self.id) != nullptr;
+                      });
+    if (is_newest && same && view.founding.stored && all_others([&](const founding_report& r) {
+          return r.vote == own && r.stored == view.last.term;
+        })) {
+      started_ = view.last.term;
+      return out.tell(found_together{.vote = own, .all_stored = true});
+    }
+    const bool goes_first
+        = all_others([&](const founding_report& r) { return options_->self.name < r.self.name; });
+    if (!goes_first || claim_ > view.term || (same && started_ == view.last.term))
+      return;
+    const bool outdated = !all_others(
+        [&](const founding_report& r) { return r.vote.term < own.term || r.vote == own; });
+    const bool leads = own.vote == options_->self.id;
+    if (leads && is_newest)
+      claim_ = view.term; // this node has made the configuration, maybe before a restart
+    if (!leads || claim_ != view.term || outdated || (is_newest && !same))
+      return claim(view, out);
+    if (!is_newest && view.founding.stored
+        && all_others([&](const founding_report& r) { return r.vote == own; }))
+      make(view, rival, random, out);
+  }
+
+  /// Asks for the votes of all nodes in a new term.
+  void claim(const core_view& view, outbox& out) {
+    claim_ = view.term;
+    for (const auto& [id, one] : others_)
+      claim_ = std::max(claim_, one.last.vote.term);
+    ++claim_;
+    out.tell(found_together{.vote = {claim_, options_->self.id}});
+  }
+
+  /// Makes the first configuration, once all nodes have voted for this one.
+  void make(const core_view& view, member_id rival, random_source& random, outbox& out) {
+    founding_report self{.self = options_->self, .stored = view.last.term, .first = view.newest};
+    std::vector<const founding_report*> all{&self};
+    for (const auto& [id, one] : others_)
+      all.push_back(&one.last);
+    auto made = first_roster(all, *options_, random);
+    if (made && made->is_new && rival)
+      obstacle_
+          = {errc::another_founder, "member " + std::to_string(rival.value)
+                                        + " was started with `found`, and founds the cluster"};
+    else if (made)
+      out.tell(found_together{.vote = own_vote(view), .first = std::move(made->content)});
+    else
+      obstacle_ = std::move(made.error());
+  }
+
+  // -- reports ------------------------------------------------------------------------------------
+
+  /// Reports this node's state to all seeds and founders: immediately if it has changed, and again
+  /// from time to time.
+  void report(const core_view& view, instant now, outbox& out) {
+    if (view.founding.stored) {
+      const auto vote = own_vote(view);
+      const bool claims = claim_ == view.term && vote.vote == options_->self.id;
+      if (own_.vote != vote || own_.stored != view.last.term || own_.claims != claims)
+        next_ = {};
+      own_.claims = claims;
+      own_.vote = vote;
+      own_.stored = view.last.term;
+      first_ = view.newest;
+    }
+    const auto seen = static_cast<std::uint32_t>(others_.size() + 1);
+    if (now < next_ && own_.seen == seen)
+      return;
+    next_ = now + report_every;
+    own_.seen = seen;
+    own_.expect = static_cast<std::uint32_t>(expect_);
+    own_.self = options_->self;
+    for (const auto& [id, one] : others_)
+      send_to(id, one.last.stored, out);
+    for (const auto place : seeds_.places())
+      if (const auto who = seeds_.known_as(place);
+          who != options_->self.id && !others_.contains(who))
+        send_to(place, {}, out);
+  }
+
+  /// Sends the report, with the first configuration if the receiver has `stored` another one.
+  void send_to(member_id to, term_number stored, outbox& out) const {
+    auto what = own_;
+    if (stored != own_.stored)
+      what.first = first_;
+    out.send(to, std::move(what));
+  }
+
+  std::shared_ptr<const monitor_options> options_;
+  seeds seeds_;
+  std::map<member_id, founder> others_; ///< nodes that have reported recently
+  std::size_t expect_ = 0;
+  bool active_ = false;
+  failure obstacle_ = {};
+  term_number claim_ = {};          ///< the term in which this node asks for votes
+  term_number started_ = {};        ///< term of the configuration that all nodes have stored
+  founding_report own_ = {};        ///< this node's durable state
+  placed_configuration first_ = {}; ///< the configuration of `own_.stored`
+  instant next_ = {};
+  instant complain_at_ = {};
+};
+
+} // namespace understudy

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Updates the addresses of members that have moved.
+///
+/// A durable node may restart at another address. Its connections work before the roster shows
+/// that. The leader corrects the roster once it has reached the node at the new address. New
+/// members and clients find the node there.
+
+#include <understudy/core/notices.hpp>
+#include <understudy/core/roster_change.hpp>
+#include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/membership/scene.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+/// Corrects one address at a time; active only on the leader.
+class relocator {
+public:
+  explicit relocator(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)} {
+    if (const auto& before = options_->returning;
+        before && before->self.address != options_->self.address)
+      moves_[before->self.id] = {before->self.address, options_->self.address};
+  }
+
+  /// The connections of this node have reached a member at this address.
+  void reached(const peer_reached& m, const core_view& view) {
+    const auto* who = view.newest.content ? find(*view.newest.content, m.who) : nullptr;
+    if (who && who->address != m.address)
+      moves_[m.who] = {who->address, m.address};
+  }
+
+  /// Takes the core's result of a change. Returns true if this component asked for the change.
+  bool taken(const change_taken& what, instant now) {
+    return slot_.taken(what, now + options_->seat_retry);
+  }
+
+  void pump(scene s) {
+    if (!s.view.leads || s.view.term != term_)
+      slot_ = {};
+    term_ = s.view.leads ? s.view.term : term_number{};
+    if (moves_.empty() || !s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
+      return;
+    const auto& roster = *s.view.newest.content;
+    std::erase_if(moves_, [&](const auto& one) {
+      const auto* who = find(roster, one.first);
+      return !who || who->address != one.second.from;
+    });
+    if (moves_.empty())
+      return;
+    const auto& [who, way] = *moves_.begin();
+    s.out.tell(change_roster{.what = move_member{who, way.to}, .id = slot_.begin(s.tickets)});
+    s.note(decision::move, who, detail::label_of(who) + " has moved to " + way.to);
+  }
+
+private:
+  struct move {
+    std::string from = {}; ///< as in the roster. If the roster changes, the move is out of date
+    std::string to = {};
+  };
+
+  std::shared_ptr<const monitor_options> options_;
+  std::map<member_id, move> moves_;
+  term_number term_ = {};
+  change_slot slot_ = {};
+};
+
+} // namespace understudy

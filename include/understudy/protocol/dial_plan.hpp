@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides when and where a node connects to others.
+///
+/// A message is addressed to an endpoint: a seed, or a member with its address in the roster. A
+/// member may have moved since. So the plan tries the address that the member itself has reported
+/// last, and the one in the roster, in turn.
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/random.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/protocol/connection_options.hpp>
+#include <understudy/protocol/endpoint.hpp>
+#include <understudy/protocol/frame.hpp>
+#include <understudy/protocol/route.hpp>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace understudy::protocol {
+
+/// Not thread-safe: part of a switchboard.
+class dial_plan {
+public:
+  dial_plan(member_id self, const dialing_options& options) : self_{self}, options_{options} {}
+
+  /// Returns the node that is meant by `where`, or that answered there last; none if unknown.
+  [[nodiscard]] member_id who_is(const endpoint& where) const {
+    if (where.who)
+      return where.who;
+    const auto found = answered_.find(where);
+    return found == answered_.end() ? member_id{} : found->second;
+  }
+
+  /// Records the node that answered at the seed `where`.
+  void answered(const endpoint& where, member_id who) { answered_[where] = who; }
+
+  /// Returns true if this node is one of its own seeds.
+  [[nodiscard]] bool has_called_itself() const {
+    return std::ranges::any_of(answered_, [&](const auto& one) { return one.second == self_; });
+  }
+
+  /// Connects to `where` once, to find out whether the member can be reached there.
+  void probe(const endpoint& where) { probes_.try_emplace(where, false); }
+
+  /// Returns true if the connection to `where` is a probe, which ends with this call.
+  [[nodiscard]] bool end_probe(const endpoint& where) { return probes_.erase(where) != 0; }
+
+  /// Holds `what` until there is a connection to `to`.
+  void want(const endpoint& to, frame what, instant now) {
+    routes_.try_emplace(to, planned{route{options_}}).first->second.to.want(std::move(what), now);
+  }
+
+  /// Records that no node answered at `where`, or another one than expected. Returns whether there
+  /// was a connection before; none if there was no attempt.
+  std::optional<bool> failed(const endpoint& where, instant now, random_source& random) {
+    const auto found = routes_.find(where);
+    if (found == routes_.end())
+      return std::nullopt;
+    found->second.to.failed(now, random);
+    return found->second.to.was_connected();
+  }
+
+  /// Returns the frames that waited for a connection to `peer`.
+  [[nodiscard]] std::vector<frame> connected(member_id peer) {
+    std::vector<frame> held;
+    for (auto& [where, way] : routes_)
+      if (who_is(where) == peer)
+        std::ranges::move(way.to.connected(), std::back_inserter(held));
+    return held;
+  }
+
+  /// The connection to `peer` broke. `listed` is the member's address in the roster, if any.
+  void broken(member_id peer, const std::optional<endpoint>& listed, instant now,
+              random_source& random) {
+    if (listed)
+      routes_.try_emplace(*listed, planned{route{options_}});
+    for (auto& [where, way] : routes_)
+      if (who_is(where) == peer)
+        way.to.broken(now, random);
+  }
+
+  /// An attempt to begin: the endpoint that was asked for, and where to connect.
+  struct call {
+    endpoint to = {};
+    endpoint at = {};
+  };
+
+  /// Returns the attempts that are due, and updates the time of the next one. `reported` returns
+  /// the address that a member has reported, if any.
+  template <class Reported>
+  [[nodiscard]] std::vector<call> due(instant now, std::optional<instant>& wake,
+                                      Reported reported) {
+    std::vector<call> all;
+    for (auto& [where, is_begun] : probes_)
+      if (!std::exchange(is_begun, true))
+        all.push_back({where, where});
+    for (auto& [where, way] : routes_)
+      if (who_is(where) != self_ && way.to.is_due(now, wake)) {
+        way.to.begin();
+        all.push_back({where, choose(where, reported(where.who), way)});
+      }
+    return all;
+  }
+
+  /// Forgets what has not been used for a while. `is_connected` tells whether there is a connection
+  /// to a node.
+  template <class IsConnected> void tidy(instant now, IsConnected is_connected) {
+    std::erase_if(routes_, [&](const auto& r) { return r.second.to.rests(now); });
+    std::erase_if(answered_, [&](const auto& a) {
+      return a.second != self_ && !is_connected(a.second) && !routes_.contains(a.first);
+    });
+  }
+
+private:
+  struct planned {
+    route to;
+    bool is_next_listed = false; ///< the next attempt goes to the address in the roster
+  };
+
+  [[nodiscard]] static endpoint choose(const endpoint& where,
+                                       const std::optional<endpoint>& reported, planned& by) {
+    if (!reported || (reported->host == where.host && reported->port == where.port))
+      return where;
+    return std::exchange(by.is_next_listed, !by.is_next_listed)
+               ? where
+               : endpoint{reported->host, reported->port, where.who};
+  }
+
+  member_id self_;
+  dialing_options options_;
+  std::map<endpoint, planned> routes_;
+  std::map<endpoint, member_id> answered_; ///< the node that answered at each seed
+  std::map<endpoint, bool> probes_;        ///< and whether they have begun
+};
+
+} // namespace understudy::protocol

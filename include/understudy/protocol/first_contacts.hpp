@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Withholds the votes of a restarted node, and its acknowledgements, until the other voters have
+/// checked its starts.
+///
+/// An outdated directory has forgotten votes. If its node voted at once, it could reach a candidate
+/// before it reaches the member that knows better. A voter that cannot be reached does not count.
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/messages.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/protocol/dial_plan.hpp>
+#include <understudy/protocol/endpoint.hpp>
+#include <understudy/protocol/frame_kind.hpp>
+
+#include <chrono>
+#include <set>
+#include <vector>
+
+namespace understudy::protocol {
+
+/// Not thread-safe: part of a switchboard.
+class first_contacts {
+public:
+  /// Time after which a silent voter counts as unreachable.
+  static constexpr interval patience = std::chrono::milliseconds{300};
+
+  /// Connects to the other voters. Call this when the node starts.
+  void begin(const std::vector<member_place>& voters, dial_plan& plan, instant now) {
+    for (const auto& one : voters)
+      if (const auto where = endpoint_of(one.address)) {
+        waiting_.insert(one.id);
+        plan.want(*where, {frame_kind::ping, {}}, now);
+      }
+    until_ = now + patience;
+  }
+
+  /// The node `who` is connected, and checks the starts. This can take a while.
+  void reached(member_id who) {
+    if (waiting_.erase(who) != 0)
+      checking_.insert(who);
+  }
+
+  /// The node `who` has decided, or cannot be reached.
+  void settled(member_id who) {
+    waiting_.erase(who);
+    checking_.erase(who);
+  }
+
+  /// Returns true if a frame of this kind must not be sent yet.
+  [[nodiscard]] bool withholds(frame_kind kind, instant now) const {
+    const bool waits = !waiting_.empty() && now < until_;
+    return is_promise(kind) && (waits || !checking_.empty());
+  }
+
+private:
+  [[nodiscard]] static bool is_promise(frame_kind kind) {
+    return kind == frame_kind::request_vote || kind == frame_kind::vote_reply
+           || kind == frame_kind::append_reply || kind == frame_kind::snapshot_reply;
+  }
+
+  std::set<member_id> waiting_;
+  std::set<member_id> checking_;
+  instant until_ = {};
+};
+
+} // namespace understudy::protocol

@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Remembers the starts of other members, and detects copied and outdated directories.
+///
+/// A durable node keeps its identity over restarts. If its directory is copied, two processes can
+/// have one identity and vote twice in one term. If the directory is replaced by an old copy, the
+/// node has forgotten votes and entries that other members count on. So each member records the
+/// starts of the others, and everything that the newest start has confirmed:
+///
+/// | a peer shows | the peer |
+/// | --- | --- |
+/// | the recorded starts | is the same process |
+/// | more starts, the next of which found all that was confirmed | has restarted |
+/// | more starts, the next of which found less | has an outdated directory |
+/// | fewer starts, or other ones | has a copied directory |
+///
+/// Members send their records to each other. Records that contradict each other show that two
+/// processes were accepted with one identity. The identity is void then, and both processes stop.
+///
+/// A copy is detected only if a reachable member knows more of the node than the copy does.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/messages.hpp>
+#include <understudy/core/starts.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/protocol/start_report.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace understudy::protocol {
+
+/// The error of a process that has an identity which another process uses.
+[[nodiscard]] inline failure copied_directory_of(member_id who) {
+  return {errc::directory_copied, "another process uses or has used the identity of node "
+                                      + std::to_string(who.value)
+                                      + " with a copy of its directory"};
+}
+
+/// The error of a process that lacks what its earlier starts have confirmed.
+[[nodiscard]] inline failure outdated_directory_of(member_id who) {
+  return {errc::directory_outdated,
+          "the directory of node " + std::to_string(who.value)
+              + " is an old copy: it lacks votes or entries that the node has confirmed"};
+}
+
+/// The records of one node. Not thread-safe: part of a switchboard.
+class peer_register {
+public:
+  /// Time between two `peer_news` to the same peer.
+  static constexpr interval news_interval = std::chrono::milliseconds{100};
+  /// Maximum number of records in one `peer_news`.
+  static constexpr std::size_t news_max = 32;
+  /// Time between two reports of what other members have confirmed.
+  static constexpr interval others_interval = std::chrono::milliseconds{500};
+  /// Number of starts of each node in a `peer_news`.
+  static constexpr std::size_t listed_in_news = 4;
+  static constexpr interval save_interval = std::chrono::seconds{5};
+
+  /// `saved` is the result of an earlier `save`, or empty.
+  peer_register(member_id self, start_report own, const bytes& saved = {})
+      : self_{self}, own_{std::move(own)} {
+    std::vector<peer_record> all;
+    if (!saved.empty() && wire::decode_into(saved.view(), "peers", all))
+      for (const auto& one : all)
+        if (one.who != self_)
+          known_.try_emplace(one.who, entry{one});
+  }
+
+  [[nodiscard]] const start_report& own() const { return own_; }
+
+  /// Fails with `directory_copied` or `directory_outdated` if the node `who` must not take part.
+  [[nodiscard]] expected<void> check(member_id who, const start_list& shown) const {
+    const auto* known = find(who);
+    if (!known)
+      return {};
+    const auto how = compare(known->starts, shown);
+    if (known->is_void || how == lineage::other || how == lineage::past)
+      return tl::unexpected<failure>{copied_directory_of(who)};
+    if (!has_kept(known->starts, known->confirmed, shown))
+      return tl::unexpected<failure>{outdated_directory_of(who)};
+    return {};
+  }
+
+  /// Records the starts and the address of a node that passed `check`.
+  void accept(member_id who, const start_report& shown) {
+    if (shown.starts.count() == 0)
+      return;
+    auto& known = record(who);
+    if (known.what.starts.count() >= shown.starts.count() && known.what.address == shown.address)
+      return;
+    if (known.what.starts.count() < shown.starts.count())
+      known.what.starts = shown.starts;
+    known.what.address = shown.address;
+    restarted(known);
+  }
+
+  /// Records what the newest start of `who` has confirmed, as that node reports.
+  void confirm(member_id who, const confirmed_state& what) {
+    const auto found = known_.find(who);
+    if (found == known_.end())
+      return;
+    const auto most = both(found->second.what.confirmed, what);
+    if (most == found->second.what.confirmed)
+      return;
+    found->second.what.confirmed = most;
+    touch(found->second);
+  }
+
+  /// Takes a record of another member. Do not call this while a process with an older start still
+  /// answers: see `declare_void`.
+  void learn(const peer_record& told) {
+    if (told.who == self_)
+      return;
+    auto& known = record(told.who).what;
+    const auto how = compare(known.starts, told.starts);
+    if (told.is_void || how == lineage::other
+        || !has_kept(known.starts, known.confirmed, told.starts)
+        || !has_kept(told.starts, told.confirmed, known.starts))
+      return declare_void(told.who);
+    if (how == lineage::continued) {
+      const auto most = both(known.confirmed, told.confirmed);
+      known = told;
+      known.confirmed = most;
+      restarted(record(told.who));
+    } else {
+      confirm(told.who, told.confirmed);
+    }
+  }
+
+  /// Two processes were accepted with the identity `who`. From now on neither is.
+  void declare_void(member_id who) {
+    auto& known = record(who);
+    if (!std::exchange(known.what.is_void, true))
+      restarted(known);
+  }
+
+  /// Checks the record that another member has of this node. Fails if this node must stop.
+  [[nodiscard]] expected<void> check_own(const peer_record& told) const {
+    UNDERSTUDY_ASSERT(told.who == self_, "this is the record of the node itself");
+    const auto how = compare(told.starts, own_.starts);
+    if (told.is_void || how == lineage::other || how == lineage::past)
+      return tl::unexpected<failure>{copied_directory_of(self_)};
+    if (!has_kept(told.starts, told.confirmed, own_.starts))
+      return tl::unexpected<failure>{outdated_directory_of(self_)};
+    return {};
+  }
+
+  /// Records what this node itself has confirmed. `led_from` is the first entry of its term if the
+  /// node leads, and 0 otherwise.
+  void confirm_own(const confirmed_state& what, log_index led_from) {
+    confirmed_ = what;
+    led_from_ = led_from;
+  }
+
+  /// Records what the node `from` confirms with a message.
+  void note(member_id from, const peer_message& what) {
+    if (const auto* asked = std::get_if<request_vote>(&what)) {
+      if (asked->round == round::vote)
+        confirm(from, {.vote = {asked->term, from}});
+    } else if (const auto* vote = std::get_if<vote_reply>(&what)) {
+      if (vote->round == round::vote && vote->verdict == verdict::granted)
+        confirm(from, {.vote = {vote->asked, self_}});
+    } else if (const auto* entries = std::get_if<append_entries>(&what)) {
+      confirm(from, {.vote = {entries->term, from}});
+    } else if (const auto* stored = std::get_if<append_reply>(&what)) {
+      if (stored->accepted && stored->term == confirmed_.vote.term && led_from_ != log_index{}
+          && stored->match >= led_from_)
+        confirm(from, {.vote = {stored->term, {}}, .last = stored->match});
+    }
+  }
+
+  /// What one peer has received.
+  struct reader {
+    instant next = {};              ///< earliest time of the next news
+    instant next_others = {};       ///< earliest time of what other members have confirmed
+    std::uint64_t changes = 0;      ///< the value of `changes_` up to which it has all records
+    std::uint64_t restarts = 0;     ///< the value of `restarts_` likewise
+    confirmed_state confirmed = {}; ///< by this node
+  };
+
+  /// Returns what has changed since the last call for a peer; none if it is too early, or if
+  /// nothing has changed. The rest of many changes follows later.
+  [[nodiscard]] std::optional<peer_news> news_for(reader& by, instant now) const {
+    const bool others
+        = by.changes != changes_ && (by.restarts != restarts_ || now >= by.next_others);
+    if (now < by.next || (!others && by.confirmed == confirmed_))
+      return std::nullopt;
+    peer_news news{.confirmed = confirmed_};
+    if (others)
+      news.others = take_changes(by, now);
+    by.next = now + news_interval;
+    by.confirmed = confirmed_;
+    return news;
+  }
+
+  /// Returns the address of the newest start of `who`; empty if it is not known.
+  [[nodiscard]] std::string address_of(member_id who) const {
+    const auto* known = find(who);
+    return known ? known->address : std::string{};
+  }
+
+  /// Forgets all nodes that `is_needed` does not name.
+  template <class IsNeeded> void keep_only(IsNeeded is_needed) {
+    std::erase_if(known_, [&](const auto& one) { return !is_needed(one.first); });
+  }
+
+  /// Returns all records if they have to be stored now; none otherwise. A new start is stored at
+  /// once, and what the starts confirm every few seconds.
+  [[nodiscard]] std::optional<bytes> take_unsaved(instant now) {
+    if (saved_ == changes_ || (!is_urgent_ && now < next_save_))
+      return std::nullopt;
+    is_urgent_ = false;
+    saved_ = changes_;
+    next_save_ = now + save_interval;
+    return save();
+  }
+
+  [[nodiscard]] bytes save() const {
+    std::vector<peer_record> all;
+    for (const auto& [who, one] : known_)
+      all.push_back(one.what);
+    return wire::encode(all);
+  }
+
+private:
+  struct entry {
+    peer_record what = {};
+    std::uint64_t changed = 0; ///< the value of `changes_` after the last change
+  };
+
+  [[nodiscard]] const peer_record* find(member_id who) const {
+    const auto found = known_.find(who);
+    return found == known_.end() ? nullptr : &found->second.what;
+  }
+
+  entry& record(member_id who) {
+    return known_.try_emplace(who, entry{.what = {.who = who}}).first->second;
+  }
+
+  void touch(entry& one) { one.changed = ++changes_; }
+  void restarted(entry& one) {
+    touch(one);
+    ++restarts_;
+    is_urgent_ = true;
+  }
+
+  [[nodiscard]] std::vector<peer_record> take_changes(reader& by, instant now) const {
+    std::map<std::uint64_t, const peer_record*> changed;
+    for (const auto& [id, one] : known_)
+      if (one.changed > by.changes)
+        changed.emplace(one.changed, &one.what);
+    std::vector<peer_record> some;
+    for (const auto& [when, what] : changed) {
+      some.push_back(*what);
+      some.back().starts.shorten(listed_in_news);
+      by.changes = when;
+      if (some.size() == news_max)
+        return some;
+    }
+    by.changes = changes_;
+    by.restarts = restarts_;
+    by.next_others = now + others_interval;
+    return some;
+  }
+
+  member_id self_;
+  start_report own_;
+  std::map<member_id, entry> known_;
+  confirmed_state confirmed_ = {}; ///< by this node
+  log_index led_from_ = {};
+  std::uint64_t changes_ = 0;
+  std::uint64_t restarts_ = 0; ///< changes of more than `peer_record::confirmed`
+  std::uint64_t saved_ = 0;
+  instant next_save_ = {};
+  bool is_urgent_ = false;
+};
+
+} // namespace understudy::protocol

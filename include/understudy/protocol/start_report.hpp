@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The frames by which nodes compare their starts: see `peer_register`.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/starts.hpp>
+#include <understudy/protocol/frame.hpp>
+#include <understudy/protocol/frame_kind.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::protocol {
+
+/// Maximum size of a `start_report`: 16 starts of 32 bytes, and an address.
+inline constexpr std::size_t start_report_bytes_max = 1'024;
+
+/// Each node sends this before any message.
+struct start_report {
+  start_list starts = {};   ///< empty: the node has no directory
+  std::string address = {}; ///< where other nodes reach it
+
+  friend bool operator==(const start_report&, const start_report&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(starts, address); }
+};
+
+/// Everything that a node knows of the starts of another member.
+struct peer_record {
+  member_id who = {};
+  start_list starts = {};
+  confirmed_state confirmed = {}; ///< by the newest start
+  std::string address = {};       ///< of the newest start
+  bool is_void = false;           ///< two processes had this identity, so none may use it any more
+
+  friend bool operator==(const peer_record&, const peer_record&) = default;
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(who, starts, confirmed, address, is_void);
+  }
+};
+
+/// Nodes send this with their messages, at most once per `peer_register::news_interval`.
+struct peer_news {
+  confirmed_state confirmed = {};       ///< by the sender itself
+  std::vector<peer_record> others = {}; ///< records that have changed
+
+  friend bool operator==(const peer_news&, const peer_news&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(confirmed, others); }
+};
+
+[[nodiscard]] inline frame encode(const start_report& what) {
+  return {frame_kind::start_report, wire::encode(what)};
+}
+[[nodiscard]] inline frame encode(const peer_news& what) {
+  return {frame_kind::peer_news, wire::encode(what)};
+}
+
+/// Tells the peer whether its starts are accepted; an error with the code `none` means yes.
+[[nodiscard]] inline frame encode_verdict(const failure& why) {
+  return {frame_kind::start_verdict, wire::encode(why.code, why.detail)};
+}
+
+[[nodiscard]] inline expected<start_report> decode_start_report(const frame& from) {
+  if (from.kind != frame_kind::start_report)
+    return fail(errc::undecodable, "the peer has not sent its starts");
+  auto read = wire::decode<start_report>(from.body.view(), "start report");
+  if (read && read->starts.listed.size() > start_list::listed_max)
+    return fail(errc::undecodable, "start report: lists too many starts");
+  return read;
+}
+
+/// Fails with the peer's reason if it has refused this node's starts.
+[[nodiscard]] inline expected<void> decode_verdict(const frame& from) {
+  if (from.kind != frame_kind::start_verdict)
+    return fail(errc::undecodable, "the peer has not replied to the starts of this node");
+  failure why;
+  if (auto read = wire::decode_into(from.body.view(), "verdict", why.code, why.detail); !read)
+    return read;
+  return why.code == errc::none ? expected<void>{} : tl::unexpected<failure>{std::move(why)};
+}
+
+[[nodiscard]] inline expected<peer_news> decode_peer_news(const frame& from) {
+  auto read = wire::decode<peer_news>(from.body.view(), "peer news");
+  if (read)
+    for (const auto& one : read->others)
+      if (one.starts.listed.size() > start_list::listed_max)
+        return fail(errc::undecodable, "peer news: lists too many starts");
+  return read;
+}
+
+} // namespace understudy::protocol

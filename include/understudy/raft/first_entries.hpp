@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The first entries of a cluster, and the steps in which several nodes store them together.
+///
+/// All founders store the same entries before one of them campaigns. Until a leader has appended an
+/// entry of its own, no write can be committed, and a founder with a newer term may replace the
+/// entries. The term and the vote are those of elections, so messages of an older founder have no
+/// effect.
+///
+/// A member's `entered` names its session, so each founder needs an index of its own. The first
+/// entry is the configuration. Empty entries take the indexes of the other founders.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/entry.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/core/outbox.hpp>
+#include <understudy/raft/core_state.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Returns the first entries of a cluster: `first`, and one entry for each other member.
+[[nodiscard]] inline std::vector<entry> first_entries(configuration_ptr first, term_number term) {
+  std::vector<entry> all;
+  const auto count = first->members.size();
+  all.push_back({.index = {1}, .term = term, .stamp = {}, .what = share(std::move(first))});
+  while (all.size() < count)
+    all.push_back(
+        {.index = all.back().index.next(), .term = term, .stamp = {}, .what = share(no_op{})});
+  return all;
+}
+
+inline void store_first(configuration_ptr first, term_number term, core_state& state) {
+  const auto* own = find(*first, state.self);
+  UNDERSTUDY_ASSERT(own, "a founder is in its first configuration");
+  state.entered = own->entered;
+  auto entries = first_entries(std::move(first), term);
+  state.merge({}, entries);
+}
+
+} // namespace detail
+
+/// Writes the first configuration of a cluster that this node founds alone. The node has the only
+/// vote, so it can lead at once.
+inline void found_alone(const found_cluster& m, core_state& state) {
+  UNDERSTUDY_ASSERT(state.log.last() == log_position{}, "a node founds a cluster on an empty log");
+  state.raise_term(state.term().next());
+  state.give_vote(state.self);
+  detail::store_first(std::make_shared<const configuration>(m.first), state.term(), state);
+  UNDERSTUDY_ASSERT(state.is_voter(), "a founder votes in its new cluster");
+  state.next = become_leader{};
+}
+
+/// Takes a step of a common founding. In the end the first member campaigns, and the others wait
+/// for an election timeout.
+inline void take_step(const found_together& m, core_state& state, outbox& out) {
+  if (!state.can_found())
+    return;
+  if (m.vote.term > state.term()) {
+    state.raise_term(m.vote.term);
+    state.give_vote(m.vote.vote);
+    state.may_start = false;
+    state.next = become_follower{};
+  }
+  if (state.vote() != m.vote)
+    return;
+  if (m.first && state.log.last().term < m.vote.term)
+    detail::store_first(m.first, m.vote.term, state);
+  const bool alone = !state.can_found(); // the only founder need not wait for others
+  if (!alone && (!m.all_stored || state.log.last().term != m.vote.term || state.may_start))
+    return;
+  state.may_start = true;
+  if (state.newest().content->members.front().id != state.self)
+    return;
+  out.tell(node_event{.what = node_event::kind::founded, .who = state.self});
+  if (state.may_campaign())
+    state.next = become_candidate{};
+}
+
+/// Returns what this node has stored of a common founding.
+[[nodiscard]] inline founding_view view_founding(const core_state& state) {
+  if (!state.can_found())
+    return {};
+  return {.possible = true,
+          .voted = state.vote().vote,
+          .stored = state.durable.is_durable(state.durable.covering())};
+}
+
+} // namespace understudy

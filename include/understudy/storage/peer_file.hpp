@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Stores what a node knows of other members' starts in `aside-0/peers`.
+///
+/// The content is that of `protocol::peer_register::save`, after its digest. A node that cannot
+/// read the file only knows less, so an error never prevents its start.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/storage/directory.hpp>
+#include <understudy/storage/little_endian.hpp>
+#include <understudy/storage/new_file.hpp>
+#include <understudy/storage/service_mark.hpp>
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::storage {
+
+inline constexpr std::string_view peers_file = "aside-0/peers";
+
+/// Returns the content of the file; empty if there is none, or if it is damaged.
+[[nodiscard]] inline bytes peers_in(directory& in) {
+  const auto opened = in.open(peers_file);
+  if (!opened)
+    return {};
+  constexpr std::uint64_t bytes_max = std::uint64_t{64} << 20;
+  const auto size = (*opened)->size();
+  std::array<std::byte, sizeof(std::uint64_t)> digest{};
+  if (!size || *size < digest.size() || *size > bytes_max)
+    return {};
+  std::vector<std::byte> content(static_cast<std::size_t>(*size) - digest.size());
+  const auto head = (*opened)->read(0, digest);
+  const auto body = (*opened)->read(digest.size(), content);
+  const bool whole = head && *head == digest.size() && body && *body == content.size()
+                     && get<std::uint64_t>(digest.data()) == understudy::digest_of(content);
+  return whole ? bytes{std::span<const std::byte>{content}} : bytes{};
+}
+
+/// Replaces the content of the file.
+[[nodiscard]] inline expected<void> store_peers(directory& in, const bytes& content) {
+  if (auto done = make_side_directory(in); !done)
+    return done;
+  const auto made = make_file(in, peers_file, [&](file& into) {
+    std::array<std::byte, sizeof(std::uint64_t)> digest{};
+    put(digest.data(), understudy::digest_of(content.view()));
+    auto done = into.write(0, digest);
+    return done ? into.write(digest.size(), content.view()) : done;
+  });
+  return made ? expected<void>{} : tl::unexpected<failure>{made.error()};
+}
+
+} // namespace understudy::storage

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: BSL-1.0
+
+// Processes with copies of one directory meet members that know the original.
+
+#include <understudy/protocol/disputes.hpp>
+
+#include <doctest/doctest.h>
+
+#include "protocol/support/exchange_hall.hpp"
+
+#include <cstdint>
+#include <initializer_list>
+
+namespace disputes_test {
+
+using namespace understudy;
+using namespace understudy::protocol;
+using namespace std::chrono_literals;
+using test_support::exchange_hall;
+
+namespace {
+
+/// Two members, 1 and 2, and processes with the identity of node 5.
+struct scene {
+  exchange_hall hall;
+
+  explicit scene(std::uint64_t seed) : hall{seed} {
+    hall.open(1);
+    hall.open(2);
+    meet(1, 2);
+  }
+
+  /// Starts a process with these starts at port `where`.
+  void start(std::uint64_t where, std::initializer_list<std::uint64_t> numbers,
+             confirmed_state found = {}) {
+    start_list all;
+    for (const auto n : numbers)
+      all.add({.number = n, .found = found});
+    hall.open_at(where, exchange_hall::hello_of(5), {}, all);
+  }
+
+  /// The process at `from` connects to member `to`.
+  void meet(std::uint64_t from, std::uint64_t to) {
+    hall.send(from, exchange_hall::address_of(to));
+    hall.run_for(20ms);
+  }
+
+  [[nodiscard]] errc end_of(std::uint64_t where) {
+    const auto& why = hall.at(where).disowned;
+    return why ? why->code : errc::none;
+  }
+};
+
+} // namespace
+
+TEST_CASE("B7: a copy of a directory stops, and the original is not disturbed") {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    CAPTURE(seed);
+    scene s{seed};
+    s.start(50, {1});
+    s.meet(50, 1);
+    s.start(51, {1, 2});
+    s.meet(51, 1);
+    CHECK(s.end_of(51) == errc::directory_copied);
+    CHECK(s.end_of(50) == errc::none);
+    CHECK(s.hall.wires_between(50, 1) == 1);
+    CHECK(s.hall.at(1).lost.empty());
+  }
+}
+
+TEST_CASE("a restarted node is accepted as soon as the old connection has ended") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  SUBCASE("at once after the process has ended") {
+    s.hall.kill(50);
+    s.start(51, {1, 2});
+    s.meet(51, 1);
+  }
+  SUBCASE("after a second if its host has lost power") {
+    s.hall.deaf = true;
+    s.start(51, {1, 2});
+    s.hall.run_for(2s);
+    s.hall.deaf = false;
+    s.hall.kill(50);
+    s.hall.run_for(100ms);
+    s.meet(51, 1);
+  }
+  CHECK(s.end_of(51) == errc::none);
+  CHECK(s.hall.at(1).board.is_connected(member_id{5}));
+  CHECK(s.hall.wires_between(51, 1) == 1);
+}
+
+TEST_CASE("the original stops if a copy has started after it") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.kill(50);
+  s.start(51, {1, 2});
+  s.meet(51, 1);
+  s.start(52, {1, 3});
+  s.meet(52, 1);
+  CHECK(s.end_of(52) == errc::directory_copied);
+  CHECK(s.end_of(51) == errc::none);
+}
+
+TEST_CASE("an old copy of a directory is refused by each member that knows more") {
+  scene s{1};
+  s.start(50, {1});
+  s.hall.at(50).board.records().confirm_own({.vote = {{5}, {1}}, .last = {10}}, {});
+  s.meet(50, 1);
+  s.hall.run_for(200ms);
+  s.hall.send(50, exchange_hall::address_of(1)); // the news go with messages
+  s.hall.run_for(200ms);
+  s.meet(1, 2);
+  s.hall.kill(50);
+  SUBCASE("it was put back from an old copy") {
+    s.start(51, {1, 2}, {.vote = {{5}, {1}}, .last = {9}});
+    s.meet(51, 2); // learns it from the other member
+    CHECK(s.end_of(51) == errc::directory_outdated);
+  }
+  SUBCASE("it has everything") {
+    s.start(51, {1, 2}, {.vote = {{5}, {1}}, .last = {10}});
+    s.meet(51, 2);
+    CHECK(s.end_of(51) == errc::none);
+  }
+}
+
+TEST_CASE("if two members have accepted two processes, both stop") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.run_for(200ms);
+  s.hall.at(1).lives = true;
+  s.hall.cut(2); // the members do not tell each other
+  s.start(51, {1, 2});
+  s.hall.open(3);
+  s.meet(51, 3);
+  CHECK(s.end_of(51) == errc::none);
+  s.meet(3, 1);
+  s.hall.run_for(200ms);
+  s.meet(3, 1);
+  s.hall.run_for(500ms);
+  s.meet(1, 3);
+  s.hall.run_for(500ms);
+  CHECK(s.end_of(50) == errc::directory_copied);
+  s.hall.send(3, endpoint{{}, 0, {5}});
+  s.hall.run_for(500ms);
+  CHECK(s.end_of(51) == errc::directory_copied);
+}
+
+} // namespace disputes_test
