@@ -5,7 +5,8 @@ find_package(benchmark REQUIRED)
 find_package(SQLite3 REQUIRED)
 
 # Those that run whole nodes; the others do with the rooms without CAF.
-set(benchmarks_of_nodes durable_bench in_process_bench processes_bench step_in_bench)
+set(benchmarks_of_nodes
+  durable_bench embedded_bench in_process_bench processes_bench step_in_bench)
 
 file(GLOB benchmarks CONFIGURE_DEPENDS *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)
