@@ -102,8 +102,8 @@ private:
   template <class Asked>
   answer_of<typename Asked::reply> ask(understudy::request_body what, understudy::interval limit) {
     using result = understudy::answered<typename Asked::reply>;
-    auto slot = std::make_shared<understudy::promised_reply<Asked, result>>(true);
-    auto future = slot->future();
+    understudy::promised_reply<Asked, result> slot{true};
+    auto future = slot.future();
     node_.body().call(std::move(what), limit, std::move(slot));
     return future.get();
   }

@@ -10,6 +10,7 @@
 /// auto left = second->submit(inventory::restock{"apple", 3}).get();
 /// \endcode
 
+#include <understudy/actors/async_node.hpp>
 #include <understudy/actors/caller.hpp>
 #include <understudy/actors/config.hpp>
 #include <understudy/actors/contact.hpp>
@@ -48,6 +49,11 @@ public:
   /// Made by `spawn_node`.
   using caller<M>::caller;
 
+  /// Returns the calls and admin requests for callbacks and coroutines, which run on `on`.
+  [[nodiscard]] async_node<M> async(executor on) const {
+    return async_node<M>{caller<M>::async(std::move(on))};
+  }
+
   /// For the seeds of other nodes.
   [[nodiscard]] operator contact() const { return this->body().address(); }
 
@@ -62,8 +68,7 @@ public:
 
   [[nodiscard]] node_status status() const { return this->body().status(); }
 
-  /// Completes when the raft core, which has a thread of its own, and the membership monitor, which
-  /// shares CAF's threads, have both answered: for a watchdog.
+  /// Completes when the raft core and the membership monitor have both replied: for a watchdog.
   [[nodiscard]] std::future<expected<void>> ping() const { return this->body().ping(); }
 
   /// Whether it can serve: has entered, knows a leader, and is not stopped.

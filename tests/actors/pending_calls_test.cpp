@@ -28,43 +28,27 @@ reply with(int value) {
 
 TEST_CASE("each ticket is answered once, and a place that is used again has another name") {
   pending_calls calls;
-  auto one = std::make_shared<slot>(true);
-  auto future = one->future();
+  slot one{true};
+  auto future = one.future();
   const auto first = calls.add(std::move(one));
   CHECK(calls.size() == 1);
-  CHECK(calls.answer(first, with(1)));
+  calls.take(first).answer(with(1));
   CHECK(future.get() == 1);
   CHECK(calls.size() == 0);
-  CHECK_FALSE(calls.answer(first, with(2)));
+  CHECK_FALSE(calls.take(first));
 
-  auto two = std::make_shared<slot>(true);
-  auto next = two->future();
-  const auto second = calls.add(std::move(two));
+  const auto second = calls.add(slot{true});
   CHECK(second != first);
-  CHECK_FALSE(calls.answer(first, with(3)));
-  CHECK(calls.answer(second, with(4)));
-  CHECK(next.get() == 4);
-}
-
-TEST_CASE("an answer can be delivered later, after its ticket has ended") {
-  pending_calls calls;
-  auto one = std::make_shared<slot>(true);
-  auto future = one->future();
-  const auto first = calls.add(std::move(one));
-  const auto deliver = calls.answer_later(first, with(1));
-  CHECK(calls.size() == 0);
-  CHECK_FALSE(calls.answer(first, with(2)));
-  deliver();
-  CHECK(future.get() == 1);
-  calls.answer_later(first, with(3))(); // means nothing
+  CHECK_FALSE(calls.take(first));
+  CHECK(calls.take(second));
 }
 
 TEST_CASE("tickets that were never given out mean nothing") {
   pending_calls calls;
-  CHECK_FALSE(calls.answer({}, with(1)));
-  CHECK_FALSE(calls.answer({17}, with(1)));
-  static_cast<void>(calls.add(std::make_shared<slot>(true)));
-  CHECK_FALSE(calls.answer({}, with(1)));
+  CHECK_FALSE(calls.take({}));
+  CHECK_FALSE(calls.take({17}));
+  static_cast<void>(calls.add(slot{true}));
+  CHECK_FALSE(calls.take({}));
 }
 
 TEST_CASE("whoever still waits at the end gets an answer") {
@@ -75,7 +59,7 @@ TEST_CASE("whoever still waits at the end gets an answer") {
     auto one = std::make_shared<slot>(true);
     one->in_flight();
     futures.push_back(one->future());
-    tickets.insert(calls.add(std::move(one)).value);
+    tickets.insert(calls.add(std::move(*one)).value);
   }
   CHECK(tickets.size() == 100);
   calls.abandon_all();

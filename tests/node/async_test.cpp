@@ -74,6 +74,23 @@ detached_task buy(async_calls<inventory> calls, std::vector<int>& seen) {
   seen.push_back(stock.value_or(-1));
 }
 
+/// Submits `count` commands without waiting for their results.
+detached_task produce(async_calls<inventory> calls, int count, std::vector<errc>& results) {
+  for (int i = 0; i < count; i += 100) {
+    const auto space = co_await calls.reserve(100);
+    for (int k = 0; k < 100; ++k)
+      calls.submit(inventory::restock{"apple", 1}, [&results](const expected<int>& is) {
+        results.push_back(is ? errc::none : is.error().code);
+      });
+  }
+}
+
+detached_task count_refusals(async_calls<inventory> calls, int tries, int& refused) {
+  const inventory::restock one{"apple", 1};
+  for (int i = 0; i < tries; ++i)
+    refused += (co_await calls.submit(one)) ? 0 : 1;
+}
+
 } // namespace
 
 TEST_CASE_FIXTURE(fixture, "a callback runs where the caller wants it") {
@@ -125,6 +142,78 @@ TEST_CASE_FIXTURE(fixture, "every call is answered when the node stops") {
   const std::vector<inventory::restock> commands(3, {"apple", 1});
   for (const auto& result : a.submit_all(commands).get())
     CHECK(result.error().code == errc::stopped);
+}
+
+TEST_CASE_FIXTURE(fixture, "producers that reserve space are never refused") {
+  const auto& a = found();
+  wait(a, [](const node_status& s) { return s.ready; });
+  auto rules = a.status().rules;
+  rules.session_window = 150;
+  value(a.change_settings(rules));
+  own_thread here;
+  std::vector<errc> results;
+  for (int i = 0; i < 5; ++i)
+    produce(a.async(here.on()), 400, results);
+  while (results.size() < 2'000)
+    here.run_one();
+  CHECK(results == std::vector(2'000, errc::none));
+}
+
+TEST_CASE_FIXTURE(fixture, "a request for space ends when the node stops") {
+  const auto& a = found();
+  wait(a, [](const node_status& s) { return s.ready; });
+  own_thread here;
+  std::vector<expected<reservation>> held;
+  const auto reserve = [&](std::size_t count) {
+    a.async(here.on()).reserve(count).then([&](auto is) { held.push_back(std::move(is)); });
+  };
+  reserve(a.status().rules.session_window);
+  here.run_one();
+  reserve(1);
+  REQUIRE(is_over(a.stop()));
+  here.run_one();
+  CHECK(held[0]);
+  CHECK(held[1].error().code == errc::stopped);
+}
+
+TEST_CASE_FIXTURE(fixture, "admin requests and the calls of a client take callbacks") {
+  const auto& a = found();
+  wait(a, [](const node_status& s) { return s.ready; });
+  own_thread here;
+  int good = 0;
+  const auto count = [&](const auto& is) { good += is ? 1 : 0; };
+  const auto outside = spawn_client<inventory>(a.body().system, {a}).value();
+  outside.async(here.on()).submit(inventory::restock{"apple", 1}, count);
+  outside.async(here.on()).query(inventory::in_stock{"apple"}, count);
+  outside.async(here.on()).reserve(5'000).then(count);
+  auto rules = a.status().rules;
+  rules.max_voters = 7;
+  a.async(here.on()).change_settings(rules).then(count);
+  a.async(here.on()).snapshot_now().then(count);
+  for (int i = 0; i < 5; ++i)
+    here.run_one();
+  CHECK(a.status().rules.max_voters == 7);
+  a.async(here.on()).leave().then(count);
+  here.run_one();
+  CHECK(good == 6);
+}
+
+TEST_CASE_FIXTURE(fixture, "a coroutine whose calls are refused at once does not fill the stack") {
+  const auto& a = found();
+  REQUIRE(is_over(a.stop()));
+  int refused = 0;
+  count_refusals(a.async({}), 20'000, refused);
+  CHECK(refused == 20'000);
+}
+
+TEST_CASE_FIXTURE(fixture, "a program can send an encoded request as a message") {
+  const auto& a = found();
+  wait(a, [](const node_status& s) { return s.ready; });
+  auto slot = std::make_shared<promised_reply<inventory::restock, int>>(true);
+  auto future = slot->future();
+  const command what{.body = encode_command<inventory>(inventory::restock{"apple", 3})};
+  post_from_outside(a.body().doors.front, call_from_outside{what, {}, std::move(slot)});
+  CHECK(future.get() == 3);
 }
 
 } // namespace async_test

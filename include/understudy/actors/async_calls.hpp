@@ -2,13 +2,17 @@
 #pragma once
 
 #include <understudy/actors/calls.hpp>
+#include <understudy/actors/deferred_call.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/node_body.hpp>
 #include <understudy/actors/reply_slots.hpp>
+#include <understudy/actors/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/machine.hpp>
 
+#include <concepts>
+#include <cstddef>
 #include <memory>
 #include <ranges>
 #include <utility>
@@ -20,7 +24,7 @@ namespace understudy {
 ///
 /// \code
 /// const auto calls = node.async(pool);
-/// calls.submit(inventory::restock{"apple", 3}).then([](const expected<int>& left) { ... });
+/// calls.submit(inventory::restock{"apple", 3}, [](const expected<int>& left) { ... });
 /// const auto left = co_await calls.submit(inventory::restock{"pear", 1});
 /// \endcode
 ///
@@ -29,7 +33,8 @@ namespace understudy {
 template <state_machine M> class async_calls {
 public:
   async_calls(std::shared_ptr<const node_body> body, executor on)
-      : body_{std::move(body)}, on_{std::make_shared<const executor>(std::move(on))} {}
+      : body_{std::move(body)},
+        on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr} {}
 
   /// See `caller::submit`.
   template <command_of<M> C> auto submit(const C& what, interval deadline = {}) const {
@@ -45,11 +50,11 @@ public:
   auto submit_all(const Commands& what, interval deadline = {}) const {
     using asked = std::ranges::range_value_t<Commands>;
     using results = std::vector<expected<typename asked::reply>>;
-    auto requests = detail::command_requests<M>(what);
-    auto begin = [body = body_, requests = std::move(requests), deadline](auto then) mutable {
-      body->template call_all<asked>(std::move(requests), deadline, std::move(then));
-    };
-    return deferred_call<results, decltype(begin)>{on_, std::move(begin)};
+    return defer<results>([requests = detail::command_requests<M>(what),
+                           deadline](const node_body& body, auto then) mutable {
+      auto calls = detail::calls_for<asked>(std::move(requests), std::move(then));
+      body.call(calls, deadline);
+    });
   }
 
   /// See `caller::query`.
@@ -64,15 +69,51 @@ public:
                                                 deadline);
   }
 
+  /// Short for `submit(what).then(callback)`.
+  template <command_of<M> C, std::invocable<expected<typename C::reply>> Callback>
+  void submit(const C& what, Callback callback) const {
+    submit(what).then(std::move(callback));
+  }
+
+  /// Short for `query(what).then(callback)`.
+  template <query_of<M> Q, std::invocable<expected<typename Q::reply>> Callback>
+  void query(const Q& what, Callback callback) const {
+    query(what).then(std::move(callback));
+  }
+
+  /// Waits until there is space for `count` more calls, and returns an `expected<reservation>`.
+  /// Producers that reserve first are slowed down, in their order, instead of being refused with
+  /// `overloaded`. Calls without a reservation can still take the space. Fails with `too_large` if
+  /// `count` can never fit.
+  auto reserve(std::size_t count = 1) const {
+    return ask<reservation>(
+        [count](const node_body& body, auto then) { body.reserve(count, std::move(then)); });
+  }
+
+protected:
+  /// Returns the call that `begin(body, result_taker<Result>)` begins.
+  template <class Result, class Begin> [[nodiscard]] auto ask(Begin begin) const {
+    return defer<expected<Result>>([begin = std::move(begin)](const node_body& body, auto then) {
+      begin(body, [shared = std::make_shared<decltype(then)>(std::move(then))](
+                      expected<Result> result) { (*shared)(std::move(result)); });
+    });
+  }
+
 private:
+  template <class Result, class Begin> [[nodiscard]] auto defer(Begin begin) const {
+    auto bound = [body = body_, begin = std::move(begin)](auto then) mutable {
+      begin(*body, std::move(then));
+    };
+    return deferred_call<Result, decltype(bound)>{on_, std::move(bound)};
+  }
+
   template <class Asked, class Result>
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
-    auto begin = [body = body_, what = std::move(what), changes_data, deadline](auto then) mutable {
-      body->begin_call(std::move(what), deadline,
-                       std::make_shared<detail::reply_to<Asked, Result, decltype(then)>>(
-                           changes_data, std::move(then)));
-    };
-    return deferred_call<expected<Result>, decltype(begin)>{on_, std::move(begin)};
+    return defer<expected<Result>>(
+        [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
+          body.call(std::move(what), deadline,
+                    detail::slot_for<Asked, Result>(changes_data, std::move(then)));
+        });
   }
 
   std::shared_ptr<const node_body> body_;

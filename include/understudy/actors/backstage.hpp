@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/actors/call_intake.hpp>
 #include <understudy/actors/directory.hpp>
 #include <understudy/actors/exit_latch.hpp>
 #include <understudy/actors/status_board.hpp>
@@ -23,6 +24,7 @@ struct backstage {
   const std::string address; ///< how the roster says that this node is reached
   directory peers;
   status_board board;
+  call_intake calls;
   exit_latch exits;                ///< of the node's actors
   std::atomic<bool> frozen{false}; ///< a fault: everything that arrives is dropped in silence
   std::atomic<bool> closed{false}; ///< no call is taken any more

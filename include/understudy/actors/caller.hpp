@@ -52,16 +52,16 @@ public:
   }
 
   /// Replicates many commands together, which costs less than one by one. The results are in the
-  /// order of the commands, and each command succeeds or fails by itself.
+  /// order of the commands, and each command succeeds or fails by itself. A node refuses
+  /// the commands beyond `session_window` with `overloaded`.
   template <std::ranges::input_range Commands>
     requires command_of<std::ranges::range_value_t<Commands>, M>
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
     using asked = std::ranges::range_value_t<Commands>;
-    std::promise<std::vector<expected<typename asked::reply>>> promise;
-    auto results = promise.get_future();
-    body_->template call_all<asked>(
-        detail::command_requests<M>(what), deadline,
-        [promise = std::move(promise)](auto all) mutable { promise.set_value(std::move(all)); });
+    std::future<std::vector<expected<typename asked::reply>>> results;
+    auto calls = detail::calls_for<asked>(detail::command_requests<M>(what),
+                                          detail::fulfiller_of(results));
+    body_->call(calls, deadline);
     return results;
   }
 
@@ -98,9 +98,9 @@ private:
   template <class Asked, class Result>
   [[nodiscard]] std::future<expected<Result>> call(expected<request_body> what, bool changes_data,
                                                    interval deadline) const {
-    auto slot = std::make_shared<promised_reply<Asked, Result>>(changes_data);
-    auto result = slot->future();
-    body_->begin_call(std::move(what), deadline, std::move(slot));
+    promised_reply<Asked, Result> slot{changes_data};
+    auto result = slot.future();
+    body_->call(std::move(what), deadline, std::move(slot));
     return result;
   }
 

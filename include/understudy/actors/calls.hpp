@@ -2,10 +2,7 @@
 #pragma once
 
 /// \file
-/// Calls into a node from outside of any actor, and where their answers go.
-///
-/// A call is answered exactly once, whatever happens to the node: a slot that is let go of without
-/// an answer answers by itself. So no future is ever left broken or waiting.
+/// The options and results of calls to a node or client.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
@@ -14,8 +11,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <utility>
-#include <vector>
 
 namespace understudy {
 
@@ -40,51 +35,10 @@ template <class Reply> struct answered {
   understudy::receipt receipt = {};
 };
 
-/// Where the answer to one call goes.
-class call_slot {
-public:
-  explicit call_slot(bool changes_data) : changes_data_{changes_data} {}
-  call_slot(const call_slot&) = delete;
-  call_slot& operator=(const call_slot&) = delete;
-  virtual ~call_slot() = default;
-
-  /// From here on the request may have an effect, even if its answer is lost.
-  void in_flight() { in_flight_ = true; }
-
-  void answer(expected<reply> result) {
-    if (!std::exchange(done_, true))
-      deliver(std::move(result));
-  }
-
-protected:
-  /// The last word of a call that nobody has answered; every derived class's destructor says it.
-  void abandon() {
-    if (in_flight_ && changes_data_)
-      answer(fail(errc::outcome_unknown, "the node stopped with the request in flight"));
-    else
-      answer(fail(errc::stopped, "the node is stopped"));
-  }
-
-private:
-  virtual void deliver(expected<reply> result) = 0;
-
-  bool changes_data_;
-  bool in_flight_ = false;
-  bool done_ = false;
-};
-
-/// A request, and where its answer goes.
-struct slotted_request {
-  request_body body = {};
-  std::shared_ptr<call_slot> slot = nullptr;
-};
-
-/// Calls on their way to a front.
-struct call_from_outside {
-  request_body body = {};
-  instant deadline = {};
-  std::shared_ptr<call_slot> slot = nullptr;
-  std::vector<slotted_request> more = {};
+/// Space for calls, from `async_calls::reserve`. Begin the calls, and then destroy this object. It
+/// must not outlive its actor system.
+struct reservation {
+  std::shared_ptr<const void> held = nullptr;
 };
 
 } // namespace understudy

@@ -6,6 +6,7 @@
 
 #include <understudy/actors/leave_result.hpp>
 #include <understudy/actors/public_messages.hpp>
+#include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/result_slot.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -93,6 +94,14 @@ struct stop_node {
   bool abrupt = false;
 };
 
+/// To the request forwarder: there are calls in the `call_intake`.
+struct calls_wait {};
+
+/// To the request forwarder: a `reservation` for `count` calls has ended.
+struct release_calls {
+  std::size_t count = 0;
+};
+
 /// To a node's back office: an operator's order.
 struct order_from_outside {
   order what = {};
@@ -134,7 +143,8 @@ struct node_control {
   std::variant<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
                watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
                log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
-               core_look_from_outside, look_from_outside, open_doors>
+               core_look_from_outside, look_from_outside, open_doors, calls_wait, reserve_calls,
+               release_calls>
       what = {};
 
   /// Returns the message if it is of this type, and null otherwise.

@@ -9,6 +9,7 @@
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/on_loop.hpp>
 #include <understudy/actors/pending_calls.hpp>
+#include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/core/machine_port.hpp>
 
@@ -36,40 +37,81 @@ public:
 
 private:
   caf::message_handler extra_handlers() {
-    return chain([this](call_from_outside& call) { take_call(call); })
-        .or_else(machine_.handlers(*this))
-        .or_else(chain([this](subscribe& who) {
-          post(origin_of(*this), this->supervisor(), std::move(who));
-        }));
+    return machine_.handlers(*this).or_else(chain(
+        [this](call_from_outside& call) { take_call(call); },
+        [this](subscribe& who) { post(origin_of(*this), this->supervisor(), std::move(who)); }));
   }
 
   caf::response_promise take_request(expected<request_body> what, bool changes_data,
                                      deliverer deliver) override {
     auto promise = this->make_response_promise();
-    if (!what)
-      promise.deliver(as_caf_error(what.error()));
-    else if (closed_)
-      promise.deliver(as_caf_error({errc::stopped, "the node is stopped"}));
+    call_slot slot{changes_data, [promise, deliver](expected<reply>&& result) mutable {
+                     deliver(promise, std::move(result));
+                   }};
+    if (what)
+      arrived_.push_back({std::move(*what), std::move(slot)});
     else
-      this->tell(local_call{.id = waiting_.add(promise, changes_data, deliver),
-                            .body = std::move(*what),
-                            .deadline = {}});
+      slot.answer(tl::unexpected<failure>{std::move(what.error())});
+    begin_arrived();
     return promise;
   }
 
   void take_call(call_from_outside& call) {
     if (call.slot)
-      take_call(std::move(call.body), std::move(call.slot), call.deadline);
-    for (auto& one : std::exchange(call.more, {}))
-      take_call(std::move(one.body), std::move(one.slot), call.deadline);
+      arrived_.push_back({std::move(call.body), std::move(*call.slot), call.deadline});
+    begin_arrived();
   }
 
-  void take_call(request_body what, std::shared_ptr<call_slot> slot, instant deadline) {
-    if (closed_)
-      return;
-    slot->in_flight();
-    this->tell(local_call{
-        .id = waiting_.add(std::move(slot)), .body = std::move(what), .deadline = deadline});
+  bool obeys(node_control& what) {
+    if (auto* wish = what.as<reserve_calls>()) {
+      if (!closed_)
+        reservations_.add(std::move(*wish));
+    } else if (const auto* ended = what.as<release_calls>()) {
+      reservations_.release(ended->count);
+    } else if (!what.as<calls_wait>()) {
+      return false;
+    }
+    take_intake(); // the calls of a reservation count before its space is granted again
+    return true;
+  }
+
+  /// A call that began before `leave()` is taken, even if its `calls_wait` is late.
+  bool overhear(const sibling_message& notice) {
+    if (std::holds_alternative<drain_calls>(notice))
+      take_intake();
+    return false;
+  }
+
+  void take_intake() {
+    this->shared().calls.take(arrived_);
+    begin_arrived();
+  }
+
+  void begin_arrived() {
+    const auto keep = [this](outside_call& one) {
+      one.slot.in_flight();
+      return local_call{waiting_.add(std::move(one.slot)), std::move(one.body), one.deadline};
+    };
+    if (!closed_)
+      this->template use_in_batch<Component>([&](Component& component, instant now, outbox& out) {
+        for (auto& one : arrived_) {
+          auto call = keep(one);
+          component.on(call, now, out);
+        }
+      });
+    if (!closed_ && this->frozen()) // the callers of a frozen node wait
+      for (auto& one : arrived_)
+        keep(one);
+    arrived_.clear();
+  }
+
+  void settled() {
+    reservations_.grant(this->template part<Component>().space(), [this](std::size_t count) {
+      const auto release = [self = any_actor{this->ctrl()}, count](const void*) {
+        post_from_outside(self, node_control{release_calls{count}});
+      };
+      return reservation{{nullptr, release}};
+    });
   }
 
   /// A command that can not be read would stop every machine once it is in the log. It can come
@@ -94,24 +136,28 @@ private:
     auto* answer = std::get_if<local_answer>(&notice);
     if (!answer)
       return false;
+    auto slot = waiting_.take(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
-      this->system().spawn([deliver = waiting_.answer_later(answer->id, std::move(answer->result))](
-                               caf::event_based_actor*) { deliver(); });
+      this->system().spawn(
+          [to = std::make_shared<call_slot>(std::move(slot)),
+           what = std::move(*answer->result)](caf::event_based_actor*) { to->answer(what); });
     else
-      waiting_.answer(answer->id, std::move(answer->result));
+      slot.answer(std::move(answer->result));
     return true;
   }
 
   /// The component knows best which calls have had no effect for certain.
   void closing() {
-    closed_ = true;
+    reservations_.abandon_all();
     this->template use<Component>(
         [](Component& component, instant now, outbox& out) { component.stop(now, out); });
-    waiting_.abandon_all();
+    ending();
   }
 
   void ending() {
     closed_ = true;
+    this->shared().calls.close();
+    reservations_.abandon_all();
     waiting_.abandon_all();
   }
 
@@ -119,7 +165,9 @@ private:
   static constexpr std::size_t small_reply_max = std::size_t{64} << 10;
 
   const machine_interface machine_;
+  std::vector<outside_call> arrived_; ///< empty between messages, and kept for its memory
   pending_calls waiting_;
+  reservation_queue reservations_;
   bool closed_ = false;
 };
 

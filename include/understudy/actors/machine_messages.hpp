@@ -58,6 +58,8 @@ template <class M, class C> [[nodiscard]] expected<request_body> command_request
 template <class M, class Commands>
 [[nodiscard]] std::vector<expected<request_body>> command_requests(const Commands& what) {
   std::vector<expected<request_body>> all;
+  if constexpr (requires { what.size(); })
+    all.reserve(what.size());
   for (const auto& one : what)
     all.push_back(command_request<M>(one));
   return all;

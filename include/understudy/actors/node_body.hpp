@@ -5,10 +5,11 @@
 /// Connects the handles of a node or client with its actors.
 
 #include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/leave_result.hpp>
-#include <understudy/actors/reply_slots.hpp>
+#include <understudy/actors/result_slot.hpp>
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -24,6 +25,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -55,45 +57,23 @@ struct node_body {
   [[nodiscard]] expected<node_status>
   wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
 
-  /// Answers `slot` at the deadline at the latest; 0: that of the options.
-  void call(request_body what, interval deadline, std::shared_ptr<call_slot> slot) const;
-  /// Sends all requests in one message.
-  void call(std::vector<slotted_request> what, interval deadline) const;
+  /// Begins `calls` together. Each ends at the deadline at the latest; 0: that of the options.
+  void call(std::span<outside_call> calls, interval deadline) const;
+  /// Begins one call, or passes the error to `slot`.
+  void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
+  void reserve(std::size_t count, result_taker<reservation> then) const;
 
-  /// Sends a request that could be encoded, and answers any other.
-  void begin_call(expected<request_body> what, interval deadline,
-                  std::shared_ptr<call_slot> slot) const {
-    if (what)
-      call(std::move(*what), deadline, std::move(slot));
-    else
-      slot->answer(tl::unexpected<failure>{std::move(what.error())});
-  }
-
-  /// Begins many calls together, and passes all results to `then` at once.
-  template <class Asked, class Then>
-  void call_all(std::vector<expected<request_body>> what, interval deadline, Then then) const {
-    using collected = detail::collected_replies<Asked, Then>;
-    const auto all = std::make_shared<collected>(what.size(), std::move(then));
-    std::vector<slotted_request> good;
-    good.reserve(what.size());
-    for (std::size_t i = 0; i < what.size(); ++i) {
-      auto slot = collected::slot(all, i);
-      if (what[i])
-        good.push_back({std::move(*what[i]), std::move(slot)});
-      else
-        slot->answer(tl::unexpected<failure>{std::move(what[i].error())});
-    }
-    call(std::move(good), deadline);
-  }
   void subscribe(caf::actor who) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
   /// Begins to stop; `over` tells when that is done.
   void stop(bool abrupt) const;
-  std::future<expected<leave_result>> leave(interval limit, bool keep_seat) const;
 
-  std::future<expected<log_index>> give_order(order what) const;
-  std::future<expected<log_index>> snapshot_now() const;
+  /// If `then` is set, it receives the result in place of the future.
+  std::future<expected<leave_result>> leave(interval limit, bool keep_seat,
+                                            result_taker<leave_result> then = {}) const;
+  std::future<expected<log_index>> give_order(order what, result_taker<log_index> then = {}) const;
+  std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;
 
   std::future<expected<void>> ping() const;
   std::future<expected<forecast>> plan_if(std::vector<supposed> what) const;

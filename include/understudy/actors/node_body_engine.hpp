@@ -26,8 +26,9 @@ namespace detail {
 /// Sends `question(slot)` to an actor of the node, and returns where its answer will be.
 template <class Result, class Question>
 [[nodiscard]] std::future<expected<Result>> ask_inside(const node_body& body, const any_actor& whom,
-                                                       failure otherwise, Question question) {
-  auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise));
+                                                       failure otherwise, Question question,
+                                                       result_taker<Result> then = {}) {
+  auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
   auto result = slot->future();
   if (!body.stage->closed)
     post_from_outside(whom, node_control{question(std::move(slot))});
@@ -73,19 +74,29 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
   return stage->board.wait_until(condition, limit);
 }
 
-UNDERSTUDY_SEAM void node_body::call(request_body what, interval deadline,
-                                     std::shared_ptr<call_slot> slot) const {
+UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
   if (stage->closed)
-    return slot->answer(fail(errc::stopped, "the node or client is stopped"));
-  const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
-  post_from_outside(doors.front, call_from_outside{std::move(what), until, std::move(slot)});
-}
-
-UNDERSTUDY_SEAM void node_body::call(std::vector<slotted_request> what, interval deadline) const {
-  if (stage->closed || what.empty())
     return; // the slots answer by themselves
   const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
-  post_from_outside(doors.front, call_from_outside{.deadline = until, .more = std::move(what)});
+  for (auto& one : calls)
+    one.deadline = until;
+  if (stage->calls.add(calls))
+    post_from_outside(doors.front, node_control{calls_wait{}});
+}
+
+UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
+                                     call_slot&& slot) const {
+  if (!what)
+    return slot.answer(tl::unexpected<failure>{std::move(what.error())});
+  outside_call one{std::move(*what), std::move(slot)};
+  call({&one, 1}, deadline);
+}
+
+UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservation> then) const {
+  auto slot = std::make_shared<result_slot<reservation>>(
+      failure{errc::stopped, "the node or client is stopped"}, std::move(then));
+  if (!stage->closed)
+    post_from_outside(doors.front, node_control{reserve_calls{count, std::move(slot)}});
 }
 
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who) const {
@@ -108,30 +119,37 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
   post_from_outside(supervisor, node_control{stop_node{abrupt}});
 }
 
-UNDERSTUDY_SEAM std::future<expected<leave_result>> node_body::leave(interval limit,
-                                                                     bool keep_seat) const {
+UNDERSTUDY_SEAM std::future<expected<leave_result>>
+node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then) const {
   const char* const broken = keep_seat ? "the node stopped before its calls were answered"
                                        : "the node stopped before it left the cluster";
   return detail::ask_inside<leave_result>(
-      *this, doors.back, {errc::stopped, broken}, [&](auto slot) {
+      *this, doors.back, {errc::stopped, broken},
+      [&](auto slot) {
         return leave_from_outside{limit, keep_seat, std::move(slot)};
-      });
+      },
+      std::move(then));
 }
 
-UNDERSTUDY_SEAM std::future<expected<log_index>> node_body::give_order(order what) const {
+UNDERSTUDY_SEAM std::future<expected<log_index>>
+node_body::give_order(order what, result_taker<log_index> then) const {
   const auto otherwise
       = stage->closed ? failure{errc::stopped, "the node is stopped"}
                       : failure{errc::outcome_unknown,
                                 "the node stopped before the leader replied to the admin request"};
-  return detail::ask_inside<log_index>(*this, doors.back, otherwise, [&](auto slot) {
-    return order_from_outside{std::move(what), {}, std::move(slot)};
-  });
+  return detail::ask_inside<log_index>(
+      *this, doors.back, otherwise,
+      [&](auto slot) {
+        return order_from_outside{std::move(what), {}, std::move(slot)};
+      },
+      std::move(then));
 }
 
-UNDERSTUDY_SEAM std::future<expected<log_index>> node_body::snapshot_now() const {
+UNDERSTUDY_SEAM std::future<expected<log_index>>
+node_body::snapshot_now(result_taker<log_index> then) const {
   return detail::ask_inside<log_index>(
       *this, doors.core, {errc::stopped, "the node stopped before the snapshot was stored"},
-      [](auto slot) { return snapshot_from_outside{std::move(slot)}; });
+      [](auto slot) { return snapshot_from_outside{std::move(slot)}; }, std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {

@@ -5,6 +5,7 @@
 /// Declares to CAF what applications and nodes send each other besides commands and queries.
 
 #include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/node_event.hpp>

@@ -3,11 +3,15 @@
 
 #include <understudy/core/errors.hpp>
 
+#include <functional>
 #include <future>
 #include <memory>
 #include <utility>
 
 namespace understudy {
+
+/// Receives a result in place of a future.
+template <class Result> using result_taker = std::function<void(expected<Result>)>;
 
 /// Where the one answer to a question goes that is no call to the machine.
 ///
@@ -15,7 +19,8 @@ namespace understudy {
 /// or waiting.
 template <class Result> class result_slot {
 public:
-  explicit result_slot(failure otherwise) : otherwise_{std::move(otherwise)} {}
+  explicit result_slot(failure otherwise, result_taker<Result> then = {})
+      : otherwise_{std::move(otherwise)}, then_{std::move(then)} {}
   result_slot(const result_slot&) = delete;
   result_slot& operator=(const result_slot&) = delete;
   ~result_slot() { answer(tl::unexpected<failure>{otherwise_}); }
@@ -23,12 +28,17 @@ public:
   [[nodiscard]] std::future<expected<Result>> future() { return promise_.get_future(); }
 
   void answer(expected<Result> result) {
-    if (!std::exchange(done_, true))
+    if (std::exchange(done_, true))
+      return;
+    if (then_)
+      then_(std::move(result));
+    else
       promise_.set_value(std::move(result));
   }
 
 private:
   failure otherwise_;
+  result_taker<Result> then_;
   std::promise<expected<Result>> promise_;
   bool done_ = false;
 };

@@ -60,6 +60,7 @@ protected:
   ~shell_work() = default;
 
   [[nodiscard]] instant now() { return self_.clock().now(); }
+  [[nodiscard]] backstage& shared() const { return *stage_; }
   [[nodiscard]] any_actor supervisor() const { return sheet_ ? sheet_->supervisor : nullptr; }
 
   /// A component as it is now.
@@ -84,8 +85,13 @@ protected:
 
   /// Calls `step(component, now, outbox)`, and carries out at once what comes of it.
   template <class Component, class Step> void use(Step step) {
-    work([&] { parts_->template use<Component>(step, now()); });
+    use_in_batch<Component>(step);
     end_batch();
+  }
+
+  /// Calls `step(component, now, outbox)` as a part of the current batch.
+  template <class Component, class Step> void use_in_batch(Step step) {
+    work([&] { parts_->template use<Component>(step, now()); });
   }
 
   /// Sends a letter past the components.
@@ -103,6 +109,8 @@ protected:
   bool take(sibling_message&) { return false; }
   /// Takes a message about the node that is for this actor only. Returns whether it was.
   bool obeys(node_control&) { return false; }
+  /// A batch is carried out.
+  void settled() {}
   /// The node begins to stop.
   void closing() {}
   /// The actor ends, however that comes. Called once.
@@ -178,6 +186,7 @@ private:
       guarded([&] {
         parts_->settle(now());
         carry_out();
+        derived().settled();
       });
   }
 

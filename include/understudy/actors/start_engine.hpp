@@ -84,6 +84,7 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   stage->board.update([&](status_notes& notes) { notes.name = self.name; });
   cast all{system, stage, {.on_event = options.on_event, .log = options.log}};
 
+  stage->calls.allow(options.forwarder.calls.calls_max);
   const workplaces places{options.placement, start->network.loop};
   member_desks desks;
   desks[0] = detail::join<raft_core>(
@@ -142,6 +143,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   std::vector<member_id> ids;
   for (const auto& n : nodes)
     ids.push_back(n.id);
+  stage->calls.allow(options.calls.calls_max);
   const workplaces places{placement::event_loop, opened->loop};
   const auto front = detail::join<client>(
       all, spawn_actor<front_door<client>>(

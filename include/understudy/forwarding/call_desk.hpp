@@ -78,6 +78,17 @@ public:
   [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
 
+  /// Returns the space if at most `own_max` own commands may be open. One place is left for the
+  /// request that opens a session. The size of further calls is unknown, so they get half of
+  /// `bytes_max`.
+  [[nodiscard]] call_space space(std::size_t own_max = SIZE_MAX) const {
+    const auto rest
+        = [](std::size_t most, std::size_t used) { return most - std::min(most, used); };
+    const auto calls_max = std::max<std::size_t>(options_.calls_max - 1, 1);
+    const auto free = std::min(rest(calls_max, waited_for()), rest(own_max, own_open_));
+    return {calls_.bytes() > options_.bytes_max / 2 ? 0 : free, std::min(calls_max, own_max)};
+  }
+
   /// The calls for which `wanted(call)` holds, oldest attempt first.
   template <class Predicate> [[nodiscard]] std::vector<ticket> select(Predicate wanted) const {
     return calls_.select(wanted);

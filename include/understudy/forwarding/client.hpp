@@ -165,6 +165,7 @@ public:
   [[nodiscard]] member_id node() const { return current_; } ///< whom it calls now
   [[nodiscard]] session_id session() const { return desk_.window().session(); }
   [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
+  [[nodiscard]] call_space space() const { return desk_.space(); }
   [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
 
 private:

@@ -217,6 +217,7 @@ public:
   }
 
   [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
+  [[nodiscard]] call_space space() const { return desk_.space(rules_.session_window); }
   /// Those of them that somebody waits for; at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }

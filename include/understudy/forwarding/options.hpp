@@ -30,6 +30,12 @@ struct call_options {
   interval retry_after = std::chrono::milliseconds{100}; ///< sent with `overloaded`; > 0
 };
 
+/// The number of further calls that a node or client accepts.
+struct call_space {
+  std::size_t free = 0; ///< now
+  std::size_t most = 0; ///< without open calls
+};
+
 /// Options for the requests that a node takes.
 struct forwarder_options {
   /// Time without a reply after which the node repeats a forwarded request; > 0. It doubles with

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/calls.hpp>
 #include <understudy/actors/reply_slots.hpp>
 
 #include <doctest/doctest.h>
@@ -9,7 +8,7 @@
 #include <chrono>
 #include <memory>
 
-namespace calls_test {
+namespace reply_slots_test {
 
 using namespace understudy;
 using test_support::inventory;
@@ -68,4 +67,4 @@ TEST_CASE("a slot that is let go of answers by itself, and says no more than is 
   CHECK(abandoned(false, false) == errc::stopped);
 }
 
-} // namespace calls_test
+} // namespace reply_slots_test

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/messages.hpp>
+#include <understudy/core/time.hpp>
+
+#include <array>
+#include <concepts>
+#include <cstddef>
+#include <memory>
+#include <new>
+#include <type_traits>
+#include <utility>
+
+namespace understudy {
+
+/// Passes the result of one call to a function, exactly once. A slot that is destroyed before
+/// reports that the node has stopped, so no caller waits for ever.
+///
+/// A function of up to `inline_bytes` needs no allocation. `std::function` has less space, and
+/// cannot hold a promise.
+class call_slot {
+public:
+  static constexpr std::size_t inline_bytes = 64;
+
+  call_slot() = default;
+
+  template <std::invocable<expected<reply>&&> Then>
+  call_slot(bool changes_data, Then then) : changes_data_{changes_data} {
+    if constexpr (sizeof(Then) <= inline_bytes && alignof(Then) <= alignof(void*)
+                  && std::is_nothrow_move_constructible_v<Then>)
+      hold(std::move(then));
+    else
+      hold([large = std::make_unique<Then>(std::move(then))](expected<reply>&& result) {
+        (*large)(std::move(result));
+      });
+  }
+
+  call_slot(call_slot&& other) noexcept { take(other); }
+  call_slot& operator=(call_slot&& other) noexcept {
+    abandon();
+    take(other);
+    return *this;
+  }
+  ~call_slot() { abandon(); }
+
+  /// Returns true if the call has no result yet.
+  [[nodiscard]] explicit operator bool() const { return held_ != nullptr; }
+
+  /// From here on the request may have an effect, even if its reply is lost.
+  void in_flight() { in_flight_ = true; }
+
+  /// Only the first result counts.
+  void answer(expected<reply>&& result) {
+    if (held_)
+      std::exchange(held_, nullptr)->finish(std::move(result));
+  }
+
+private:
+  /// Both functions destroy the object.
+  struct receiver {
+    virtual receiver* move_to(void* place) noexcept = 0;
+    virtual void finish(expected<reply>&& result) = 0;
+
+  protected:
+    ~receiver() = default;
+  };
+
+  template <class Then> struct receiver_of final : receiver {
+    explicit receiver_of(Then&& what) : then{std::move(what)} {}
+
+    receiver* move_to(void* place) noexcept override {
+      auto* moved = ::new (place) receiver_of{std::move(then)};
+      std::destroy_at(this);
+      return moved;
+    }
+
+    void finish(expected<reply>&& result) override {
+      auto last = std::move(then);
+      std::destroy_at(this);
+      last(std::move(result));
+    }
+
+    Then then;
+  };
+
+  template <class Then> void hold(Then then) {
+    static_assert(sizeof(receiver_of<Then>) <= sizeof space_);
+    held_ = ::new (space_.data()) receiver_of<Then>{std::move(then)};
+  }
+
+  void take(call_slot& other) {
+    if (other.held_)
+      held_ = std::exchange(other.held_, nullptr)->move_to(space_.data());
+    changes_data_ = other.changes_data_;
+    in_flight_ = other.in_flight_;
+  }
+
+  void abandon() {
+    if (held_)
+      answer(in_flight_ && changes_data_
+                 ? fail(errc::outcome_unknown, "the node stopped with the request in flight")
+                 : fail(errc::stopped, "the node or client is stopped"));
+  }
+
+  alignas(void*) std::array<std::byte, sizeof(void*) + inline_bytes> space_ = {};
+  receiver* held_ = nullptr; ///< in `space_`
+  bool changes_data_ = false;
+  bool in_flight_ = false;
+};
+
+/// A call from outside of any actor.
+struct outside_call {
+  request_body body = {};
+  call_slot slot = {};
+  instant deadline = {}; ///< none: the default of the options
+};
+
+/// An `outside_call` as a message to `node.actor()`, for programs that encode their own requests.
+struct call_from_outside {
+  request_body body = {};
+  instant deadline = {};
+  std::shared_ptr<call_slot> slot = nullptr;
+};
+
+} // namespace understudy
