@@ -20,7 +20,9 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -30,7 +32,10 @@ namespace benchmarks {
 /// One thread, all connections. Made before there are threads in this process: it is forked.
 class echo_process {
 public:
-  echo_process() {
+  /// Takes received data, and returns how many of its bytes to send back.
+  using filter = std::function<std::size_t(std::span<const char>)>;
+
+  explicit echo_process(const filter& take = std::ranges::size) {
     understudy::descriptor door{::socket(AF_INET, SOCK_STREAM, 0)};
     sockaddr_in at = loopback(0);
     socklen_t size = sizeof at;
@@ -43,7 +48,7 @@ public:
       throw std::runtime_error{"the echo can not be forked"};
     if (process_ == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL); // goes with who has made it, however that ends
-      echo(door.get());
+      echo(door.get(), take);
     }
   }
   echo_process(const echo_process&) = delete;
@@ -53,14 +58,18 @@ public:
     ::waitpid(process_, nullptr, 0);
   }
 
+  [[nodiscard]] understudy::descriptor connect() const {
+    understudy::descriptor line{::socket(AF_INET, SOCK_STREAM, 0)};
+    sockaddr_in at = loopback(port_);
+    if (!line || ::connect(line.get(), as_address(at), sizeof at) != 0)
+      throw std::runtime_error{"the echo can not be reached"};
+    keep_small(line.get());
+    return line;
+  }
+
   /// Sends 256 bytes on a connection of its own, and waits until they are back.
   [[nodiscard]] one_write caller() const {
-    auto line = std::make_shared<understudy::descriptor>(::socket(AF_INET, SOCK_STREAM, 0));
-    sockaddr_in at = loopback(port_);
-    if (!*line || ::connect(line->get(), as_address(at), sizeof at) != 0)
-      throw std::runtime_error{"the echo can not be reached"};
-    keep_small(line->get());
-    return [line] {
+    return [line = std::make_shared<understudy::descriptor>(connect())] {
       std::array<char, 256> data{};
       if (::send(line->get(), data.data(), data.size(), MSG_NOSIGNAL)
           != static_cast<ssize_t>(data.size()))
@@ -88,16 +97,16 @@ private:
     ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   }
 
-  [[noreturn]] static void echo(int door) noexcept {
+  [[noreturn]] static void echo(int door, const filter& take) noexcept {
     std::vector<pollfd> all{{.fd = door, .events = POLLIN, .revents = 0}};
-    std::array<char, 4'096> data{};
+    std::vector<char> data(1 << 20);
     while (::poll(all.data(), all.size(), -1) > 0) {
       for (std::size_t i = all.size(); i-- > 1;) {
         if (all[i].revents == 0)
           continue;
         const auto got = ::recv(all[i].fd, data.data(), data.size(), 0);
-        if (got > 0
-            && ::send(all[i].fd, data.data(), static_cast<std::size_t>(got), MSG_NOSIGNAL) == got)
+        const auto back = got > 0 ? take({data.data(), static_cast<std::size_t>(got)}) : 0;
+        if (got > 0 && ::send(all[i].fd, data.data(), back, MSG_NOSIGNAL) >= 0)
           continue;
         ::close(all[i].fd);
         all.erase(all.begin() + static_cast<std::ptrdiff_t>(i));

@@ -3,20 +3,24 @@
 // Commands of 64 bytes at a leader in this process, whose two followers are other processes. They
 // are connected by TCP on localhost.
 //
-// In each round a bare TCP ping-pong between two processes is measured first, then the commands.
-// Reported are medians over the rounds, and waits of all requests:
+// Each round measures a TCP ping-pong between two processes, replication without Raft, and the
+// commands. Reported are medians over the rounds, and waits of all requests:
 //
 //   per_s  p50_us  p99_us    commands
 //   tcp_p50_us               a ping-pong
 //   of_tcp                   the median wait for a command, in ping-pongs
+//   limit_per_s              records of bare_pipeline.hpp, with as many outstanding
+//   of_limit                 the rate of commands, as a share of that
 //
-// Up to 8 threads call, and each has an equal share of the outstanding commands. `durable:1` keeps
-// the logs in UNDERSTUDY_BENCH_DIR, or in the system's directory for temporary files.
+// call_styles.hpp has the callers. `durable:1` keeps the logs in UNDERSTUDY_BENCH_DIR, or in the
+// system's directory for temporary files.
 
 #include <understudy/understudy.hpp>
 
 #include <benchmark/benchmark.h>
 
+#include "bare_pipeline.hpp"
+#include "call_styles.hpp"
 #include "checked.hpp"
 #include "echo_process.hpp"
 #include "figures.hpp"
@@ -26,17 +30,12 @@
 #include "scratch_directory.hpp"
 #include "write_load.hpp"
 
-#include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <future>
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -45,59 +44,16 @@ namespace embedded_bench {
 using namespace benchmarks;
 using namespace std::chrono_literals;
 
-using clock = std::chrono::steady_clock;
-using node = understudy::node<parcel_counter>;
-
-constexpr std::int64_t rounds = 11;
-constexpr std::size_t callers_max = 8;
-
-/// Keeps `outstanding` commands open for `length`, and waits for them in their order.
-[[nodiscard]] round_figures call(const node& leader, std::size_t outstanding,
-                                 std::chrono::milliseconds length) {
-  struct open_call {
-    clock::time_point sent;
-    std::future<understudy::expected<parcel>> reply;
-  };
-  round_figures seen;
-  std::deque<open_call> open;
-  const auto until = clock::now() + length;
-  while (true) {
-    for (auto now = clock::now(); now < until && open.size() < outstanding; now = clock::now())
-      open.push_back({now, leader.submit(parcel{})});
-    if (open.empty())
-      return seen;
-    if (const auto reply = open.front().reply.get())
-      seen.waits.push_back(clock::now() - open.front().sent);
-    else if (seen.failed++ == 0)
-      seen.why = reply.error().detail;
-    open.pop_front();
-  }
-}
-
-/// One round of as many threads as there are calls, but not more than `callers_max`.
-[[nodiscard]] round_figures call_from_threads(const node& leader, std::size_t outstanding) {
-  std::vector<round_figures> parts(std::min(outstanding, callers_max));
-  std::vector<std::jthread> threads;
-  const auto began = clock::now();
-  for (auto& part : parts)
-    threads.emplace_back([&] { part = call(leader, outstanding / parts.size(), 300ms); });
-  threads.clear();
-  round_figures all{.took = clock::now() - began};
-  for (const auto& part : parts) {
-    all.waits.insert(all.waits.end(), part.waits.begin(), part.waits.end());
-    if (part.failed != 0)
-      throw std::runtime_error{std::to_string(part.failed) + " commands failed: " + part.why};
-  }
-  return all;
-}
+constexpr std::int64_t rounds = 7;
 
 /// Commands at the leader, `range(1)` at a time, in memory or on disk.
-void measure(benchmark::State& state) {
+void measure(benchmark::State& state, call_style call) {
   std::optional<scratch_directory> disk;
   if (state.range(0) != 0)
     disk.emplace(disk_to_measure());
   const auto directory = [&](const char* name) { return disk ? disk->make(name) : std::string{}; };
   const echo_process echo;
+  bare_pipeline pipeline{{directory("a"), directory("b"), directory("c")}};
   remote_follower second{"second", directory("second")};
   remote_follower third{"third", directory("third")};
 
@@ -105,7 +61,7 @@ void measure(benchmark::State& state) {
   caf::actor_system system{config};
   auto options = tcp_node("first", directory("first"));
   options.found = true;
-  const node leader = checked(understudy::spawn_node<parcel_counter>(system, std::move(options)));
+  const auto leader = checked(understudy::spawn_node<parcel_counter>(system, std::move(options)));
   second.enter(leader);
   third.enter(leader);
   const auto is_settled = [](const understudy::node_status& now) {
@@ -114,14 +70,20 @@ void measure(benchmark::State& state) {
   static_cast<void>(checked(leader.wait_until(is_settled, 30s)));
 
   const auto outstanding = static_cast<std::size_t>(state.range(1));
-  static_cast<void>(call_from_threads(leader, outstanding)); // memory and caches
+  static_cast<void>(call(leader, outstanding, 300ms)); // memory and caches
   series commands;
   std::vector<double> ping_pongs;
   std::vector<double> ratios;
+  std::vector<double> limits;
+  std::vector<double> shares;
   for (auto round : state) {
     const auto bare = write_for(
         1, [&](std::size_t) { return echo.caller(); }, 100ms);
-    auto seen = call_from_threads(leader, outstanding);
+    limits.push_back(pipeline.per_second(outstanding, 100ms));
+    auto seen = call(leader, outstanding, 300ms);
+    if (seen.failed != 0)
+      throw std::runtime_error{std::to_string(seen.failed) + " commands failed: " + seen.why};
+    shares.push_back(seen.per_second() / limits.back());
     state.SetIterationTime(1 / seen.per_second());
     ping_pongs.push_back(microseconds{median(bare.waits)}.count());
     ratios.push_back(microseconds{median(seen.waits)}.count() / ping_pongs.back());
@@ -134,19 +96,21 @@ void measure(benchmark::State& state) {
   state.counters["p99_us"] = commands.wait(0.99).count();
   state.counters["tcp_p50_us"] = median(ping_pongs);
   state.counters["of_tcp"] = median(ratios);
+  state.counters["limit_per_s"] = median(limits);
+  state.counters["of_limit"] = median(shares);
 }
 
-void commands(benchmark::State& state) {
-  guarded(state, [&] { measure(state); });
+void commands(benchmark::State& state, call_style call) {
+  guarded(state, [&] { measure(state, call); });
 }
 
-void loads(benchmark::internal::Benchmark* of) {
+template <std::int64_t... Outstanding> void loads(benchmark::internal::Benchmark* of) {
   of->ArgNames({"durable", "outstanding"})->Iterations(rounds)->UseManualTime();
-  for (const std::int64_t durable : {0, 1})
-    for (const std::int64_t outstanding : {1, 64, 256, 1'024})
-      of->Args({durable, outstanding});
+  of->ArgsProduct({{0, 1}, {Outstanding...}})->Unit(benchmark::kMicrosecond);
 }
 
-BENCHMARK(commands)->Apply(loads)->Unit(benchmark::kMicrosecond);
+BENCHMARK_CAPTURE(commands, futures, with_futures)->Apply(loads<1, 64, 256, 1'024>);
+BENCHMARK_CAPTURE(commands, callbacks, with_callbacks)->Apply(loads<64, 1'024>);
+BENCHMARK_CAPTURE(commands, batches, with_batches)->Apply(loads<64, 1'024>);
 
 } // namespace embedded_bench
