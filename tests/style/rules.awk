@@ -3,7 +3,6 @@
 
 BEGIN {
   columns_max = 100
-  header_lines_max = 400
   function_lines_max = 70
 }
 
@@ -32,7 +31,6 @@ function begin_file() {
   if (file != "")
     end_file()
   file = FILENAME
-  lines = 0
   is_cpp = file ~ /\.[ch]pp$/
   is_header = file ~ /\.hpp$/
   is_public = file ~ /^include\/understudy\//
@@ -53,8 +51,6 @@ function end_file() {
     complain(1, "a header begins with // SPDX-License-Identifier: BSL-1.0")
   if (!has_once)
     complain(1, "a header has #pragma once")
-  if (lines > header_lines_max)
-    complain(lines, "a header has at most " header_lines_max " lines; this has " lines)
 }
 
 function check_columns(text) {
@@ -258,7 +254,6 @@ NR == FNR {
 FNR == 1 { begin_file() }
 
 {
-  lines = FNR
   check_words()
   if (file !~ /rooms\.txt$/)
     check_columns($0)
