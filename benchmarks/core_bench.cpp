@@ -7,6 +7,7 @@
 //   copies/N     a memcpy of the same bytes into each of three logs
 //   each         the time for one entry
 
+#include <understudy/core/payload_pool.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
 
@@ -54,11 +55,11 @@ public:
   }
 
   void replicate(const bytes& body, std::size_t count) {
-    propose batch;
+    propose batch{.urgent = false};
     batch.what.reserve(count);
     while (batch.what.size() < count)
-      batch.what.push_back(share(command{.body = body}));
-    now_ += 1us;
+      batch.what.push_back(payloads_.share(command{.body = body}));
+    now_ += 1us * count;
     cores_[0].on(batch, now_, out_[0]);
     run();
   }
@@ -100,6 +101,7 @@ private:
   std::vector<raft_core> cores_;
   std::array<outbox, 3> out_;
   outbox unused_;
+  payload_pool payloads_;
   instant now_ = {};
 };
 
@@ -118,7 +120,7 @@ void entries(benchmark::State& state) {
     three.replicate(body, count);
     expected_end = expected_end + count;
   }
-  if (three.leader().commit() != expected_end)
+  if (three.leader().commit() < expected_end)
     state.SkipWithError("the leader has not committed all entries");
   report_each(state);
 }

@@ -276,6 +276,15 @@ struct tagged {
   return tagged{(digit(0) & 0x7f) | digit(1) << 7, encoded.subspan(2)};
 }
 
+template <class Result, class R, class Use>
+[[nodiscard]] expected<Result> read_and_use(std::span<const std::byte> body, std::string_view what,
+                                            Use& use) {
+  R asked{};
+  if (auto read = wire::decode_into(body, what, asked); !read)
+    return tl::unexpected<failure>{std::move(read.error())};
+  return use(std::as_const(asked));
+}
+
 /// Reads whichever of `Rs` is in `encoded`, and hands it to `use`, which gives the result.
 template <class Result, template <class...> class List, class... Rs, class Use>
 [[nodiscard]] expected<Result> dispatch(List<Rs...>, std::span<const std::byte> encoded,
@@ -283,19 +292,11 @@ template <class Result, template <class...> class List, class... Rs, class Use>
   const auto parts = split_tag(encoded);
   if (!parts)
     return fail(errc::undecodable, std::string{what} + ": has no tag");
-  std::optional<expected<Result>> result;
-  [[maybe_unused]] const auto attempt = [&]<class R>(std::type_identity<R>) {
-    R asked{};
-    if (auto read = wire::decode_into(parts->body, what, asked); read)
-      result.emplace(use(std::as_const(asked)));
-    else
-      result.emplace(tl::unexpected<failure>{std::move(read.error())});
-    return true;
-  };
-  std::size_t place = 0;
-  static_cast<void>(((place++ == parts->tag && attempt(std::type_identity<Rs>{})) || ...));
-  if (result)
-    return std::move(*result);
+  static constexpr std::array<
+      expected<Result> (*)(std::span<const std::byte>, std::string_view, Use&), sizeof...(Rs)>
+      readers{read_and_use<Result, Rs, Use>...};
+  if (std::cmp_less(parts->tag, readers.size()))
+    return readers[parts->tag](parts->body, what, use);
   return fail(errc::undecodable, std::string{what} + ": tag " + std::to_string(parts->tag)
                                      + ", and this version knows " + std::to_string(sizeof...(Rs)));
 }

@@ -41,10 +41,11 @@ TEST_CASE("a request weighs what it carries, and something besides") {
 
 TEST_CASE("a request goes into the log as it is, but for a query") {
   const command c{{7}, {3}, {2}, bytes{"x"}};
-  CHECK(*payload_of(c) == payload{c});
-  CHECK(*payload_of(settle{{7}, {3}}) == payload{settle{{7}, {3}}});
-  CHECK(*payload_of(open_session{}) == payload{open_session{}});
-  CHECK_THROWS_AS((void)payload_of(query{}), invariant_broken);
+  payload_pool pool;
+  CHECK(*payload_of(c, pool) == payload{c});
+  CHECK(*payload_of(settle{{7}, {3}}, pool) == payload{settle{{7}, {3}}});
+  CHECK(*payload_of(open_session{}, pool) == payload{open_session{}});
+  CHECK_THROWS_AS((void)payload_of(query{}, pool), invariant_broken);
 }
 
 } // namespace call_test

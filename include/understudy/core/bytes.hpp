@@ -28,7 +28,8 @@ public:
       return;
     auto storage = std::make_shared_for_overwrite<std::byte[]>(from.size());
     std::memcpy(storage.get(), from.data(), from.size());
-    data_ = std::shared_ptr<const std::byte>{storage, storage.get()};
+    const auto* first = storage.get();
+    data_ = std::shared_ptr<const std::byte>{std::move(storage), first};
   }
 
   explicit bytes(std::string_view from) : bytes(std::as_bytes(std::span{from})) {}

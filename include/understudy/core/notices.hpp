@@ -243,6 +243,7 @@ struct change_taken {
 struct propose {
   generation batch = {};
   std::vector<std::shared_ptr<const payload>> what = {};
+  bool urgent = true; ///< a caller at another node may read its write next: see `commit_delay`
 };
 
 /// The first `count` of a batch stand in the log from `first` on; the rest was refused with `why`.

@@ -4,6 +4,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/core/payload_pool.hpp>
 #include <understudy/core/time.hpp>
 
 #include <cstddef>
@@ -78,12 +79,15 @@ struct ended_call {
 }
 
 /// A request as the log carries it; a query has no such form.
-[[nodiscard]] inline std::shared_ptr<const payload> payload_of(request_body body) {
+[[nodiscard]] inline std::shared_ptr<const payload> payload_of(request_body body,
+                                                               payload_pool& pool) {
   return std::visit(
-      []<class T>(T& what) -> std::shared_ptr<const payload> {
+      [&]<class T>(T& what) -> std::shared_ptr<const payload> {
         if constexpr (std::is_same_v<T, query>) {
           UNDERSTUDY_ASSERT(false, "a query does not go into the log");
           return nullptr;
+        } else if constexpr (std::is_same_v<T, command>) {
+          return pool.share(std::move(what));
         } else {
           return share(std::move(what));
         }

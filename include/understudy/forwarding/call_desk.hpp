@@ -33,13 +33,13 @@ public:
   // -- in ----------------------------------------------------------------------------------------
 
   /// Adds a call to be sent, or closes it at once if there is no space.
-  void take(call c) {
+  void take(call&& c) {
     if (const auto id = take_aside(std::move(c)))
       hold(id);
   }
 
   /// Adds a call whose next stage the owner sets. Returns none if there was no space for it.
-  [[nodiscard]] ticket take_aside(call c) {
+  [[nodiscard]] ticket take_aside(call&& c) {
     c.weight_bytes = weight_of(c.body);
     const bool room = calls_.size() < options_.calls_max
                       && calls_.bytes() + c.weight_bytes <= options_.bytes_max;
@@ -166,7 +166,7 @@ public:
   }
 
   /// The result of an attempt: closes the call or prepares the next attempt.
-  void end_attempt(ticket id, expected<reply> result, interval retry_after, instant now) {
+  void end_attempt(ticket id, expected<reply>&& result, interval retry_after, instant now) {
     auto* c = calls_.find(id);
     if (!c)
       return;
@@ -304,7 +304,7 @@ public:
   // -- out ---------------------------------------------------------------------------------------
 
   /// Closes a call.
-  void close(ticket id, expected<reply> result, interval retry_after = interval{0}) {
+  void close(ticket id, expected<reply>&& result, interval retry_after = interval{0}) {
     const auto c = calls_.remove(id);
     if (c.own) {
       --own_open_;

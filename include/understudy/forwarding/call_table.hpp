@@ -31,7 +31,7 @@ public:
   explicit call_table(std::uint64_t random) : life_{random >> slot_bits} {}
 
   /// Adds a call, which is due at its deadline.
-  ticket add(call c) {
+  ticket add(call&& c) {
     if (free_.empty()) {
       UNDERSTUDY_ASSERT(slots_.size() < std::size_t{1} << slot_bits,
                         "the table has a limited number of slots");

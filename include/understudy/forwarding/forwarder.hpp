@@ -217,7 +217,10 @@ public:
   }
 
   [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
-  [[nodiscard]] call_space space() const { return desk_.space(rules_.session_window); }
+  [[nodiscard]] call_space space() const {
+    const auto now = desk_.space(rules_.session_window);
+    return {now.free, roster_ ? now.most : desk_.space().most}; // the cluster may allow more
+  }
   /// Those of them that somebody waits for; at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
@@ -226,7 +229,7 @@ public:
   [[nodiscard]] const reconcile_counters& reconciled() const { return reconciling_.total(); }
 
 private:
-  void take(call c, instant now, outbox& out) {
+  void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
       return desk_.refuse(c, errc::stopped, "");
     if (roster_ && uses_anothers_session(*roster_, c.origin, c.body))
@@ -340,7 +343,9 @@ private:
     if (is_write(c.body)) {
       c.stage = call_stage::proposed;
       // Who may not pass it on needs it no more, once it is proposed.
-      serving_.propose(id, payload_of(c.last_hop ? std::move(c.body) : desk_.next_body(c)));
+      serving_.propose(id,
+                       payload_of(c.last_hop ? std::move(c.body) : desk_.next_body(c), payloads_),
+                       c.last_hop);
     } else {
       c.stage = call_stage::reading;
       serving_.read(id);
@@ -387,6 +392,7 @@ private:
 
   call_desk desk_;
   serving serving_;
+  payload_pool payloads_;
   duplicate_filter seen_;
   members_desk members_;
   mail_sheets<requests> to_leader_;

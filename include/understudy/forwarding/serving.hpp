@@ -28,8 +28,9 @@ namespace understudy {
 /// its turn comes, and means nothing to the owner then.
 class serving {
 public:
-  /// Adds a write to the next batch.
-  void propose(ticket id, std::shared_ptr<const payload> what) {
+  /// Adds a write to the next batch. `forwarded`: it comes from another node.
+  void propose(ticket id, std::shared_ptr<const payload> what, bool forwarded = false) {
+    has_forwarded_ = has_forwarded_ || forwarded;
     collected_.push_back(id);
     payloads_.push_back(std::move(what));
   }
@@ -40,7 +41,8 @@ public:
   /// Tells the core what was collected.
   void flush(outbox& out) {
     if (!collected_.empty()) {
-      out.tell(propose_notice{++last_batch_, std::exchange(payloads_, {})});
+      out.tell(propose_notice{++last_batch_, std::exchange(payloads_, {}),
+                              std::exchange(has_forwarded_, false)});
       batches_.push_back({last_batch_, std::exchange(collected_, {})});
     }
     if (!reading_.empty()) {
@@ -124,6 +126,7 @@ private:
   std::deque<batch_of_calls> reads_;
   generation last_batch_ = {};
   generation last_read_ = {};
+  bool has_forwarded_ = false; ///< in `collected_`
 };
 
 } // namespace understudy

@@ -29,16 +29,21 @@ namespace detail {
 template <std::size_t... I>
 [[nodiscard]] expected<peer_message> message_at(std::size_t place, const bytes& body,
                                                 std::index_sequence<I...>) {
-  expected<peer_message> result = fail(errc::undecodable, "the frame is not a message");
+  expected<peer_message> result;
   const auto read = [&]<std::size_t At>(std::integral_constant<std::size_t, At>) {
     std::variant_alternative_t<At, peer_message> what{};
-    if (auto done = wire::decode_into(body.view(), "message", what); !done)
+    auto done = wire::read_all(body.view(), "message", [&](wire::input_archive& from) {
+      from.share(body);
+      from(what);
+    });
+    if (!done)
       result = tl::unexpected<failure>{std::move(done.error())};
     else
       result = std::move(what);
     return true;
   };
-  static_cast<void>(((place == I && read(std::integral_constant<std::size_t, I>{})) || ...));
+  if (!((place == I && read(std::integral_constant<std::size_t, I>{})) || ...))
+    result = fail(errc::undecodable, "the frame is not a message");
   return result;
 }
 

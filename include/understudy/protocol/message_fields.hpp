@@ -12,6 +12,7 @@
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/core/payload_pool.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/wire/codec.hpp>
@@ -23,6 +24,7 @@
 #include <type_traits>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace understudy {
 
@@ -85,7 +87,7 @@ template <class Archive> void serialize(Archive&, no_op&) {}
 template <class Archive> void serialize(Archive&, open_session&) {}
 template <class Archive> void serialize(Archive&, expire_sessions&) {}
 template <class Archive> void serialize(Archive& archive, command& c) {
-  archive(c.session, c.number, c.answered_below, c.body);
+  archive(c.session.value, c.number.value, c.answered_below.value, c.body);
 }
 template <class Archive> void serialize(Archive& archive, close_session& c) {
   archive(c.session);
@@ -131,23 +133,51 @@ payload content_at(Archive& archive, std::size_t kind, std::index_sequence<I...>
   return result;
 }
 
-} // namespace detail
+/// The entries of a message. The commands that are read from it share the memory of the frame.
+struct entry_run {
+  static constexpr std::size_t command_kind = 1;
+  static_assert(std::is_same_v<std::variant_alternative_t<command_kind, payload>, command>);
 
-template <class Archive> void save(Archive& archive, const entry& e) {
-  archive(e.index, e.term, e.stamp, static_cast<std::uint8_t>(e.what->index()));
-  std::visit(
-      [&](const auto& what) {
-        auto copy = what; // shares what is large
-        detail::content(archive, copy);
-      },
-      *e.what);
-}
-template <class Archive> void load(Archive& archive, entry& e) {
-  std::uint8_t kind = 0;
-  archive(e.index, e.term, e.stamp, kind);
-  e.what = std::make_shared<const payload>(
-      detail::content_at(archive, kind, std::make_index_sequence<std::variant_size_v<payload>>{}));
-}
+  std::vector<entry>& all;
+
+  template <class Archive> void save(Archive& archive) const {
+    std::size_t weight = 128; // for the other fields of the message
+    for (const auto& e : all)
+      weight += e.weight_bytes();
+    archive.reserve(weight);
+    archive.write_size(all.size());
+    for (const auto& e : all) {
+      archive(e.index.value, e.term.value, e.stamp, static_cast<std::uint8_t>(e.what->index()));
+      if (const auto* c = e.as<command>())
+        archive(*c);
+      else
+        std::visit([&](auto copy) { content(archive, copy); }, *e.what);
+    }
+  }
+
+  template <class Archive> void load(Archive& archive) {
+    const auto count = archive.read_size();
+    payload_pool pool{count};
+    all.clear();
+    wire::detail::reserve_likely(archive, all, count);
+    while (all.size() < count) {
+      auto& e = all.emplace_back();
+      std::uint8_t kind = 0;
+      archive(e.index.value, e.term.value, e.stamp, kind);
+      if (kind != command_kind) {
+        e.what = share(
+            content_at(archive, kind, std::make_index_sequence<std::variant_size_v<payload>>{}));
+        continue;
+      }
+      command c;
+      archive(c.session.value, c.number.value, c.answered_below.value);
+      c.body = archive.take_shared(archive.read_size());
+      e.what = pool.share(std::move(c));
+    }
+  }
+};
+
+} // namespace detail
 
 // -- raft core to raft core ----------------------------------------------------------------------
 
@@ -163,7 +193,8 @@ template <class Archive> void serialize(Archive& archive, vote_reply& m) {
   detail::closed(archive, m.verdict, verdict::removed);
 }
 template <class Archive> void serialize(Archive& archive, append_entries& m) {
-  archive(m.term, m.previous, m.entries, m.commit, m.stream, m.attempt, m.read_round);
+  archive(m.term, m.previous, detail::entry_run{m.entries}, m.commit, m.stream, m.attempt,
+          m.read_round);
 }
 template <class Archive> void serialize(Archive& archive, append_reply& m) {
   archive(m.term, m.accepted, m.match, m.hint, m.stream, m.attempt, m.read_round, m.unfit);
@@ -189,7 +220,8 @@ template <class Archive> void serialize(Archive& archive, pull_request& m) {
 template <class Archive> void serialize(Archive& archive, pull_reply& m) {
   archive(m.ask);
   detail::closed(archive, m.verdict, pull_verdict::refused);
-  archive(m.previous, m.entries, m.commit, m.chunk, m.term, m.leader, m.leader_silent);
+  archive(m.previous, detail::entry_run{m.entries}, m.commit, m.chunk, m.term, m.leader,
+          m.leader_silent);
 }
 
 // -- membership ----------------------------------------------------------------------------------

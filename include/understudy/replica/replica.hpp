@@ -62,6 +62,8 @@ public:
     if (m.copies != copies_)
       tell_outcomes(out);
     copies_ = m.copies;
+    if (m.answer && outcomes_.empty())
+      outcomes_.reserve(m.entries.size());
     for (std::size_t i = 0; i < m.entries.size() && !failed_; ++i) {
       const auto& next = m.entries[i];
       UNDERSTUDY_ASSERT(i == 0 || next.index == m.entries[i - 1].index.next(),
@@ -216,9 +218,11 @@ private:
       stop(e.index, reply.error().detail, reply.error().code == errc::machine_stopped, out);
       return reply;
     }
+    if (!on_applied_)
+      return sessions_.record(what, c, e.stamp, std::move(*reply));
     auto result = sessions_.record(what, c, e.stamp, *reply);
-    if (on_applied_)
-      on_applied_({e.index, e.stamp, c.session, c.number, c.body, std::move(*reply)});
+    // The application may keep the command, which would keep its whole frame without a copy.
+    on_applied_({e.index, e.stamp, c.session, c.number, bytes{c.body.view()}, std::move(*reply)});
     return result;
   }
 
@@ -252,14 +256,12 @@ private:
 
   /// The machine's encoded reply, or what it threw.
   expected<bytes> run(const command& c, const entry& e) {
-    expected<bytes> reply;
-    const auto why = thrown_by([&] {
-      reply = machine_->apply(c.body, {.index = e.index, .term = e.term, .stamp = e.stamp});
-    });
-    if (why)
-      return fail(errc::machine_stopped,
-                  "apply(" + machine_->kind().name_of(c.body) + ") threw: " + *why);
-    return reply;
+    try {
+      return machine_->apply(c.body, {.index = e.index, .term = e.term, .stamp = e.stamp});
+    } catch (...) {
+      return fail(errc::machine_stopped, "apply(" + machine_->kind().name_of(c.body)
+                                             + ") threw: " + *thrown_by([] { throw; }));
+    }
   }
 
   /// The cluster uses this version of the machine from here on.

@@ -50,11 +50,15 @@ class depth_gauge {
 public:
   void enter() {
     if (++depth_ > depth_max)
-      throw malformed{"values are nested more than " + std::to_string(depth_max) + " levels deep"};
+      refuse();
   }
   void leave() { --depth_; }
 
 private:
+  [[noreturn]] static void refuse() {
+    throw malformed{"values are nested more than " + std::to_string(depth_max) + " levels deep"};
+  }
+
   int depth_ = 0;
 };
 
@@ -87,9 +91,14 @@ public:
   output_archive& operator=(const output_archive&) = delete;
   ~output_archive() override = default;
 
-  void write(const void* from, std::size_t size, std::size_t width = 1) {
-    if (size > capacity_ - size_)
+  /// Makes space for `size` more bytes.
+  void reserve(std::size_t size) {
+    if (size > capacity_ - size_) [[unlikely]]
       grow(size);
+  }
+
+  void write(const void* from, std::size_t size, std::size_t width = 1) {
+    reserve(size);
     detail::copy_items(data_ + size_, static_cast<const std::byte*>(from), size, width);
     size_ += size;
   }
@@ -149,10 +158,19 @@ public:
   /// Returns the next `size` bytes, without a copy.
   [[nodiscard]] std::span<const std::byte> take(std::size_t size) {
     if (size > left_.size())
-      throw malformed{"missing bytes at the end: " + std::to_string(size - left_.size())};
+      refuse(size - left_.size());
     const auto taken = left_.first(size);
     left_ = left_.subspan(size);
     return taken;
+  }
+
+  /// Lets `take_shared` refer to `whole`, which is the data that this archive reads.
+  void share(const bytes& whole) { whole_ = &whole; }
+
+  /// Returns the next `size` bytes. After `share` they are not copied, and keep all data alive.
+  [[nodiscard]] bytes take_shared(std::size_t size) {
+    const auto taken = take(size);
+    return whole_ ? whole_->part(whole_->size() - left_.size() - size, size) : bytes{taken};
   }
 
   void read(void* to, std::size_t size, std::size_t width = 1) {
@@ -184,7 +202,12 @@ public:
   void leave() { depth_.leave(); }
 
 private:
+  [[noreturn]] static void refuse(std::size_t missing) {
+    throw malformed{"missing bytes at the end: " + std::to_string(missing)};
+  }
+
   std::span<const std::byte> left_;
+  const bytes* whole_ = nullptr;
   detail::depth_gauge depth_;
 };
 
