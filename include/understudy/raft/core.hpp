@@ -337,6 +337,14 @@ private:
     if (leads())
       limit = copy_.decide(state_, desk_, now);
     copies_ = limit.copies;
+    if (!leads() && state_.handed() < limit.through) {
+      // To wake the replica costs more than to apply an entry, so a small batch waits for more.
+      const bool can_grow = state_.is_voter() && limit.through < state_.log.last().index
+                            && limit.through < state_.applied + state_.options.apply_window;
+      if (can_grow && now < next_hand_over_)
+        return out.wake(next_hand_over_);
+      next_hand_over_ = now + std::min(state_.options.commit_delay, state_.options.heartbeat);
+    }
     state_.hand_over(limit.through, leads(), limit.copies, out);
   }
 
@@ -347,11 +355,15 @@ private:
     if (!ready && !announcer_.is_news(view) && now < next_view_)
       return;
     next_view_ = now + state_.options.heartbeat;
+    view.confirmed = state_.confirmed();
+    view.committed = state_.committed();
+    view.newest = state_.newest();
     if (leader)
       view.peers = leader->report(state_, now);
     announcer_.announce(std::move(view), out);
   }
 
+  /// Returns the part of the view that costs little, which is enough to detect news.
   [[nodiscard]] core_view look(instant now) const {
     const auto* leader = roles_.as<leading>();
     return {.term = state_.term(),
@@ -363,14 +375,13 @@ private:
             .campaigning = campaigning_now(),
             .term_committed = leader && leader->term_committed(state_),
             .unfit = state_.machine_failed,
-            .confirmed = state_.confirmed(),
             .led_from = leader ? leader->first_index() : log_index{},
             .last = state_.log.last(),
             .commit = state_.commit(),
             .applied = state_.applied,
             .leader_commit = sight_.committed(),
-            .committed = state_.committed(),
-            .newest = state_.newest(),
+            .committed = {state_.committed().index},
+            .newest = {state_.newest().index},
             .peers = {},
             .copies = copies_,
             .founding = view_founding(state_)};
@@ -390,6 +401,7 @@ private:
   announcer announcer_;
   leader_sight sight_;
   instant next_view_ = {};
+  instant next_hand_over_ = {};
   std::uint32_t copies_ = 1;
   bool started_ = false;
 };

@@ -252,7 +252,7 @@ public:
   /// Appends what is not in the log yet. Storing an entry of a term raises the own term to it,
   /// whichever way the entry came: otherwise a node could hold a newer leader's entry and still
   /// vote in an older term.
-  void append(entry what) {
+  void append(entry&& what) {
     raise_term(what.term);
     durable.appended(what);
     log.append(std::move(what));

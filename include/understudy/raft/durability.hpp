@@ -223,7 +223,7 @@ private:
     return one.ballot_only && full_ ? is_voted(one.write) : is_durable(one.write);
   }
 
-  void hold(held_letter one, outbox& out) {
+  void hold(held_letter&& one, outbox& out) {
     if (may_leave(one))
       out.letters.push_back(std::move(one.what));
     else

@@ -38,6 +38,7 @@ public:
       uncommitted_bytes_ += state.log.at(i).weight_bytes();
     choose_peers(state, now); // before the entry: so they are sent it with the first message
     append(share(no_op{}), state, now);
+    replication_.hurry_through(first_index_);
     state.led = state.term();
   }
 
@@ -63,6 +64,9 @@ public:
       append(std::move(what), state, now);
       ++taken.count;
     }
+    if (const auto pause = now - std::exchange(proposed_at_, now);
+        m.urgent || pause >= state.options.commit_delay)
+      replication_.hurry_through(state.log.last().index);
     out.tell(std::move(taken));
   }
 
@@ -155,8 +159,10 @@ public:
 
   void settle(core_state& state, instant now, outbox& out) {
     commit(state);
-    continue_change(state, now);
-    commit(state); // a group of one commits what it has just appended
+    if (state.newest().content->joint()) {
+      continue_change(state, now);
+      commit(state); // a group of one commits what it has just appended
+    }
     weigh_committed(state);
     if (reads_.waits() && leased(state, now)) {
       reads_.answer_all(state.commit(), out);
@@ -234,7 +240,7 @@ public:
   }
 
 private:
-  void append(std::shared_ptr<const payload> what, core_state& state, instant now) {
+  void append(std::shared_ptr<const payload>&& what, core_state& state, instant now) {
     // Log time goes on from where the log left it, at the pace of this leader's clock.
     const auto stamp = std::max(state.log.last_stamp(), time_base_ + (now - since_));
     entry e{state.log.last().index.next(), state.term(), stamp, std::move(what)};
@@ -244,6 +250,7 @@ private:
 
   void put_in_force(configuration next, core_state& state, instant now) {
     append(share(configuration_ptr{std::make_shared<configuration>(std::move(next))}), state, now);
+    replication_.hurry_through(state.log.last().index);
     choose_peers(state, now);
   }
 
@@ -255,6 +262,7 @@ private:
       return;
     expired_at_ = now;
     append(share(expire_sessions{}), state, now);
+    replication_.hurry_through(state.log.last().index);
   }
 
   void choose_peers(core_state& state, instant now) {
@@ -289,8 +297,6 @@ private:
   /// majority of the old voters, and then this leader's own would not be committed any more.
   void continue_change(core_state& state, instant now) {
     const auto newest = state.newest();
-    if (!newest.content->joint())
-      return;
     const auto contact = [&](member_id id) { return is_reachable(id, state, now); };
     const bool new_voters_answer = majority_of(newest.content->voters, contact);
     const auto began = state.log.voters_since();
@@ -386,6 +392,7 @@ private:
   transfer transfer_;
   std::vector<member_id> claimants_;
   instant expired_at_;        ///< when sessions were last looked through
+  instant proposed_at_ = {};  ///< time of the last proposal
   instant since_;             ///< when this node was elected
   log_time time_base_;        ///< log time at that moment
   log_index first_index_;     ///< of the first entry of this term

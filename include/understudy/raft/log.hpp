@@ -30,9 +30,7 @@ public:
   /// The index of the first entry kept, or the one it will have.
   [[nodiscard]] log_index first() const { return base_.index.next(); }
 
-  [[nodiscard]] log_position last() const {
-    return entries_.empty() ? base_ : entries_.back().position();
-  }
+  [[nodiscard]] log_position last() const { return last_; }
 
   [[nodiscard]] bool holds(log_index i) const { return i > base_.index && i <= last().index; }
 
@@ -44,6 +42,8 @@ public:
 
   /// The term of the entry at `i`, also at the base itself; none where that is not known.
   [[nodiscard]] std::optional<term_number> term_at(log_index i) const {
+    if (i == last_.index)
+      return last_.term;
     if (i == base_.index)
       return base_.term;
     if (!holds(i))
@@ -66,7 +66,8 @@ public:
   /// What all entries that were ever appended weigh.
   [[nodiscard]] std::size_t appended_bytes() const { return appended_; }
 
-  void append(entry what) {
+  void append(const entry& what) { append(entry{what}); }
+  void append(entry&& what) {
     UNDERSTUDY_ASSERT(what.index == last().index.next(), "entries are appended without a gap");
     UNDERSTUDY_ASSERT(what.term >= last().term, "terms in a log never decrease");
     if (const auto* members = what.as<configuration_ptr>())
@@ -74,6 +75,7 @@ public:
     const auto weight = what.weight_bytes();
     weight_ += weight;
     appended_ += weight;
+    last_ = what.position();
     entries_.push_back(std::move(what));
   }
 
@@ -84,6 +86,7 @@ public:
       weight_ -= entries_.back().weight_bytes();
       entries_.pop_back();
     }
+    last_ = entries_.empty() ? base_ : entries_.back().position();
     while (!configurations_.empty() && configurations_.back().index > keep)
       configurations_.pop_back();
   }
@@ -110,7 +113,7 @@ public:
     entries_.clear();
     configurations_.clear();
     weight_ = 0;
-    base_ = image.at;
+    last_ = base_ = image.at;
     base_stamp_ = image.stamp;
     base_members_ = image.members;
   }
@@ -118,19 +121,17 @@ public:
   /// Entries from `from` on, until one of the limits is reached; always at least one if there is.
   [[nodiscard]] std::vector<entry> slice(log_index from, log_index through, std::size_t entries_max,
                                          std::size_t bytes_max) const {
-    // Counted first: a message of one entry must not hold room for a thousand.
-    std::size_t count = 0;
-    std::size_t bytes = 0;
-    for (auto i = from; holds(i) && i <= through && count < entries_max; ++i, ++count) {
-      bytes += at(i).weight_bytes();
+    if (!holds(from) || through < from)
+      return {};
+    const auto most = std::min<std::size_t>(std::min(through, last_.index) - from + 1, entries_max);
+    const auto begin = entries_.begin() + static_cast<std::ptrdiff_t>(from - first());
+    auto end = begin;
+    for (std::size_t count = 0, bytes = 0; count < most; ++count, ++end) {
+      bytes += end->weight_bytes();
       if (count > 0 && bytes > bytes_max)
         break;
     }
-    std::vector<entry> part;
-    part.reserve(count);
-    for (auto i = from; part.size() < count; ++i)
-      part.push_back(at(i));
-    return part;
+    return {begin, end};
   }
 
   /// The newest place at or below `from` whose term is at most `limit`: where two logs that differ
@@ -176,6 +177,7 @@ public:
 
 private:
   log_position base_;
+  log_position last_;
   log_time base_stamp_;
   placed_configuration base_members_;
   std::deque<entry> entries_;

@@ -22,6 +22,10 @@ struct core_options {
   interval campaign_step
       = std::chrono::milliseconds{5}; ///< between two places of the schedule; > 0
   interval transfer_limit = std::chrono::milliseconds{50}; ///< proposals wait at most this; > 0
+  /// If proposals follow each other within this time, the leader sends a new commit index with the
+  /// next entries, and followers apply in batches. Each waits at most this long, or for a
+  /// heartbeat. Commands and linearizable queries never wait for it. 0: off.
+  interval commit_delay = std::chrono::milliseconds{1};
 
   std::size_t append_entries_max = 1'024;       ///< in one message; > 0
   std::size_t append_bytes_max = 1 << 20;       ///< in one message, but always one entry; > 0
@@ -73,6 +77,8 @@ struct core_options {
   positive_time("election_timeout_min", o.election_timeout_min);
   positive_time("campaign_step", o.campaign_step);
   positive_time("transfer_limit", o.transfer_limit);
+  if (o.commit_delay < interval{0})
+    found.push_back("commit_delay must not be negative, and is " + ms(o.commit_delay));
   if (o.heartbeat >= o.suspect_after)
     found.push_back("heartbeat (" + ms(o.heartbeat) + ") must be less than suspect_after ("
                     + ms(o.suspect_after) + ")");

@@ -13,8 +13,10 @@
 #include <understudy/core/ids.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
-#include <functional>
+#include <span>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -49,14 +51,18 @@ template <class Predicate> [[nodiscard]] bool quorum_lost(const configuration& i
 template <class Value>
 [[nodiscard]] auto majority_value(const std::vector<member_id>& half, Value value) {
   using number = decltype(value(member_id{}));
-  std::vector<number> reached;
-  reached.reserve(half.size());
-  for (auto id : half)
-    reached.push_back(value(id));
-  if (reached.empty())
-    return number{};
-  std::ranges::sort(reached, std::greater{});
-  return reached[majority(reached.size()) - 1];
+  std::array<number, 7> few; // a leader calls this for each reply, so usual groups do not allocate
+  std::vector<number> many(half.size() > few.size() ? half.size() : 0);
+  const std::span<number> reached{many.empty() ? few.data() : many.data(), half.size()};
+  std::ranges::transform(half, reached.begin(), value);
+  number highest{};
+  for (const auto one : reached)
+    if (one > highest
+        && std::cmp_greater_equal(
+            std::ranges::count_if(reached, [&](number n) { return n >= one; }),
+            majority(reached.size())))
+      highest = one;
+  return highest;
 }
 
 /// The highest value that a quorum has reached: the lower of the two halves while joint.

@@ -50,10 +50,7 @@ public:
       if (peer.mode() == flow::snapshot && !peer.full) // else it would wait for room there
         send_chunk(id, peer, state, now, out);
       const bool sent = send_entries(id, peer, state, read_round, now, out);
-      const bool due = now - peer.last_sent >= state.options.heartbeat;
-      const bool news = peer.commit_sent < std::min(state.commit(), previous_of(peer, state))
-                        || peer.round_sent < read_round;
-      if (!sent && (due || news))
+      if (!sent && (now >= due_at(peer, state) || peer.round_sent < read_round))
         send_append(id, peer, state, {}, read_round, now, out);
     }
   }
@@ -122,15 +119,26 @@ public:
     });
   }
 
-  /// When the next heartbeat is due.
+  /// The peers learn without `commit_delay` that the entries up to `index` are committed.
+  void hurry_through(log_index index) { urgent_through_ = index; }
+
+  /// Returns when the next heartbeat or commit index is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
     auto soonest = instant::max();
     for (const auto& [id, peer] : peers_)
-      soonest = std::min(soonest, peer.last_sent + state.options.heartbeat);
+      soonest = std::min(soonest, due_at(peer, state));
     return soonest;
   }
 
 private:
+  [[nodiscard]] instant due_at(const progress& peer, const core_state& state) const {
+    if (peer.commit_sent >= std::min(state.commit(), previous_of(peer, state)))
+      return peer.last_sent + state.options.heartbeat;
+    if (peer.commit_sent < urgent_through_)
+      return peer.last_sent;
+    return peer.last_sent + std::min(state.options.commit_delay, state.options.heartbeat);
+  }
+
   progress* current(member_id from, generation stream) {
     const auto found = peers_.find(from);
     return found != peers_.end() && found->second.stream() == stream ? &found->second : nullptr;
@@ -163,7 +171,7 @@ private:
   /// Sends `part`, or a heartbeat if it is empty. The reply to a heartbeat answers a lost probe as
   /// well. A peer that receives a snapshot also receives heartbeats, because reads and contact
   /// depend on them.
-  void send_append(member_id id, progress& peer, const core_state& state, std::vector<entry> part,
+  void send_append(member_id id, progress& peer, const core_state& state, std::vector<entry>&& part,
                    generation read_round, instant now, outbox& out) {
     const auto previous = previous_of(peer, state);
     std::size_t bytes = 0;
@@ -195,6 +203,7 @@ private:
   }
 
   std::map<member_id, progress> peers_;
+  log_index urgent_through_;
 };
 
 } // namespace understudy
