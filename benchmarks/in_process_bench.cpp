@@ -38,14 +38,16 @@
 namespace in_process_bench {
 
 using namespace benchmarks;
+using enum understudy::placement;
 
 constexpr std::int64_t rounds = 11;
 
 /// Commands at one of `range(0)` nodes, from `range(1)` callers with `range(2)` outstanding each.
-void compare(benchmark::State& state, place where) {
+void compare(benchmark::State& state, place where, understudy::placement threads) {
   understudy::config config;
   caf::actor_system system{config};
-  const voting_group nodes{system, static_cast<std::size_t>(state.range(0))};
+  const voting_group nodes{system, static_cast<std::size_t>(state.range(0)),
+                           [=](auto& options) { options.placement = threads; }};
   const parcel_actor echo = system.spawn<echo_actor>();
   const load what{.callers = static_cast<std::size_t>(state.range(1)),
                   .outstanding = static_cast<std::size_t>(state.range(2))};
@@ -84,9 +86,9 @@ void compare(benchmark::State& state, place where) {
   state.counters["ratio_max"] = std::ranges::max(ratios);
 }
 
-void commands(benchmark::State& state, place where) {
+void commands(benchmark::State& state, place where, understudy::placement threads) {
   try {
-    compare(state, where);
+    compare(state, where, threads);
   } catch (const std::exception& e) {
     state.SkipWithError(e.what());
   }
@@ -102,7 +104,8 @@ template <std::int64_t... Nodes> void loads(benchmark::internal::Benchmark* of) 
   }
 }
 
-BENCHMARK_CAPTURE(commands, at_leader, place::leader)->Apply(loads<1, 3, 5>);
-BENCHMARK_CAPTURE(commands, at_follower, place::follower)->Apply(loads<3, 5>);
+BENCHMARK_CAPTURE(commands, at_leader, place::leader, detached_core)->Apply(loads<1, 3, 5>);
+BENCHMARK_CAPTURE(commands, at_follower, place::follower, detached_core)->Apply(loads<3, 5>);
+BENCHMARK_CAPTURE(commands, scheduled, place::leader, scheduled)->Apply(loads<3>);
 
 } // namespace in_process_bench

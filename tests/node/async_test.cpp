@@ -6,9 +6,10 @@
 
 #include <doctest/doctest.h>
 
+#include <support/detached_task.hpp>
 #include <support/nodes.hpp>
 
-#include <coroutine>
+#include <condition_variable>
 #include <functional>
 #include <future>
 #include <mutex>
@@ -22,22 +23,11 @@ namespace async_test {
 using namespace understudy;
 using namespace std::chrono_literals;
 using fixture = test_support::node_fixture;
+using test_support::detached_task;
 using test_support::inventory;
 using test_support::is_over;
-using test_support::value;
 
 namespace {
-
-/// A coroutine that nobody waits for.
-struct detached_task {
-  struct promise_type {
-    detached_task get_return_object() { return {}; }
-    std::suspend_never initial_suspend() noexcept { return {}; }
-    std::suspend_never final_suspend() noexcept { return {}; }
-    void return_void() {}
-    void unhandled_exception() { std::terminate(); }
-  };
-};
 
 /// Runs tasks in the thread that calls `run_one`.
 class own_thread {
@@ -149,7 +139,7 @@ TEST_CASE_FIXTURE(fixture, "producers that reserve space are never refused") {
   wait(a, [](const node_status& s) { return s.ready; });
   auto rules = a.status().rules;
   rules.session_window = 150;
-  value(a.change_settings(rules));
+  REQUIRE(a.change_settings(rules).get());
   own_thread here;
   std::vector<errc> results;
   for (int i = 0; i < 5; ++i)
@@ -214,6 +204,29 @@ TEST_CASE_FIXTURE(fixture, "a program can send an encoded request as a message")
   const command what{.body = encode_command<inventory>(inventory::restock{"apple", 3})};
   post_from_outside(a.body().doors.front, call_from_outside{what, {}, std::move(slot)});
   CHECK(future.get() == 3);
+}
+
+TEST_CASE_FIXTURE(fixture, "a callback that tries again at an overloaded node does not block it") {
+  const auto& a = found();
+  wait(a, [](const node_status& s) { return s.ready; });
+  const auto calls = a.async({});
+  const inventory::restock one{"apple", 1};
+  std::promise<bool> applied;
+  const std::function<void()> insist = [&] {
+    calls.submit(one, [&](const expected<int>& is) {
+      if (!is && is.error().code == errc::overloaded)
+        insist();
+      else
+        applied.set_value(is.has_value());
+    });
+  };
+  auto result = applied.get_future();
+  calls.submit(one, [&](const expected<int>&) { // runs in the request forwarder
+    calls.submit_all(std::vector(call_options{}.calls_max, one)).then([](const auto&) {});
+    insist();
+  });
+  CHECK(result.get());
+  REQUIRE(is_over(a.stop()));
 }
 
 } // namespace async_test

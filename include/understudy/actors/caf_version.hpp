@@ -169,12 +169,13 @@ template <class Handle> [[nodiscard]] any_actor forget_type(const Handle& handle
 
 namespace detail {
 
-/// Wraps a message that exists already, so that only its content is compiled for each type.
-inline caf::mailbox_element_ptr envelope(any_actor sender, caf::message what) {
+template <class... Ts> caf::mailbox_element_ptr envelope(any_actor sender, Ts&&... what) {
 #if UNDERSTUDY_CAF_1
-  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(), std::move(what));
+  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(),
+                                   std::forward<Ts>(what)...);
 #else
-  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(), {}, std::move(what));
+  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(), {},
+                                   std::forward<Ts>(what)...);
 #endif
 }
 
@@ -203,18 +204,10 @@ template <class Self> [[nodiscard]] origin origin_of(Self& self) {
   return {any_actor{self.ctrl()}, self.context()};
 }
 
-namespace detail {
-
-inline void post_message(const origin& from, const any_actor& to, caf::message what) {
-  to->enqueue(envelope(from.sender, std::move(what)), from.context);
-}
-
-} // namespace detail
-
 /// Sends a one-way message. Sending to nobody does nothing.
 template <class... Ts> void post(const origin& from, const any_actor& to, Ts&&... what) {
   if (to)
-    detail::post_message(from, to, caf::make_message(std::forward<Ts>(what)...));
+    to->enqueue(detail::envelope(from.sender, std::forward<Ts>(what)...), from.context);
 }
 
 /// Sends a one-way message from outside of any actor.
@@ -233,6 +226,11 @@ template <class Self, class Handle, class Timeout, class... Ts>
 #endif
 }
 
+/// Returns true if messages wait for `self`, which calls this in a handler.
+[[nodiscard]] inline bool has_mail(caf::scheduled_actor& self) {
+  return !self.mailbox().empty();
+}
+
 /// The handlers of an actor, one after the other. CAF compiles a long list in one piece at a cost
 /// that grows with its square; this chain does the same, message by message.
 template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers... handlers) {
@@ -245,9 +243,8 @@ template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers..
 /// then, though it does not keep the actor running. It names no sender: CAF 0.17 leaves the mailbox
 /// of a broker open when that has ended, and a message in it by the broker would keep it for ever.
 template <class Self, class... Ts> void post_to_self_at(Self& self, instant when, Ts&&... what) {
-  self.clock().schedule_message(
-      when, any_actor{self.ctrl()},
-      detail::envelope(nullptr, caf::make_message(std::forward<Ts>(what)...)));
+  self.clock().schedule_message(when, any_actor{self.ctrl()},
+                                detail::envelope(nullptr, std::forward<Ts>(what)...));
 }
 
 // -- life and death -------------------------------------------------------------------------------

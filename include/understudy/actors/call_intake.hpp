@@ -2,10 +2,10 @@
 #pragma once
 
 #include <understudy/actors/call_slot.hpp>
-#include <understudy/core/errors.hpp>
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <iterator>
 #include <mutex>
 #include <span>
@@ -23,20 +23,21 @@ public:
     waiting_max_ = std::max(waiting_max_, calls);
   }
 
-  /// Moves in all of `calls`, or refuses all. Returns true if the actor has to be notified.
-  [[nodiscard]] bool add(std::span<outside_call> calls) {
-    std::unique_lock lock{mutex_};
-    if (!closed_ && waiting_.size() < waiting_max_) {
-      const bool is_first = waiting_.empty();
-      std::ranges::move(calls, std::back_inserter(waiting_));
-      return is_first;
-    }
-    const auto why = closed_ ? fail(errc::stopped, "the node or client is stopped")
-                             : fail(errc::overloaded, "too many open calls: calls_max is reached");
-    lock.unlock(); // a callback may begin another call
-    for (auto& one : calls)
-      one.slot.answer(why);
-    return false;
+  enum class result : std::uint8_t {
+    first, ///< the actor has to be notified
+    added,
+    full,
+    closed
+  };
+
+  /// Moves in all of `calls`, unless the intake is full or closed.
+  [[nodiscard]] result add(std::span<outside_call> calls) {
+    const std::lock_guard lock{mutex_};
+    if (closed_ || waiting_.size() >= waiting_max_)
+      return closed_ ? result::closed : result::full;
+    const bool is_first = waiting_.empty();
+    std::ranges::move(calls, std::back_inserter(waiting_));
+    return is_first ? result::first : result::added;
   }
 
   /// Exchanges the waiting calls for the memory of `empty`.
@@ -45,7 +46,7 @@ public:
     waiting_.swap(empty);
   }
 
-  /// Ends all waiting and later calls with `stopped`.
+  /// Ends all waiting calls with `stopped`, and takes no more.
   void close() {
     std::vector<outside_call> abandoned; // outlives the lock
     const std::lock_guard lock{mutex_};

@@ -57,6 +57,12 @@ public:
       std::exchange(held_, nullptr)->finish(std::move(result));
   }
 
+  /// Returns true if the result goes to a future.
+  [[nodiscard]] bool has_future() const { return has_future_; }
+
+protected:
+  void mark_future() { has_future_ = true; }
+
 private:
   /// Both functions destroy the object.
   struct receiver {
@@ -95,6 +101,7 @@ private:
       held_ = std::exchange(other.held_, nullptr)->move_to(space_.data());
     changes_data_ = other.changes_data_;
     in_flight_ = other.in_flight_;
+    has_future_ = other.has_future_;
   }
 
   void abandon() {
@@ -104,10 +111,11 @@ private:
                  : fail(errc::stopped, "the node or client is stopped"));
   }
 
-  alignas(void*) std::array<std::byte, sizeof(void*) + inline_bytes> space_ = {};
+  alignas(void*) std::array<std::byte, sizeof(void*) + inline_bytes> space_;
   receiver* held_ = nullptr; ///< in `space_`
   bool changes_data_ = false;
   bool in_flight_ = false;
+  bool has_future_ = false;
 };
 
 /// A call from outside of any actor.

@@ -40,6 +40,15 @@ protected:
     set("scheduler.policy", caf::atom("sharing"));
 #endif
   }
+
+  /// The event loop reads each socket once a round. By CAF's default it reads until that fails.
+  void read_once() {
+#if UNDERSTUDY_CAF_1
+    set("caf.middleman.max-consecutive-reads", 1);
+#else
+    set("middleman.max-consecutive-reads", 1);
+#endif
+  }
 };
 
 } // namespace understudy

@@ -49,10 +49,8 @@ struct begin_work {};
 /// An actor to itself: all that was waiting when this was sent is done.
 struct batch_over {};
 
-/// An actor to itself: time is up, unless the timer was set anew meanwhile.
-struct timer_due {
-  generation armed = {};
-};
+/// An actor to itself: its earliest timer has expired.
+struct timer_due {};
 
 /// To an actor of a node: end when all that came before is done.
 struct finish_work {};

@@ -14,8 +14,8 @@
 namespace understudy {
 
 /// Runs tasks for the application, such as `[&](auto task) { pool.post(std::move(task)); }`. Nodes
-/// call it in the thread that sends their heartbeats, so it must only hand over the task, and must
-/// not throw. Empty: the task runs in that thread, under the same rules.
+/// call it in several threads, such as the one that sends heartbeats. So it must only hand over the
+/// task, and must not throw. Empty: the task runs in that thread, under the same rules.
 using executor = std::function<void(std::function<void()>)>;
 
 /// A call that has not begun yet. Either `co_await` it, or call `then`. Both begin the call.

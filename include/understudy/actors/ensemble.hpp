@@ -12,6 +12,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/routing.hpp>
 
+#include <algorithm>
 #include <array>
 #include <bitset>
 #include <cstddef>
@@ -139,6 +140,11 @@ private:
     touched_ |= bit<I>;
     if (out_.wake_at && (!wishes_[I] || *out_.wake_at < *wishes_[I]))
       wishes_[I] = out_.wake_at;
+    if (outside_.letters.empty())
+      outside_.letters.swap(out_.letters);
+    const auto leaves = [](const auto& n) { return notice_routes<Components...>[n.index()] == 0; };
+    if (outside_.notices.empty() && std::ranges::all_of(out_.notices, leaves))
+      outside_.notices.swap(out_.notices);
     for (auto& l : out_.letters)
       outside_.letters.push_back(std::move(l));
     for (auto& n : out_.notices)
@@ -146,7 +152,7 @@ private:
     out_.clear();
   }
 
-  void sort(sibling_message what) {
+  void sort(sibling_message&& what) {
     if (notice_routes<Components...>[what.index()] == 0)
       return outside_.notices.push_back(std::move(what));
     if (taken_outside_[what.index()])

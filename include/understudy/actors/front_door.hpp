@@ -4,6 +4,7 @@
 /// \file
 /// Where an application meets a node or a client: its own commands and queries as messages.
 
+#include <understudy/actors/answer_aside.hpp>
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/machine_messages.hpp>
@@ -105,7 +106,14 @@ private:
     arrived_.clear();
   }
 
+  /// Sets the newest future first. A thread waits for its oldest one, so it wakes once for all.
+  void set_futures() {
+    for (; !futures_.empty(); futures_.pop_back())
+      futures_.back().first.answer(std::move(futures_.back().second));
+  }
+
   void settled() {
+    set_futures();
     reservations_.grant(this->template part<Component>().space(), [this](std::size_t count) {
       const auto release = [self = any_actor{this->ctrl()}, count](const void*) {
         post_from_outside(self, node_control{release_calls{count}});
@@ -133,14 +141,16 @@ private:
   }
 
   bool take(sibling_message& notice) {
+    if (std::holds_alternative<calls_drained>(notice))
+      set_futures(); // before `leave()` can complete
     auto* answer = std::get_if<local_answer>(&notice);
     if (!answer)
       return false;
     auto slot = waiting_.take(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
-      this->system().spawn(
-          [to = std::make_shared<call_slot>(std::move(slot)),
-           what = std::move(*answer->result)](caf::event_based_actor*) { to->answer(what); });
+      answer_aside(this->system(), std::move(slot), std::move(answer->result));
+    else if (slot.has_future())
+      futures_.emplace_back(std::move(slot), std::move(answer->result));
     else
       slot.answer(std::move(answer->result));
     return true;
@@ -156,6 +166,7 @@ private:
 
   void ending() {
     closed_ = true;
+    set_futures();
     this->shared().calls.close();
     reservations_.abandon_all();
     waiting_.abandon_all();
@@ -167,6 +178,7 @@ private:
   const machine_interface machine_;
   std::vector<outside_call> arrived_; ///< empty between messages, and kept for its memory
   pending_calls waiting_;
+  std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
   reservation_queue reservations_;
   bool closed_ = false;
 };

@@ -74,7 +74,10 @@ public:
 
 /// Starts a `Keeper` with the machine of a node.
 template <class Keeper>
-[[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task) {
+[[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task,
+                                     bool detached = false) {
+  if (detached)
+    return forget_type(system.spawn<Keeper, caf::detached>(std::move(task)));
   return forget_type(system.spawn<Keeper>(std::move(task)));
 }
 

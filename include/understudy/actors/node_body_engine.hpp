@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/actors/answer_aside.hpp>
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/cast.hpp>
 #include <understudy/actors/control.hpp>
@@ -80,8 +81,17 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
   const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
   for (auto& one : calls)
     one.deadline = until;
-  if (stage->calls.add(calls))
+  const auto how = stage->calls.add(calls);
+  if (how == call_intake::result::first)
     post_from_outside(doors.front, node_control{calls_wait{}});
+  if (how != call_intake::result::full)
+    return;
+  const auto why = fail(errc::overloaded, "too many open calls: calls_max is reached");
+  for (auto& one : calls)
+    if (one.slot.has_future())
+      one.slot.answer(why);
+    else // a callback that tries again must not block the thread that empties the intake
+      answer_aside(system, std::move(one.slot), why);
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,

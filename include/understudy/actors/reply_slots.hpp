@@ -95,6 +95,7 @@ public:
   explicit promised_reply(bool changes_data) {
     call_slot::operator=(
         detail::slot_for<Asked, Result>(changes_data, detail::fulfiller_of(future_)));
+    mark_future();
   }
 
   [[nodiscard]] std::future<expected<Result>> future() { return std::move(future_); }

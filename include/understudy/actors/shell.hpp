@@ -8,7 +8,8 @@
 /// hosts, and carries out what they ask for. What arrives together is handled together: the first
 /// message of a batch makes the shell send itself a note, and when that note is read everything
 /// that was waiting before it has been handled. Then the components settle, so that a thousand
-/// requests make one proposal, one disk write and one message per peer.
+/// requests make one proposal, one disk write and one message per peer. A message that arrives
+/// alone needs no note.
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
@@ -25,6 +26,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace understudy {
 
@@ -42,9 +44,9 @@ public:
   shell_work& operator=(const shell_work&) = delete;
 
   [[nodiscard]] caf::behavior handlers() {
-    return chain([this](from_sibling& notice) { tell(std::move(notice.what)); },
-                 [this](node_control& what) { obey(what); },
-                 [this](from_peer& letter) { receive(letter.from, letter.what); })
+    return caf::message_handler{[this](from_sibling& notice) { tell(std::move(notice.what)); },
+                                [this](from_peer& letter) { receive(letter.from, letter.what); },
+                                [this](node_control& what) { obey(what); }}
         .or_else(derived().extra_handlers());
   }
 
@@ -76,7 +78,7 @@ protected:
   [[nodiscard]] bool frozen() const { return stage_->frozen.load(std::memory_order_relaxed); }
 
   /// Hands a notice to the components.
-  void tell(sibling_message what) {
+  void tell(sibling_message&& what) {
     work([&] {
       if (!derived().overhear(what) && !parts_->tell(std::move(what), now()))
         report_unexpected();
@@ -86,7 +88,8 @@ protected:
   /// Calls `step(component, now, outbox)`, and carries out at once what comes of it.
   template <class Component, class Step> void use(Step step) {
     use_in_batch<Component>(step);
-    end_batch();
+    if (in_batch_)
+      end_batch();
   }
 
   /// Calls `step(component, now, outbox)` as a part of the current batch.
@@ -137,8 +140,8 @@ private:
   void obey(node_control& what) {
     if (what.as<batch_over>())
       end_batch();
-    else if (const auto* due = what.as<timer_due>())
-      ring(due->armed);
+    else if (what.as<timer_due>())
+      ring();
     else if (auto* to = what.as<connect_siblings>())
       connect(std::move(to->sheet));
     else if (what.as<begin_work>())
@@ -155,8 +158,16 @@ private:
   template <std::invocable Step> void work(Step step) {
     if (frozen())
       return;
-    guarded(step);
-    if (!std::exchange(in_batch_, true))
+    if (std::exchange(working_, true))
+      return step(); // a hook adds to the step that is running
+    const bool is_sound = guarded(step);
+    working_ = false;
+    if (!is_sound || in_batch_)
+      return;
+    in_batch_ = has_mail(self_);
+    if (!in_batch_)
+      end_batch();
+    else
       post(origin_of(self_), any_actor{self_.ctrl()}, node_control{batch_over{}});
   }
 
@@ -171,10 +182,8 @@ private:
   }
 
   /// The timer wakes the components as part of a batch, like everything else.
-  void ring(generation armed) {
-    if (armed != timer_ || frozen())
-      return;
-    armed_for_.reset();
+  void ring() {
+    timers_.pop_back();
     work([&] { parts_->wake(now()); });
   }
 
@@ -224,11 +233,10 @@ private:
   /// A wish for an earlier time needs a new timer; one for a later time finds the old one.
   void set_timer() {
     const auto next = parts_->next_wake();
-    if (!next || (armed_for_ && *armed_for_ <= *next))
+    if (!next || (!timers_.empty() && timers_.back() <= *next))
       return;
-    armed_for_ = next;
-    ++timer_;
-    post_to_self_at(self_, *next, node_control{timer_due{timer_}});
+    timers_.push_back(*next);
+    post_to_self_at(self_, *next, node_control{timer_due{}});
   }
 
   // -- everything else ----------------------------------------------------------------------------
@@ -247,11 +255,12 @@ private:
     learn(std::get_if<enter_reply>(&what));
   }
 
-  /// Stops the node if `step` throws. After a broken invariant the state of the components is
-  /// unreliable.
-  template <std::invocable Step> void guarded(Step step) {
+  /// Stops the node and returns false if `step` throws. After a broken invariant the state of the
+  /// components is unreliable.
+  template <std::invocable Step> bool guarded(Step step) {
     try {
-      return step();
+      step();
+      return true;
     } catch (const std::exception& e) {
       post(origin_of(self_), supervisor(), node_control{component_broke{e.what()}});
     } catch (...) {
@@ -260,15 +269,16 @@ private:
                component_broke{"a component threw an exception that is not a std::exception"}});
     }
     self_.quit(caf::make_error(caf::sec::runtime_error));
+    return false;
   }
 
   caf::event_based_actor& self_;
   std::shared_ptr<backstage> stage_;
   std::shared_ptr<const call_sheet> sheet_;
   std::optional<ensemble<Components...>> parts_; ///< until the actor ends
-  std::optional<instant> armed_for_;
-  generation timer_;
-  bool in_batch_ = false;
+  std::vector<instant> timers_;                  ///< set and not yet received, the earliest last
+  bool in_batch_ = false;                        ///< a `batch_over` is in the mailbox
+  bool working_ = false;                         ///< a step is running
 };
 
 /// The common part of `shell` and of shells that take more than their components do. `Derived` may

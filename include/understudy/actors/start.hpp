@@ -27,7 +27,8 @@ struct keeper_task;
 struct hosted_machine {
   std::unique_ptr<machine_port> machine = nullptr;
   caf::message_handler (*handlers)(request_taker&) = nullptr;
-  any_actor (*spawn_keeper)(caf::actor_system&, std::shared_ptr<keeper_task>) = nullptr;
+  any_actor (*spawn_keeper)(caf::actor_system&, std::shared_ptr<keeper_task>, bool detached)
+      = nullptr;
 };
 
 /// See `spawn_node`.

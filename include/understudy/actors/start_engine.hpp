@@ -44,12 +44,14 @@ template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, cast& all,
                                              const std::shared_ptr<backstage>& stage,
                                              const node_options& options, node_start& start,
-                                             bool detached, hosted_machine what) {
+                                             const workplaces& places, hosted_machine what) {
+  const bool detached = places.detaches_writers();
   const bool freezes = what.machine->kind().can_freeze;
   auto keeper = join<replica>(
-      all,
-      what.spawn_keeper(system, std::make_shared<keeper_task>(keeper_task{
-                                    stage, replica{std::move(what.machine), options.on_applied}})));
+      all, what.spawn_keeper(system,
+                             std::make_shared<keeper_task>(keeper_task{
+                                 stage, replica{std::move(what.machine), options.on_applied}}),
+                             places.detaches_replica()));
   if (start.store || freezes)
     static_cast<void>(join<snapshot_writer>(
         all, spawn_actor<scribe>(
@@ -105,8 +107,8 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
                forwarder{self.id, options.forwarder, random_source{random.next()},
                          start->returning ? node_life::resumed : node_life::first},
                machine_interface{&kind, what.handlers}));
-  const auto keeper = detail::start_keepers(system, all, stage, options, *start,
-                                            places.detaches_writers(), std::move(what));
+  const auto keeper
+      = detail::start_keepers(system, all, stage, options, *start, places, std::move(what));
 
   if (start->network.exchange) {
     all.enlist_exchange(start->network.exchange);

@@ -11,7 +11,7 @@
 /// | actor | thread | reason |
 /// | --- | --- | --- |
 /// | raft core, puller, monitor, forwarder, links, connections | event loop | pass commands on |
-/// | replica | CAF's | calls `apply`, `query` and `on_applied` |
+/// | replica | its own | calls `apply`, `query` and `on_applied` |
 /// | supervisor | CAF's | calls `on_event` and `log` |
 /// | log writer, snapshot writer | one each | wait for the disk |
 ///
@@ -71,6 +71,10 @@ public:
 
   /// Returns true if each actor that waits for the disk has a thread of its own.
   [[nodiscard]] bool detaches_writers() const { return detaches_; }
+
+  /// Returns true if the replica has a thread of its own. A message to CAF's shared threads would
+  /// wake all of them.
+  [[nodiscard]] bool detaches_replica() const { return loop_ != nullptr; }
 
 private:
   actor_runner* loop_;
