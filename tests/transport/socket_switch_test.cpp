@@ -31,7 +31,7 @@ caf::behavior echo(caf::io::broker* self, const std::vector<int>& sockets) {
   for (const int socket : sockets)
     all.push_back(self->add_scribe(socket));
   for (const auto& one : all)
-    self->configure_read(one, caf::io::receive_policy::at_most(1));
+    self->configure_read(one, caf::io::receive_policy::at_most(16));
   return {[=](const caf::io::new_data_msg& m) {
             for (const auto letter : m.buf) {
               if (static_cast<char>(letter) == 'h')

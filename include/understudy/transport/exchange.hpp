@@ -27,16 +27,11 @@
 #include <understudy/transport/link.hpp>
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/seed_name.hpp>
-#include <understudy/transport/socket_switch.hpp>
+#include <understudy/transport/socket_table.hpp>
 
 #include <caf/io/all.hpp>
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <iterator>
@@ -78,19 +73,21 @@ public:
   }
 
   caf::behavior behavior() {
-    return chain(
-        [this](exchange_news& m) { std::visit([this](auto& what) { take(what); }, m.what); },
-        [this](node_control& what) { obey(what); },
-        [this](const caf::io::new_connection_msg& m) { accepted(m.handle); },
-        [this](const caf::io::new_data_msg& m) { received(m.handle, m.buf); },
-        [this](const caf::io::data_transferred_msg& m) { written(m); },
-        [this](const caf::io::connection_closed_msg& m) { closed(m.handle); },
-        [](const caf::io::acceptor_closed_msg&) {});
+    return {[this](exchange_news& m) { std::visit([this](auto& what) { take(what); }, m.what); },
+            [this](const caf::io::new_data_msg& m) { received(m.handle, m.buf); },
+            [this](node_control& what) { obey(what); },
+            [this](const caf::io::new_connection_msg& m) { accepted(m.handle); },
+            [this](const caf::io::data_transferred_msg& m) { written(m); },
+            [this](const caf::io::connection_closed_msg& m) { closed(m.handle); },
+            [](const caf::io::acceptor_closed_msg&) {}};
   }
 
 private:
   using line_id = protocol::line_id;
   using outbox = protocol::switchboard_outbox;
+
+  /// Frames up to this size wait for the other frames in the mailbox, and share a write.
+  static constexpr std::size_t small_frame_max = 4'096;
 
   [[nodiscard]] instant now() const { return self_->clock().now(); }
   [[nodiscard]] bool is_deaf() const {
@@ -98,12 +95,17 @@ private:
   }
 
   void obey(node_control& what) {
-    if (auto* to = what.as<open_doors>())
+    if (what.as<batch_over>()) {
+      in_batch_ = false;
+      flush();
+    } else if (auto* to = what.as<open_doors>()) {
       open(*to);
-    else if (auto* siblings = what.as<connect_siblings>())
+    } else if (auto* siblings = what.as<connect_siblings>()) {
       sheet_ = std::move(siblings->sheet);
-    else if (what.as<finish_work>())
+    } else if (what.as<finish_work>()) {
+      flush();
       self_->quit();
+    }
   }
 
   /// From now on there is somebody whom messages can be given to.
@@ -126,8 +128,11 @@ private:
     const auto [confirmed, led_from] = stage_->board.confirmed();
     parts_.board.records().confirm_own(confirmed, led_from);
     step(parts_.board, out);
-    parts_.board.settle(now(), out);
-    carry_out(out);
+    for (bool has_written = true; has_written; out = {}) { // a write makes space for the next
+      parts_.board.settle(now(), out);
+      carry_out(out);
+      has_written = !out.write.empty();
+    }
     if (auto unsaved = parts_.board.records().take_unsaved(now()))
       detail::begin_storing(*self_, parts_.store_records, std::move(*unsaved));
     if (stage_)
@@ -140,8 +145,19 @@ private:
     if (!is_served) // a client whose node answers has no use for other addresses
       for (const auto& name : book_.use(m.to, now()))
         detail::begin_looking_up(*self_, name);
-    if (!protocol::is_name(m.to))
-      use([&](auto& board, outbox&) { board.send(m.to, std::move(m.what), now()); });
+    if (protocol::is_name(m.to) || is_deaf())
+      return;
+    const bool is_large = m.what.body.size() > small_frame_max;
+    parts_.board.send(m.to, std::move(m.what), now());
+    if (is_large || !has_mail(*self_))
+      flush();
+    else if (!std::exchange(in_batch_, true))
+      post_from_outside(any_actor{self_->ctrl()}, node_control{batch_over{}});
+  }
+
+  /// Writes the frames that have arrived together.
+  void flush() {
+    use([](auto&, outbox&) {});
   }
 
   /// Makes each address of a seed's name a contact of its own.
@@ -167,7 +183,7 @@ private:
 
   void accepted(caf::io::connection_handle at) {
     learn_cluster();
-    const auto id = add_line(at);
+    const auto id = sockets_.add(at, parts_.stall_max);
     use([&](auto& board, outbox& out) { board.accepted(id, now(), out); });
   }
 
@@ -178,7 +194,7 @@ private:
       return use([&](auto& board, outbox& out) {
         board.unreachable(m.where, result.refused, now(), out);
       });
-    const auto id = add_line(self_->add_scribe(result.socket.release()));
+    const auto id = sockets_.add(self_->add_scribe(result.socket.release()), parts_.stall_max);
     use([&](auto& board, outbox& out) { board.dialed(m.where, id, now(), out); });
   }
 
@@ -186,26 +202,23 @@ private:
   /// one must not reply to questions about it.
   void received(caf::io::connection_handle at, const auto& data) {
     self_->configure_read(at, read_after(data.size()));
-    const auto found = lines_.find(at);
-    if (found != lines_.end() && !(stage_ && stage_->closed))
+    const auto id = sockets_.line_of(at);
+    if (id != 0 && !(stage_ && stage_->closed))
       use([&](auto& board, outbox& out) {
-        board.received(found->second, std::as_bytes(std::span{data}), now(), out);
+        board.received(id, std::as_bytes(std::span{data}), now(), out);
       });
   }
 
   void written(const caf::io::data_transferred_msg& m) {
-    const auto found = lines_.find(m.handle);
-    if (found != lines_.end())
-      use([&](auto& board, outbox&) { board.written(found->second, m.remaining, now()); });
+    if (const auto id = sockets_.line_of(m.handle))
+      use([&](auto& board, outbox&) { board.written(id, sockets_.written(id, m.written), now()); });
   }
 
   void closed(caf::io::connection_handle at) {
-    sockets_.forget(at);
-    const auto found = lines_.find(at);
-    if (found == lines_.end())
+    const auto id = sockets_.line_of(at);
+    sockets_.closed(at);
+    if (id == 0)
       return;
-    const auto id = found->second;
-    forget(id);
     learn_cluster();
     use([&](auto& board, outbox& out) { board.closed(id, now(), out); });
   }
@@ -216,31 +229,6 @@ private:
     alarm_.reset();
     learn_cluster();
     use([&](auto& board, outbox& out) { board.wake(now(), out); });
-  }
-
-  // -- lines --------------------------------------------------------------------------------------
-
-  /// CAF numbers its handles by sockets, which are used again.
-  line_id add_line(caf::io::connection_handle at) {
-    const auto id = ++last_line_;
-    lines_[at] = id;
-    handles_[id] = at;
-    self_->ack_writes(at, true);
-    // Also limits how long a closed connection waits for a peer that does not take the last data.
-    const auto timeout_ms = static_cast<unsigned>(
-        std::chrono::ceil<std::chrono::milliseconds>(parts_.stall_max).count());
-    ::setsockopt(static_cast<int>(at.id()), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms,
-                 sizeof timeout_ms);
-    self_->configure_read(at, read_after(0));
-    return id;
-  }
-
-  void forget(line_id id) {
-    const auto found = handles_.find(id);
-    if (found == handles_.end())
-      return;
-    lines_.erase(found->second);
-    handles_.erase(found);
   }
 
   /// What the node knows of it may have changed since the last connection.
@@ -275,11 +263,12 @@ private:
     for (const auto& call : out.dial)
       detail::begin_dialing(*self_, call, parts_.dial_limit);
     for (auto& w : out.write)
-      write(w);
+      if (sockets_.write(w))
+        parts_.board.written(w.to, 0, now());
     for (const auto& a : out.listen)
-      listen(a);
+      sockets_.change(a.to, a.on ? socket_change::read : socket_change::halt);
     for (const auto id : out.close)
-      close(id);
+      sockets_.change(id, socket_change::close);
     for (const auto& text : out.complaints)
       post_log(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr, parts_.log,
                "understudy: node " + std::to_string(stage_->self.value) + ": " + text);
@@ -332,34 +321,6 @@ private:
         post(origin_of(*self_), actor, from_sibling{what});
   }
 
-  void write(const outbox::writing& w) {
-    const auto found = handles_.find(w.to);
-    if (found == handles_.end())
-      return;
-    const auto put = [&](std::span<const std::byte> data) {
-      self_->write(found->second, data.size(), data.data());
-    };
-    for (const auto& f : w.what) {
-      put(protocol::header_of(f.kind, f.body));
-      put(f.body.view());
-    }
-    put(w.sealed);
-    self_->flush(found->second);
-  }
-
-  void listen(const outbox::attention& a) {
-    if (const auto found = handles_.find(a.to); found != handles_.end())
-      sockets_.set(found->second, a.on ? socket_change::read : socket_change::halt);
-  }
-
-  void close(line_id id) {
-    const auto found = handles_.find(id);
-    if (found == handles_.end())
-      return;
-    sockets_.set(found->second, socket_change::close);
-    forget(id);
-  }
-
   void set_alarm(std::optional<instant> when) {
     if (!when || (alarm_ && *alarm_ <= *when))
       return;
@@ -369,17 +330,15 @@ private:
 
   caf::io::broker* self_;
   exchange_parts parts_;
-  socket_switch sockets_;
+  socket_table sockets_;
   std::shared_ptr<backstage> stage_;
   std::vector<any_actor> desks_; ///< by desk
   std::shared_ptr<const call_sheet> sheet_;
-  protocol::name_book book_; ///< the places of seeds that are given by name
-  std::map<caf::io::connection_handle, line_id> lines_;
-  std::map<line_id, caf::io::connection_handle> handles_;
+  protocol::name_book book_;              ///< the places of seeds that are given by name
   std::map<member_id, any_actor> guests_; ///< who stands for those that a line leads to
   std::map<member_id, member_id> names_;  ///< see `exchange_parts::knows_by_seed`
   std::optional<instant> alarm_;
-  line_id last_line_ = 0;
+  bool in_batch_ = false; ///< a `batch_over` is in the mailbox
 };
 
 /// The broker's body.

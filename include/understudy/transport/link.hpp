@@ -30,25 +30,35 @@ namespace understudy {
 /// One for each node.
 class link : public caf::event_based_actor {
 public:
-  link(caf::actor_config& config, any_actor exchange, protocol::endpoint to)
-      : caf::event_based_actor(config), exchange_{std::move(exchange)}, to_{std::move(to)} {
+  link(caf::actor_config& config, const any_actor& exchange, protocol::endpoint to)
+      : caf::event_based_actor(config), exchange_{caf::actor_cast<caf::weak_actor_ptr>(exchange)},
+        to_{std::move(to)} {
     on_unexpected(*this, [] {});
   }
 
-  caf::behavior make_behavior() override {
-    return {[this](const from_peer& letter) {
-      post(origin_of(*this), exchange_,
-           exchange_news{outgoing_frame{to_, protocol::encode(letter.what)}});
-    }};
+  /// Passes a letter on in the sender's thread, which saves a turn of the event loop.
+  enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
+    if (!what->content().match_elements<from_peer>())
+      return caf::event_based_actor::enqueue(std::move(what), by);
+    pass_on(what->content().get_as<from_peer>(0));
+    return static_cast<enqueue_result>(true);
   }
+  using caf::event_based_actor::enqueue;
 
-  void on_exit() override { exchange_ = nullptr; }
+  caf::behavior make_behavior() override {
+    return {[this](const from_peer& letter) { pass_on(letter); }};
+  }
 
   [[nodiscard]] const char* name() const override { return "understudy.link"; }
 
 private:
-  any_actor exchange_;
-  protocol::endpoint to_;
+  void pass_on(const from_peer& letter) const {
+    post_from_outside(exchange_.lock(),
+                      exchange_news{outgoing_frame{to_, protocol::encode(letter.what)}});
+  }
+
+  const caf::weak_actor_ptr exchange_;
+  const protocol::endpoint to_;
 };
 
 /// Starts a link on the event loop of the exchange.

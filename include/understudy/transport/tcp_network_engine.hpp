@@ -87,6 +87,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
 UNDERSTUDY_SEAM networked_config::networked_config() {
   load<caf::io::middleman>();
   share_work();
+  read_once();
 }
 
 UNDERSTUDY_SEAM network_opener over_tcp(tcp_options options) {
