@@ -72,7 +72,7 @@ int main() {
             .get();
 
   const auto calls = node->async([&](auto task) { pool.post(std::move(task)); });
-  calls.submit(inventory::restock{"apple", 3}).then([](const understudy::expected<int>& now) {
+  calls.submit(inventory::restock{"apple", 3}, [](const understudy::expected<int>& now) {
     std::cout << now.value_or(0) << " apples\n";
   });
 
