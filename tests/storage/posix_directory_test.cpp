@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -65,6 +66,25 @@ TEST_CASE("a directory that is not there is said to be missing, and is not made"
   CHECK(opened.error().code == errc::storage_missing);
   CHECK(opened.error().detail.find("none") != std::string::npos);
   CHECK_FALSE(std::filesystem::exists(where.path("none")));
+}
+
+TEST_CASE("small writes to allocated space change no other bytes, also after it is opened again") {
+  const scratch where;
+  const auto in = hold(where);
+  std::vector<std::byte> wanted(1 << 20);
+  const std::vector data(100, std::byte{7});
+  const auto write_all = [&](file& to, const std::vector<std::size_t>& offsets) {
+    REQUIRE(to.allocate(wanted.size()));
+    for (const auto offset : offsets) {
+      REQUIRE(to.write(offset, data));
+      std::ranges::copy(data, wanted.data() + offset);
+    }
+  };
+  write_all(*in->create("log").value(), {5'000, 0, 400'000, 300'000, 1'000'000});
+  write_all(*in->open("log").value(), {200, 290'000});
+  std::vector<std::byte> found(2 * wanted.size());
+  found.resize(in->open("log").value()->read(0, found).value());
+  CHECK((found == wanted));
 }
 
 TEST_CASE("a file is no directory") {

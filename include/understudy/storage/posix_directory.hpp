@@ -27,6 +27,11 @@
 #include <utility>
 #include <vector>
 
+#ifdef __linux__
+#include <linux/magic.h>
+#include <sys/vfs.h>
+#endif
+
 namespace understudy::storage {
 namespace detail {
 
@@ -50,6 +55,17 @@ template <class Call> [[nodiscard]] auto uninterrupted(Call call) {
   for (;;)
     if (const auto result = call(); result >= 0 || errno != EINTR)
       return result;
+}
+
+/// Returns true if the file is known to need no new space when a block is written again.
+[[nodiscard]] inline bool overwrites_in_place([[maybe_unused]] const descriptor& file) {
+#ifdef __linux__
+  struct statfs found {};
+  return ::fstatfs(file.get(), &found) == 0
+         && (found.f_type == EXT4_SUPER_MAGIC || found.f_type == XFS_SUPER_MAGIC);
+#else
+  return false;
+#endif
 }
 
 } // namespace detail
@@ -84,6 +100,9 @@ public:
   }
 
   expected<void> write(std::uint64_t offset, std::span<const std::byte> data) override {
+    unwritten_from_ = std::max(unwritten_from_, offset + data.size());
+    if (data.size() <= small_write_max && unwritten_from_ == offset + data.size())
+      zero_ahead();
     while (!data.empty()) {
       const auto put = detail::uninterrupted([&] {
         return ::pwrite(file_.get(), data.data(), data.size(), static_cast<off_t>(offset));
@@ -99,15 +118,19 @@ public:
   }
 
   expected<void> allocate(std::uint64_t size) override {
+    const bool is_new = this->size() == std::uint64_t{0};
     int error = EINTR;
     while (error == EINTR)
       error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
     if (error != 0)
       return detail::system_failure("allocate space for", path_, error);
+    if (is_new && detail::overwrites_in_place(file_))
+      unwritten_to_ = size;
     return {};
   }
 
   expected<void> truncate(std::uint64_t size) override {
+    unwritten_to_ = 0;
     if (detail::uninterrupted([&] { return ::ftruncate(file_.get(), static_cast<off_t>(size)); })
         != 0)
       return detail::system_failure("truncate", path_, errno);
@@ -135,8 +158,24 @@ public:
   }
 
 private:
+  static constexpr std::size_t small_write_max = 32 << 10;
+  static constexpr std::size_t zeroed_bytes = 256 << 10;
+
+  /// The first write to an allocated block changes metadata, so its sync also waits for the journal
+  /// of the file system. Writing zeros over the next blocks pays that once for many small writes.
+  /// They read as zeros before and after, so a crash or an error here changes nothing.
+  void zero_ahead() {
+    if (unwritten_from_ + zeroed_bytes > unwritten_to_)
+      return;
+    const std::vector<std::byte> zeros(zeroed_bytes);
+    if (::pwrite(file_.get(), zeros.data(), zeros.size(), static_cast<off_t>(unwritten_from_)) > 0)
+      unwritten_from_ += zeroed_bytes;
+  }
+
   descriptor file_;
   std::string path_;
+  std::uint64_t unwritten_from_ = 0; ///< the end of all writes of this object
+  std::uint64_t unwritten_to_ = 0;   ///< the end of the space that it allocated in an empty file
 };
 
 /// How a process uses a directory.
