@@ -65,6 +65,8 @@ function(understudy_test_files program)
   endforeach()
 endfunction()
 
+set(UNDERSTUDY_ROOMS ".*" CACHE STRING "The modules whose tests are built, as a regular expression")
+
 # Those of the room testing that are in a program of their own, test_sweeps.
 set(understudy_sweeps "(linearizability|seeds|sweep)")
 
@@ -82,7 +84,7 @@ function(understudy_room room)
   if(UNDERSTUDY_SANITIZE STREQUAL "thread")
     understudy_with_threads(sources)
   endif()
-  if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF))
+  if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF) OR NOT room MATCHES "^(${UNDERSTUDY_ROOMS})$")
     return()
   endif()
   add_executable(test_${room} ${sources})
@@ -126,7 +128,9 @@ target_link_libraries(test_sweeps PRIVATE understudy_test_main understudy::compi
 understudy_test_files(test_sweeps ${sweeps})
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
   foreach(target IN ITEMS test_sweeps test_storage understudy_compiled_testing)
-    target_compile_options(${target} PRIVATE -O1)
+    if(TARGET ${target})
+      target_compile_options(${target} PRIVATE -O1)
+    endif()
   endforeach()
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
@@ -136,9 +140,11 @@ endif()
 find_package(CLI11 REQUIRED)
 include("${PROJECT_SOURCE_DIR}/examples/node/http_server.cmake")
 understudy_room(examples)
-target_include_directories(test_examples PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-target_link_libraries(test_examples PRIVATE node_http_server CLI11::CLI11)
-target_compile_definitions(test_examples PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
+if(TARGET test_examples)
+  target_include_directories(test_examples PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+  target_link_libraries(test_examples PRIVATE node_http_server CLI11::CLI11)
+  target_compile_definitions(test_examples PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
+endif()
 
 # The node program with its nodes.
 understudy_room(node_program CAF)
@@ -164,6 +170,7 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   set(lives processes/founding_test.cpp processes/identity_test.cpp processes/lives_test.cpp
     processes/paused_leader_test.cpp)
   add_executable(test_lives ${lives})
+  set_target_properties(test_lives PROPERTIES UNITY_BUILD ON)
   add_dependencies(test_lives node)
   target_include_directories(test_lives PRIVATE "${PROJECT_SOURCE_DIR}/examples")
   target_compile_definitions(test_lives PRIVATE
@@ -176,9 +183,11 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
 
   # Strangers at the ports of one. What they say needs no CAF.
   understudy_room(hostile)
-  add_dependencies(test_hostile node)
-  target_compile_definitions(test_hostile PRIVATE
-    "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+  if(TARGET test_hostile)
+    add_dependencies(test_hostile node)
+    target_compile_definitions(test_hostile PRIVATE
+      "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+  endif()
 
   # Each in namespaces of its own; skipped where these can not be made, with the reason.
   foreach(test IN ITEMS cut_off_leader seed_names "deploy systemd" "deploy compose"
