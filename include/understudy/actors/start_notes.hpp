@@ -31,10 +31,7 @@ inline void read_notes(const std::string& directory, const node_identity& who,
     wish.starts = storage::starts_in(**in, who);
     wish.records = storage::peers_in(**in);
   }
-  const auto last = !found.entries.empty() ? found.entries.back().position()
-                    : found.base           ? found.base->at
-                                           : log_position{};
-  wish.starts.add({.number = number, .found = state_at(found.vote, last)});
+  wish.starts.add({.number = number, .found = state_in(found)});
   wish.store_records = [directory](const bytes& records) {
     if (const auto in = storage::posix_directory::open(directory, storage::access::look))
       static_cast<void>(storage::store_peers(**in, records)); // the next change tries again

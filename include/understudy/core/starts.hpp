@@ -11,6 +11,7 @@
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/recovered_state.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -38,6 +39,13 @@ struct confirmed_state {
   if (last.term > vote.term) // the entry was stored, and the ballot was not
     vote = {last.term, {}};
   return {vote, last.term == vote.term ? last.index : log_index{}};
+}
+
+/// Returns the state of a node that starts with the content of its store.
+[[nodiscard]] inline confirmed_state state_in(const recovered_state& found) {
+  if (!found.entries.empty())
+    return state_at(found.vote, found.entries.back().position());
+  return state_at(found.vote, found.base ? found.base->at : log_position{});
 }
 
 /// Returns true if a node that starts with `found` still has everything that it has `confirmed`.
