@@ -715,4 +715,24 @@ TEST_CASE("options that make no sense are named") {
   CHECK(complaints(o).size() == 2);
 }
 
+TEST_CASE("a request for a sign of life stays open if a full queue drops its ping") {
+  end a{node(1), {.queue_bytes_max = 1'000}};
+  end b{node(2), {}, side::acceptor};
+  exchange(a, b);
+  while (a.it.send(frame{frame_kind::pong, {}})) {
+  }
+  const auto reply = a.it.ask();
+  CHECK(a.it.answers() < reply);
+}
+
+TEST_CASE("the reply to an earlier ping is not a new sign of life") {
+  pair both;
+  REQUIRE(both.a.it.send(frame{frame_kind::ping, {}}));
+  exchange(both.a, both.b);
+  const auto reply = both.a.it.ask();
+  CHECK(both.a.it.answers() < reply);
+  exchange(both.a, both.b);
+  CHECK(both.a.it.answers() == reply);
+}
+
 } // namespace connection_test

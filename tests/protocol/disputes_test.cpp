@@ -149,4 +149,21 @@ TEST_CASE("if two members have accepted two processes, both stop") {
   CHECK(s.end_of(51) == errc::directory_copied);
 }
 
+TEST_CASE("a node is accepted again after a start with an older protocol") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.kill(50);
+  auto older = exchange_hall::hello_of(5);
+  older.protocol_max = 2;
+  s.hall.open_at(51, older).board.send(exchange_hall::address_of(1),
+                                       encode(append_entries{.term = {7}}), s.hall.now());
+  s.meet(51, 1);
+  s.hall.kill(51);
+  s.hall.open_at(52, exchange_hall::hello_of(5), {},
+                 {.listed = {{1}, {2}, {3, {.vote = {{7}, {5}}}}}});
+  s.meet(52, 1);
+  CHECK(s.hall.wires_between(52, 1) == 1);
+}
+
 } // namespace disputes_test

@@ -99,8 +99,9 @@ public:
 
   /// Asks the peer for a sign of life. `answers` has at least the returned value after the reply.
   [[nodiscard]] std::uint64_t ask() {
+    const auto next = pings_ + 1; // if a full queue drops this ping, a later ping counts
     ping();
-    return pings_;
+    return next;
   }
   [[nodiscard]] std::uint64_t answers() const { return pongs_; }
 
@@ -108,7 +109,9 @@ public:
   /// not identified or too old for the message, a closed connection and a full queue.
   bool send(const peer_message& what) { return send(protocol::encode(what)); }
   bool send(frame what) {
-    return !ended_ && version() >= version_of(what.kind) && queue_.push(std::move(what));
+    if (ended_ || version() < version_of(what.kind))
+      return false;
+    return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
   }
 
   /// The network has taken a part of the last write, and `left` bytes of it remain.
@@ -213,9 +216,11 @@ private:
     to.push_back(std::move(*read));
   }
 
-  void ping() {
-    if (queue_.push({frame_kind::ping, {}}))
-      ++pings_;
+  /// Counts every ping, so that `ask` can tell which ping a pong belongs to.
+  bool ping() {
+    const bool queued = queue_.push({frame_kind::ping, {}});
+    pings_ += queued ? 1 : 0;
+    return queued;
   }
 
   [[nodiscard]] static std::string describe(const frame& what) {

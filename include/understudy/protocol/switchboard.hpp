@@ -191,7 +191,8 @@ private:
     if (came.said.introduced && !introduce(id, *l, *came.said.introduced, now, out))
       return;
     for (auto& m : came.said.messages) {
-      register_.note(l->peer, m);
+      if (l->starts) // with an older protocol, the start of the sender is unknown
+        register_.note(l->peer, m);
       out.messages.push_back({l->peer, std::move(m)});
     }
     for (const auto& news : came.said.news)
