@@ -53,4 +53,18 @@ TEST_CASE("a node that the roster does not have is nobody's business") {
   CHECK(b.lines(1, decision::move) == 0);
 }
 
+TEST_CASE("a restarted leader corrects its own address whenever the roster has another one") {
+  drill b{3};
+  auto again = drill::options(1);
+  again.returning = own_record{b.content().cluster, *find(b.content(), {1})};
+  b.node(1).it = std::make_unique<monitor>(again, random_source{1});
+  b.stop(3); // shows the log to the new monitor
+  b.ask(1, peer_reached{{2}, "a"});
+  b.run(1s);
+  REQUIRE(address_of(b, 2) == "a");
+  b.ask(1, peer_reached{{1}, "of an earlier start"});
+  b.run(1s);
+  CHECK(address_of(b, 1) == again.self.address);
+}
+
 } // namespace relocating_test

@@ -166,4 +166,17 @@ TEST_CASE("a node is accepted again after a start with an older protocol") {
   CHECK(s.hall.wires_between(52, 1) == 1);
 }
 
+TEST_CASE("a moved node is reached once the previous owner of its address is disconnected") {
+  scene s{1};
+  s.hall.at(1).board.learn({}, {{{2}, {"node 2", endpoint{"host", 51, {2}}}},
+                                {{5}, {"node 5", endpoint{"host", 50, {5}}}}});
+  s.start(51, {1});
+  s.meet(51, 1);
+  s.hall.run_for(2s);
+  CHECK(s.hall.at(1).reached.empty());
+  s.hall.kill(2);
+  s.hall.run_for(2s);
+  CHECK_FALSE(s.hall.at(1).reached.empty());
+}
+
 } // namespace disputes_test

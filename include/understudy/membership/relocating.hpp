@@ -26,18 +26,11 @@ namespace understudy {
 class relocator {
 public:
   explicit relocator(std::shared_ptr<const monitor_options> options)
-      : options_{std::move(options)} {
-    if (const auto& before = options_->returning;
-        before && before->self.address != options_->self.address)
-      moves_[before->self.id] = {before->self.address, options_->self.address};
-  }
+      : options_{std::move(options)} {}
 
-  /// The connections of this node have reached a member at this address.
-  void reached(const peer_reached& m, const core_view& view) {
-    const auto* who = view.newest.content ? find(*view.newest.content, m.who) : nullptr;
-    if (who && who->address != m.address)
-      moves_[m.who] = {who->address, m.address};
-  }
+  /// The connections of this node have reached a member at this address. They repeat the report
+  /// until the roster has the address.
+  void reached(const peer_reached& m, const core_view& view) { expect_at(m.who, m.address, view); }
 
   /// Takes the core's result of a change. Returns true if this component asked for the change.
   bool taken(const change_taken& what, instant now) {
@@ -45,9 +38,13 @@ public:
   }
 
   void pump(scene s) {
-    if (!s.view.leads || s.view.term != term_)
+    if (!s.view.leads || s.view.term != term_) {
       slot_ = {};
+      moves_.clear();
+    }
     term_ = s.view.leads ? s.view.term : term_number{};
+    if (options_->returning)
+      expect_at(s.self, options_->self.address, s.view);
     if (moves_.empty() || !s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
       return;
     const auto& roster = *s.view.newest.content;
@@ -67,6 +64,12 @@ private:
     std::string from = {}; ///< as in the roster. If the roster changes, the move is out of date
     std::string to = {};
   };
+
+  void expect_at(member_id id, const std::string& address, const core_view& view) {
+    const auto* who = view.leads ? find(*view.newest.content, id) : nullptr;
+    if (who && who->address != address)
+      moves_[id] = {who->address, address};
+  }
 
   std::shared_ptr<const monitor_options> options_;
   std::map<member_id, move> moves_;

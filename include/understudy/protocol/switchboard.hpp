@@ -150,14 +150,11 @@ public:
           end(id, *l, *why, now, out);
       }
     const auto newest = [&](member_id who) { return place_of(who, register_, roster_); };
-    for (auto& call : plan_.due(now, lines_.wake_at, newest)) {
-      if (!is_taken(call, peers_, register_, roster_)) {
+    for (auto& call : plan_.due(now, lines_.wake_at, newest))
+      if (is_taken(call, peers_, register_, roster_))
+        unreachable(call.to, false, now, out);
+      else
         out.dial.push_back(std::move(call));
-        continue;
-      }
-      static_cast<void>(plan_.failed(call.to, now, random_));
-      out.lost.push_back({call.to.who, false});
-    }
     out.wake_at = lines_.wake_at;
     lines_.counters.open = lines_.size();
   }
@@ -266,7 +263,8 @@ private:
     l.starts = shown;
     contacts_.reached(theirs.id);
     if (l.is_probe) {
-      out.reached.push_back({theirs.id, shown.address});
+      if (register_.address_of(theirs.id) == shown.address)
+        out.reached.push_back({theirs.id, shown.address});
       refuse(id, l, "the address is right", now, out);
     } else if (!ask_older(shown.starts, {.who = theirs.id, .newer = id}))
       accept(id, now, out);
