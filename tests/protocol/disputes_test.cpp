@@ -179,4 +179,44 @@ TEST_CASE("a moved node is reached once the previous owner of its address is dis
   CHECK_FALSE(s.hall.at(1).reached.empty());
 }
 
+TEST_CASE("a refused process sends nothing more, even to members that have accepted it") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.open(3);
+  s.start(51, {1, 2});
+  s.meet(51, 3);
+  s.meet(51, 1);
+  s.meet(51, 3);
+  CHECK(s.hall.received(3, 5).size() == 1);
+}
+
+TEST_CASE("a member takes no further message of a connected process whose identity is void") {
+  scene s{1};
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.at(1).board.records().declare_void({5});
+  s.meet(50, 1);
+  CHECK(s.hall.received(1, 5).size() == 1);
+  CHECK(s.end_of(50) == errc::directory_copied);
+}
+
+TEST_CASE("of three starts that connect at the same time, exactly one is not refused") {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    CAPTURE(seed);
+    scene s{seed};
+    s.start(50, {1});
+    s.start(51, {1, 2});
+    s.start(52, {1, 2, 3});
+    for (const auto from : {50U, 51U, 52U})
+      s.hall.send(from, exchange_hall::address_of(1));
+    s.hall.run_for(20ms);
+    int left = 0;
+    for (const auto from : {50U, 51U, 52U})
+      left += s.end_of(from) == errc::none ? 1 : 0;
+    CHECK(left == 1);
+    CHECK(s.hall.received(1, 5).size() == 1);
+  }
+}
+
 } // namespace disputes_test

@@ -22,11 +22,14 @@ TEST_CASE("a restarted node votes when all other voters have checked it, or cann
   CHECK(it.withholds(frame_kind::append_reply, start));
   CHECK_FALSE(it.withholds(frame_kind::pull_request, start));
   CHECK_FALSE(it.withholds(frame_kind::vote_reply, start + first_contacts::patience));
-  it.settled({2});
+  it.unreachable({2});
   CHECK(it.withholds(frame_kind::vote_reply, start));
-  it.reached({3}); // it still asks an older process of the node
+  it.reached({3}, 1);
+  it.closed(1); // without a verdict
+  CHECK(it.withholds(frame_kind::vote_reply, start));
+  it.reached({3}, 2); // it still asks an older process of the node
   CHECK(it.withholds(frame_kind::vote_reply, start + 2 * first_contacts::patience));
-  it.settled({3});
+  it.accepted({3});
   CHECK_FALSE(it.withholds(frame_kind::vote_reply, start));
 }
 

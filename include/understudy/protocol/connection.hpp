@@ -207,6 +207,9 @@ private:
                      out);
     if (what.kind == frame_kind::peer_news)
       return add(decode_peer_news(what), out.news, out);
+    if (what.kind == frame_kind::start_verdict) // the peer has learned of a copy since
+      if (auto good = decode_verdict(what); !good)
+        return give_up(std::move(good.error()), out);
     add(decode(what), out.messages, out);
   }
 

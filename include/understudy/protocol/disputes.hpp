@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/protocol/line_table.hpp>
 #include <understudy/protocol/start_report.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 
@@ -27,11 +28,22 @@ struct dispute {
 /// All open disputes of a switchboard.
 class disputes {
 public:
-  /// Keeps one dispute for each newer connection, and one for each member's record.
-  void add(dispute one) {
+  /// Returns true if the peer of the connection `id` has fewer starts than `newer`, and asks it for
+  /// a sign of life. Keeps one dispute for each newer connection, and one for each member's record.
+  bool open(line_table& lines, line_id id, const start_list& newer, dispute one) {
+    auto& older = lines.at(id);
+    if (!older.starts || older.starts->starts.count() >= newer.count())
+      return false;
+    one.older = id;
+    one.reply = older.end.ask();
+    lines.touch(id);
     const auto is_same = [&](const dispute& d) { return d.who == one.who && d.newer == one.newer; };
-    if (std::ranges::none_of(open_, is_same))
+    const auto known = std::ranges::find_if(open_, is_same);
+    if (known == open_.end())
       open_.push_back(std::move(one));
+    else if (known->told.starts.count() <= one.told.starts.count())
+      known->told = std::move(one.told);
+    return true;
   }
 
   /// Removes and returns the disputes that a reply on the connection `older` has decided. `answers`

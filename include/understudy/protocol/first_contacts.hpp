@@ -14,8 +14,10 @@
 #include <understudy/protocol/dial_plan.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame_kind.hpp>
+#include <understudy/protocol/switchboard_outbox.hpp>
 
 #include <chrono>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -37,17 +39,23 @@ public:
     until_ = now + patience;
   }
 
-  /// The node `who` is connected, and checks the starts. This can take a while.
-  void reached(member_id who) {
-    if (waiting_.erase(who) != 0)
-      checking_.insert(who);
+  /// The node `who` checks the starts on the connection `over`. This can take a while.
+  void reached(member_id who, line_id over) {
+    if (waiting_.contains(who))
+      checking_[over] = who;
   }
 
-  /// The node `who` has decided, or cannot be reached.
-  void settled(member_id who) {
+  /// The node `who` has accepted the starts.
+  void accepted(member_id who) {
     waiting_.erase(who);
-    checking_.erase(who);
+    std::erase_if(checking_, [&](const auto& one) { return one.second == who; });
   }
+
+  /// An attempt to connect to `who` has failed. A check on another connection continues.
+  void unreachable(member_id who) { waiting_.erase(who); }
+
+  /// A connection has ended. Without a verdict, its peer still has to check the starts.
+  void closed(line_id which) { checking_.erase(which); }
 
   /// Returns true if a frame of this kind must not be sent yet.
   [[nodiscard]] bool withholds(frame_kind kind, instant now) const {
@@ -62,7 +70,7 @@ private:
   }
 
   std::set<member_id> waiting_;
-  std::set<member_id> checking_;
+  std::map<line_id, member_id> checking_;
   instant until_ = {};
 };
 

@@ -148,6 +148,11 @@ public:
       restarted(known);
   }
 
+  [[nodiscard]] bool is_void(member_id who) const {
+    const auto* known = find(who);
+    return known && known->is_void;
+  }
+
   /// Checks the record that another member has of this node. Fails if this node must stop.
   [[nodiscard]] expected<void> check_own(const peer_record& told) const {
     UNDERSTUDY_ASSERT(told.who == self_, "this is the record of the node itself");

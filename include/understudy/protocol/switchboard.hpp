@@ -38,8 +38,6 @@
 #include <understudy/protocol/switchboard_options.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 
-#include <algorithm>
-#include <chrono>
 #include <map>
 #include <optional>
 #include <span>
@@ -72,7 +70,7 @@ public:
   /// Sends `what` to the node at `to`, and connects to it if necessary.
   void send(const endpoint& to, frame what, instant now) {
     const auto at = line_to(to);
-    if (contacts_.withholds(what.kind, now)
+    if (disowned_ || contacts_.withholds(what.kind, now)
         || (!at && (to.host.empty() || plan_.who_is(to) == own_.id)))
       ++lines_.counters.dropped;
     else if (at)
@@ -106,7 +104,7 @@ public:
       return;
     const auto was_connected = plan_.failed(where, now, random_);
     const auto who = plan_.who_is(where);
-    contacts_.settled(who);
+    contacts_.unreachable(who);
     if (was_connected && who && !peers_.contains(who))
       out.lost.push_back({who, refused && *was_connected && options_.refused_means_ended});
   }
@@ -155,6 +153,7 @@ public:
         unreachable(call.to, false, now, out);
       else
         out.dial.push_back(std::move(call));
+    out.disowned = disowned_;
     out.wake_at = lines_.wake_at;
     lines_.counters.open = lines_.size();
   }
@@ -167,8 +166,6 @@ public:
   [[nodiscard]] peer_register& records() { return register_; }
 
 private:
-  // -- who is who ---------------------------------------------------------------------------------
-
   [[nodiscard]] std::optional<line_id> line_to(const endpoint& where) const {
     const auto found = peers_.find(plan_.who_is(where));
     return found == peers_.end() ? std::nullopt : std::optional{found->second};
@@ -187,13 +184,15 @@ private:
       return judge(id, *l, *came.said.starts, now, out);
     if (came.said.introduced && !introduce(id, *l, *came.said.introduced, now, out))
       return;
+    if (l->peer && register_.is_void(l->peer))
+      return turn_away(id, copied_directory_of(l->peer), now, out);
     for (auto& m : came.said.messages) {
       if (l->starts) // with an older protocol, the start of the sender is unknown
         register_.note(l->peer, m);
       out.messages.push_back({l->peer, std::move(m)});
     }
     for (const auto& news : came.said.news)
-      learn(l->peer, news, out);
+      take_news(l->peer, news);
     const auto answers = l->end.answers();
     if (came.said.end)
       end(id, *l, *came.said.end, now, out);
@@ -223,29 +222,27 @@ private:
 
   /// Both peers have accepted each other. Returns true if the connection continues.
   bool introduce(line_id id, line& l, const hello& theirs, instant now, switchboard_outbox& out) {
-    if (!l.starts && !is_welcome(id, l, theirs, now, out)) // otherwise `judge` has checked the peer
+    if (l.starts ? !check_starts(id, now, out) : !is_welcome(id, l, theirs, now, out))
       return false;
     if (l.dialed && !l.dialed->who) {
       plan_.answered(*l.dialed, theirs.id);
       out.met.emplace_back(*l.dialed, theirs.id);
     }
-    if (const auto known = peers_.find(theirs.id); known != peers_.end()) {
-      const auto before = known->second;
-      if (outlives(lines_.at(before), l, own_.id < theirs.id,
-                   now - options_.connection.silence_max)) {
-        hand_over_held(theirs.id, before);
-        refuse(id, l, "the peers are already connected", now, out);
-        return false;
-      }
-      known->second = id; // first, so that the end of the old connection is no loss of the peer
-      refuse(before, lines_.at(before), "a newer connection replaces this one", now, out);
+    const auto before = line_to({.who = theirs.id});
+    const auto recent = now - options_.connection.silence_max;
+    if (before && outlives(lines_.at(*before), l, own_.id < theirs.id, recent)) {
+      hand_over_held(theirs.id, *before);
+      refuse(id, l, "the peers are already connected", now, out);
+      return false;
     }
     l.peer = theirs.id;
     peers_[theirs.id] = id;
-    contacts_.settled(theirs.id);
+    contacts_.accepted(theirs.id);
     out.introduced.push_back(theirs.id);
     hand_over_held(theirs.id, id);
-    return true;
+    if (before) // last, because this can end a dispute, whose winner replaces `id` in turn
+      refuse(*before, lines_.at(*before), "a newer connection replaces this one", now, out);
+    return lines_.find(id) != nullptr;
   }
 
   void hand_over_held(member_id peer, line_id to) {
@@ -261,7 +258,7 @@ private:
     if (!is_welcome(id, l, theirs, now, out))
       return;
     l.starts = shown;
-    contacts_.reached(theirs.id);
+    contacts_.reached(theirs.id, id);
     if (l.is_probe) {
       if (register_.address_of(theirs.id) == shown.address)
         out.reached.push_back({theirs.id, shown.address});
@@ -272,28 +269,25 @@ private:
 
   void accept(line_id id, instant now, switchboard_outbox& out) {
     const auto* l = lines_.find(id);
-    if (!l)
+    if (!l || !check_starts(id, now, out))
       return;
-    const auto who = l->end.theirs().id;
-    if (const auto good = register_.check(who, l->starts->starts); !good)
-      return turn_away(id, good.error(), now, out);
-    register_.accept(who, *l->starts);
+    register_.accept(l->end.theirs().id, *l->starts);
     use(id, now, out, [](channel& end, channel_outbox& came) { end.accept(came); });
+  }
+
+  /// Refuses a peer whose starts contradict the records. Returns true if the connection continues.
+  bool check_starts(line_id id, instant now, switchboard_outbox& out) {
+    const auto& l = lines_.at(id);
+    const auto good = register_.check(l.end.theirs().id, l.starts->starts);
+    if (!good)
+      turn_away(id, good.error(), now, out);
+    return good.has_value();
   }
 
   /// If a process with an older start is connected, asks it for a sign of life and returns true.
   bool ask_older(const start_list& newer, dispute about) {
-    const auto found = peers_.find(about.who);
-    if (found == peers_.end())
-      return false;
-    auto& older = lines_.at(found->second);
-    if (!older.starts || older.starts->starts.count() >= newer.count())
-      return false;
-    about.older = found->second;
-    about.reply = older.end.ask();
-    lines_.touch(found->second);
-    disputes_.add(std::move(about));
-    return true;
+    const auto older = line_to({.who = about.who});
+    return older && disputes_.open(lines_, *older, newer, std::move(about));
   }
 
   /// The older process lives. If another member has accepted the newer one, both may have voted.
@@ -315,12 +309,12 @@ private:
   }
 
   /// Learns what a peer knows of starts.
-  void learn(member_id from, const peer_news& news, switchboard_outbox& out) {
+  void take_news(member_id from, const peer_news& news) {
     register_.confirm(from, news.confirmed);
     for (const auto& one : news.others)
       if (one.who == own_.id) {
         if (const auto good = register_.check_own(one); !good)
-          out.disowned = good.error();
+          disowned_ = good.error();
       } else if (!ask_older(one.starts, {.who = one.who, .told = one})) {
         register_.learn(one);
       }
@@ -343,7 +337,7 @@ private:
                && (lines_.is_calling() || plan_.has_called_itself())) {
       // the node has accepted its own connection
     } else if (why.code == errc::directory_copied || why.code == errc::directory_outdated) {
-      out.disowned = why;
+      disowned_ = why;
     } else if (why.code != errc::stopped) {
       if (why.code == errc::service_mismatch && l.dialed && !l.dialed->who)
         out.refused.emplace_back(*l.dialed, why);
@@ -361,8 +355,7 @@ private:
   void remove(line_id id, instant now, switchboard_outbox& out) {
     const auto peer = lines_.at(id).peer;
     const auto dialed = lines_.at(id).dialed;
-    if (lines_.at(id).starts)
-      contacts_.settled(lines_.at(id).end.theirs().id);
+    contacts_.closed(id);
     lines_.remove(id);
     if (!peer && dialed && !line_to(*dialed))
       static_cast<void>(plan_.failed(*dialed, now, random_));
@@ -394,6 +387,7 @@ private:
   dial_plan plan_;
   first_contacts contacts_;
   move_probes moves_;
+  std::optional<failure> disowned_; ///< a member has refused this process, which sends no more
 };
 
 } // namespace understudy::protocol
