@@ -219,4 +219,19 @@ TEST_CASE("of three starts that connect at the same time, exactly one is not ref
   }
 }
 
+TEST_CASE("a member forgets the starts of a node some time after the roster has dropped it") {
+  scene s{1};
+  auto& board = s.hall.at(1).board;
+  board.learn({}, {{{2}, {"node 2"}}, {{5}, {"node 5"}}});
+  s.start(50, {1});
+  s.meet(50, 1);
+  s.hall.kill(50);
+  s.hall.run_for(peer_register::unneeded_max + 1s);
+  board.learn({}, {{{2}, {"node 2"}}});
+  s.hall.run_for(1s);
+  CHECK_FALSE(board.records().address_of({5}).empty());
+  s.hall.run_for(peer_register::unneeded_max);
+  CHECK(board.records().address_of({5}).empty());
+}
+
 } // namespace disputes_test

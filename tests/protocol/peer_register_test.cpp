@@ -158,6 +158,8 @@ TEST_CASE("records survive a restart") {
   CHECK(before.take_unsaved(now + peer_register::save_interval));
 
   const peer_register after{self, {}, *saved};
+  peer_register::reader peer;
+  CHECK(after.news_for(peer, now).value().others.size() == 1);
   CHECK(judge(after, report_of({2})) == errc::directory_copied);
   CHECK(judge(peer_register{self, {}, bytes{"damaged"}}, report_of({2})) == errc::none);
 }

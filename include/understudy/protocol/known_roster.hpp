@@ -47,6 +47,11 @@ public:
     return found == members_.end() ? nullptr : &found->second;
   }
 
+  /// Returns true if `who` is a member, or if the roster is not known yet.
+  [[nodiscard]] bool may_have(member_id who) const {
+    return members_.empty() || members_.contains(who);
+  }
+
   /// Checks a peer that has introduced itself to `own`. If it fails, the connection has to end. The
   /// last check is that of the cluster, with `cluster_mismatch`.
   ///

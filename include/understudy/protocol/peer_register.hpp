@@ -69,6 +69,8 @@ public:
   /// Number of starts of each node in a `peer_news`.
   static constexpr std::size_t listed_in_news = 4;
   static constexpr interval save_interval = std::chrono::seconds{5};
+  /// Time after which the record of a node outside the roster is dropped.
+  static constexpr interval unneeded_max = std::chrono::minutes{1};
 
   /// `saved` is the result of an earlier `save`, or empty.
   peer_register(member_id self, start_report own, const bytes& saved = {})
@@ -77,7 +79,8 @@ public:
     if (!saved.empty() && wire::decode_into(saved.view(), "peers", all))
       for (const auto& one : all)
         if (one.who != self_)
-          known_.try_emplace(one.who, entry{one});
+          known_.try_emplace(one.who, entry{one, ++changes_});
+    saved_ = changes_;
   }
 
   [[nodiscard]] const start_report& own() const { return own_; }
@@ -218,9 +221,16 @@ public:
     return known ? known->address : std::string{};
   }
 
-  /// Forgets all nodes that `is_needed` does not name.
-  template <class IsNeeded> void keep_only(IsNeeded is_needed) {
-    std::erase_if(known_, [&](const auto& one) { return !is_needed(one.first); });
+  /// Stops passing on the records of nodes that `is_needed` does not name. Forgets them after
+  /// `unneeded_max`, because the roster of this node may lag.
+  template <class IsNeeded> void keep_only(IsNeeded is_needed, instant now) {
+    for (auto& [who, one] : known_)
+      if (!is_needed(who))
+        one.expires = one.expires.value_or(now + unneeded_max);
+      else if (std::exchange(one.expires, std::nullopt))
+        touch(one);
+    changes_ += std::erase_if(
+        known_, [&](const auto& one) { return one.second.expires && now >= *one.second.expires; });
   }
 
   /// Returns all records if they have to be stored now; none otherwise. A new start is stored at
@@ -244,7 +254,8 @@ public:
 private:
   struct entry {
     peer_record what = {};
-    std::uint64_t changed = 0; ///< the value of `changes_` after the last change
+    std::uint64_t changed = 0;           ///< the value of `changes_` after the last change
+    std::optional<instant> expires = {}; ///< none: the record is needed
   };
 
   [[nodiscard]] const peer_record* find(member_id who) const {
@@ -266,7 +277,7 @@ private:
   [[nodiscard]] std::vector<peer_record> take_changes(reader& by, instant now) const {
     std::map<std::uint64_t, const peer_record*> changed;
     for (const auto& [id, one] : known_)
-      if (one.changed > by.changes)
+      if (one.changed > by.changes && !one.expires)
         changed.emplace(one.changed, &one.what);
     std::vector<peer_record> some;
     for (const auto& [when, what] : changed) {

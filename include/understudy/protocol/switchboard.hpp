@@ -134,6 +134,7 @@ public:
     for (const auto id : lines_.ids())
       use(id, now, out, [&](channel& end, channel_outbox& came) { end.wake(now, came); });
     plan_.tidy(now, [&](member_id who) { return peers_.contains(who); });
+    register_.keep_only([&](auto who) { return roster_.may_have(who) || is_connected(who); }, now);
     moves_.pump(peers_, register_, roster_, plan_, now);
   }
 
