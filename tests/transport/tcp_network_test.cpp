@@ -345,6 +345,29 @@ TEST_CASE_FIXTURE(fixture, "a durable node comes back at any address") {
   wait(after, [&](const node_status& s) { return s.members[0].address.starts_with(place); });
 }
 
+TEST_CASE_FIXTURE(fixture, "a durable node that does not show its starts cannot move") {
+  auto o = options("a");
+  o.found = true;
+  o.directory = disk.path("a");
+  std::filesystem::create_directories(o.directory);
+  tcp_options tcp{.listen = free_place()};
+  SUBCASE("it has its own store") {
+    o.store = store_in(std::exchange(o.directory, {}));
+  }
+  SUBCASE("it uses an older protocol") {
+    tcp.protocol_max = 2;
+  }
+  o.network = over_tcp(tcp);
+  auto before = start(o);
+  wait(before, [](const node_status& s) { return s.ready; });
+  REQUIRE(test_support::is_over(before.stop()));
+  tcp.listen = free_place();
+  o.network = over_tcp(tcp);
+  const auto refused = spawn_node<inventory>(system, o);
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().detail.find(places[0]) != std::string::npos);
+}
+
 TEST_CASE_FIXTURE(fixture, "SEC1: beyond this machine a node listens only if that is meant") {
   const auto why = [this](tcp_options o) {
     auto all = options("a");

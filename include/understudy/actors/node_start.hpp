@@ -122,7 +122,7 @@ struct node_start {
 }
 
 /// Opens the node's network and publishes its address. A node that resumes may be at another
-/// address than in the roster, if it has a network.
+/// address than in the roster, if it shows its starts. Otherwise only the address stops a copy.
 [[nodiscard]] inline expected<void> connect(const node_options& o, random_source& random,
                                             caf::actor_system& system, node_start& start) {
   network_wish wish{.id = start.self.id,
@@ -143,8 +143,18 @@ struct node_start {
   start.network = std::move(*opened);
   start.self.address = start.network.address;
   start.self.protocol_version = start.network.protocol_version;
-  if (start.returning && !o.network)
-    start.self.address = start.returning->self.address;
+  if (!start.returning)
+    return {};
+  const auto& known = start.returning->self.address;
+  if (!o.network)
+    start.self.address = known;
+  else if (known != start.self.address
+           && (o.directory.empty() || start.self.protocol_version < starts_shown_since))
+    return fail(errc::invalid_option,
+                "network: the roster has this node at " + known + ", but it would start at "
+                    + start.self.address
+                    + ". To move, a node needs `directory` and protocol version "
+                    + std::to_string(starts_shown_since));
   return {};
 }
 

@@ -21,6 +21,9 @@
 
 namespace understudy::detail {
 
+/// The first protocol version in which nodes compare their starts.
+inline constexpr std::uint32_t starts_shown_since = 4;
+
 /// Adds this start of the node `who`, and everything that the directory has noted, to `wish`. The
 /// number of the start must be random even if all other random numbers of the node are not.
 inline void read_notes(const std::string& directory, const node_identity& who,
