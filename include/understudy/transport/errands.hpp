@@ -14,8 +14,10 @@
 
 #include <caf/io/all.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <utility>
 
 namespace understudy::detail {
@@ -38,12 +40,45 @@ inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint
       });
 }
 
-/// Stores what the node knows of other members' starts.
-inline void begin_storing(caf::io::broker& exchange, const std::function<void(const bytes&)>& store,
-                          bytes records) {
-  if (store)
-    exchange.system().spawn<caf::detached>(
-        [store, records = std::move(records)](caf::event_based_actor*) { store(records); });
-}
+/// Stores what the node knows of other members' starts. Threads write one at a time, and older
+/// records never replace newer ones.
+class record_writer {
+public:
+  explicit record_writer(std::function<void(const bytes&)> store) {
+    file_->store = std::move(store);
+  }
+
+  void begin(caf::io::broker& exchange, bytes records) {
+    if (file_->store)
+      exchange.system().spawn<caf::detached>(
+          [to = file_, number = ++begun_, records = std::move(records)](caf::event_based_actor*) {
+            to->write(number, records);
+          });
+  }
+
+  /// Stores the last records in the calling thread. No earlier call writes after that.
+  void finish(const bytes& records) {
+    if (begun_ > 0)
+      file_->write(++begun_, records);
+  }
+
+private:
+  struct shared_file {
+    std::function<void(const bytes&)> store;
+    std::mutex mutex;
+    std::uint64_t written = 0;
+
+    void write(std::uint64_t number, const bytes& records) {
+      const std::lock_guard lock{mutex};
+      if (number < written)
+        return;
+      written = number;
+      store(records);
+    }
+  };
+
+  std::shared_ptr<shared_file> file_ = std::make_shared<shared_file>();
+  std::uint64_t begun_ = 0;
+};
 
 } // namespace understudy::detail

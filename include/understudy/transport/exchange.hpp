@@ -104,6 +104,7 @@ private:
       sheet_ = std::move(siblings->sheet);
     } else if (what.as<finish_work>()) {
       flush();
+      records_.finish(parts_.board.records().save());
       self_->quit();
     }
   }
@@ -134,7 +135,7 @@ private:
       has_written = !out.write.empty();
     }
     if (auto unsaved = parts_.board.records().take_unsaved(now()))
-      detail::begin_storing(*self_, parts_.store_records, std::move(*unsaved));
+      records_.begin(*self_, std::move(*unsaved));
     if (stage_)
       stage_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
   }
@@ -331,6 +332,7 @@ private:
   caf::io::broker* self_;
   exchange_parts parts_;
   socket_table sockets_;
+  detail::record_writer records_{parts_.store_records};
   std::shared_ptr<backstage> stage_;
   std::vector<any_actor> desks_; ///< by desk
   std::shared_ptr<const call_sheet> sheet_;
