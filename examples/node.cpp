@@ -70,8 +70,9 @@ std::size_t file_limit() {
 
 /// The node's reports about its end. The node's threads write them.
 struct fate {
-  std::atomic<bool> over = false;    ///< it has stopped
-  std::atomic<bool> evicted = false; ///< the cluster has evicted the node
+  std::atomic<bool> over = false;     ///< it has stopped
+  std::atomic<bool> evicted = false;  ///< the cluster has evicted the node
+  std::atomic<bool> outdated = false; ///< the directory is an old copy
   std::atomic<bool> left = false;
 };
 
@@ -272,6 +273,8 @@ private:
          {"detail", what.detail}});
     if (what.what == node_event::kind::evicted)
       fate_->evicted = true;
+    if (what.code == understudy::errc::directory_outdated)
+      fate_->outdated = true;
     if (what.what == node_event::kind::left
         && (what.detail == "left" || what.detail.starts_with("last member")
             || what.detail.starts_with("keeps its seat")))
@@ -302,6 +305,11 @@ private:
         read_certificates_again();
         manager_.tell("READY=1");
       }
+    }
+    if (fate_->outdated) {
+      log_.line(level::warning, "starts_again",
+                {{"detail", "the directory is an old copy; the node enters as a new member"}});
+      return std::nullopt;
     }
     if (fate_->evicted && !options_.data.empty() && !was_ready) {
       log_.line(level::warning, "starts_again",

@@ -45,6 +45,13 @@ void expect_new_id(durable_group& all, resident& who, const std::string& old) {
   CHECK(who.id() != old);
 }
 
+/// The process of an old copy continues under a new id.
+void expect_to_enter_anew(durable_group& all, resident& who, const std::string& old) {
+  REQUIRE_MESSAGE(who.process->says("error=directory_outdated"), who.process->last_words());
+  REQUIRE_MESSAGE(all.is_whole(), all.report());
+  CHECK(who.id() != old);
+}
+
 } // namespace
 
 TEST_CASE("a copy of a directory stops while the original runs, and later enters under a new id") {
@@ -96,11 +103,27 @@ TEST_CASE("a node with an old copy of its directory enters under a new id, and n
   late.process->signal(SIGCONT);
   restored.data = old;
   all.start(restored);
-  expect_stop(restored, "directory_outdated");
-  expect_new_id(all, restored, id);
-  CHECK(all.is_whole());
+  expect_to_enter_anew(all, restored, id);
   for (const auto& one : all.nodes)
     CHECK(read(one, "x") == "new");
+}
+
+TEST_CASE("an old copy is detected after all nodes have stopped") {
+  durable_group all{3};
+  auto& leader = all.leader();
+  auto& restored = all.follower(0);
+  auto& other = all.follower(1);
+  const auto id = restored.id();
+  const auto old = all.copy_data(restored);
+  other.end(SIGTERM);
+  write(leader, "x", "new");
+  restored.end(SIGTERM);
+  leader.end(SIGTERM);
+  restored.data = old;
+  for (auto* one : {&leader, &restored, &other})
+    all.start(*one);
+  expect_to_enter_anew(all, restored, id);
+  CHECK(read(restored, "x") == "new");
 }
 
 TEST_CASE("a node that was stopped ends when it continues, if a copy has taken its place") {

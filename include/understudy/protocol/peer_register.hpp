@@ -47,7 +47,8 @@ namespace understudy::protocol {
 [[nodiscard]] inline failure copied_directory_of(member_id who) {
   return {errc::directory_copied, "another process uses or has used the identity of node "
                                       + std::to_string(who.value)
-                                      + " with a copy of its directory"};
+                                      + " with a copy of its directory. The next start in this "
+                                        "directory enters under a new id"};
 }
 
 /// The error of a process that lacks what its earlier starts have confirmed.
