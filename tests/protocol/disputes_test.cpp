@@ -234,4 +234,16 @@ TEST_CASE("a member forgets the starts of a node some time after the roster has 
   CHECK(board.records().address_of({5}).empty());
 }
 
+TEST_CASE("an updated node replaces the dead connection of its start with an older protocol") {
+  scene s{1};
+  auto older = exchange_hall::hello_of(5);
+  older.protocol_max = 2;
+  s.hall.open(older);
+  s.meet(1, 5);
+  s.hall.at(5).lives = false; // its host has lost power
+  s.start(51, {1});
+  s.meet(51, 1);
+  CHECK(s.hall.received(1, 5).size() == 1);
+}
+
 } // namespace disputes_test

@@ -28,10 +28,12 @@ struct line {
 /// Returns true if `older` stays and `newer` is closed, of two connections to one peer. If two
 /// processes connect to each other at the same time, both keep the connection that the smaller id
 /// has opened. Otherwise the newer connection stays, because the peer would not have replaced a
-/// working one. Two connections that both began after `recent` can have crossed.
+/// working one. Two connections that both began after `recent` can have crossed, unless they
+/// lead to different starts of the peer.
 [[nodiscard]] inline bool outlives(const line& older, const line& newer, bool is_smaller,
                                    instant recent) {
-  return older.since > recent && older.dialed.has_value() != newer.dialed.has_value()
+  return older.since > recent && older.starts == newer.starts
+         && older.dialed.has_value() != newer.dialed.has_value()
          && older.dialed.has_value() == is_smaller;
 }
 
