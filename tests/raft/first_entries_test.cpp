@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/raft/core.hpp>
 #include <understudy/raft/first_entries.hpp>
 
 #include <doctest/doctest.h>
@@ -101,6 +102,17 @@ TEST_CASE("what is stored is reported once it is durable") {
   state.durable.confirmed({.write = {1}, .ballots = {1}}, {}, out);
   CHECK(view_founding(state).stored);
   CHECK(view_founding(state).voted == member_id{1});
+}
+
+TEST_CASE("a founder that crashed while it stored the first entries continues the founding") {
+  for (const auto kept : {1U, 2U, 3U}) {
+    recovered_state found{.vote = {{4}, {1}}, .entries = detail::first_entries(of_three(), {4})};
+    found.entries.resize(kept);
+    const raft_core core{{2}, {.volatile_log = false}, 1, found};
+    CHECK(core.log().last() == log_position{{3}, {4}});
+    CHECK(core.state().can_found());
+    CHECK_FALSE(core.state().may_campaign());
+  }
 }
 
 } // namespace first_entries_test

@@ -47,6 +47,7 @@ public:
             const recovered_state& found = {})
       : state_{self, options, seed}, roles_{state_}, intake_{options} {
     state_.recover(found);
+    complete_first_entries(state_);
   }
 
   // -- elections ----------------------------------------------------------------------------

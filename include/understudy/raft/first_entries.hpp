@@ -60,6 +60,17 @@ inline void found_alone(const found_cluster& m, core_state& state) {
   state.next = become_leader{};
 }
 
+/// Appends the first entries that a crash has cut off. They follow from the configuration, so they
+/// are equal in all logs that begin with it.
+inline void complete_first_entries(core_state& state) {
+  const auto first = state.newest();
+  const auto last = state.log.last();
+  if (first.index != log_index{1} || !find(*first.content, state.self))
+    return;
+  if (last.index < first.content->members.back().entered && state.log.term_at({1}) == last.term)
+    detail::store_first(first.content, last.term, state);
+}
+
 /// Takes a step of a common founding. In the end the first member campaigns, and the others wait
 /// for an election timeout.
 inline void take_step(const found_together& m, core_state& state, outbox& out) {
