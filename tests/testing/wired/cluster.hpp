@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts and supervises the processes of a simulated cluster, and writes to it.
+
+#include "testing/wired/rules.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace wired {
+
+/// Three to five durable nodes with equal options, which found a cluster together.
+class cluster {
+public:
+  explicit cluster(std::uint64_t seed) : random{seed}, net{random.fork("network")}, rules{net} {
+    options_.rules.max_voters = random.chance(0.5) ? 3 : 5;
+    options_.rules.evict_after_ms = 4'000;
+    for (auto port = random.between<port_number>(3, 5); port > 0; --port)
+      nodes.push_back({.port = port});
+    for (auto& n : nodes)
+      n.now = &start({.life = {.self = {.name = "n" + std::to_string(n.port)}}}, n.port);
+    keep_writing();
+  }
+
+  /// A node as its supervisor sees it.
+  struct node {
+    port_number port = 0;   ///< of its next start
+    process* now = nullptr; ///< its newest process
+  };
+
+  /// Starts a process, with the ports of all nodes as its seeds.
+  process& start(data_directory in, port_number port,
+                 std::uint32_t version = protocol::hello{}.protocol_max) {
+    start_order how{.expect = static_cast<std::uint32_t>(nodes.size())};
+    for (const auto& n : nodes)
+      how.contacts.push_back({n.port});
+    if (!in.life.retired)
+      how.returning = find_own_record(in.life.disk->recover(), in.life.self.id);
+    if (!how.returning)
+      how.cluster = draw_identity(in);
+    in.life.self.address = protocol::to_address({"host", port, in.life.self.id});
+    in.life.self.protocol_version = version;
+    in.history.push_back({random.next(), state_in(in.life.disk->recover())});
+    in.starts.add(in.history.back());
+    all_.emplace_back(net, rules, std::move(in), options_, how, random_stream{random.next()});
+    note("  starts " + label(all_.back()));
+    return all_.back();
+  }
+
+  void crash(const node& n) { n.now->crash(random.chance(0.3)); }
+
+  void restart(node& n) {
+    crash(n);
+    const auto* before = std::exchange(n.now, &start(n.now->data, n.port));
+    if (rules.suspects.contains(before) && before->self().id == n.now->self().id)
+      rules.suspects.insert(n.now);
+  }
+
+  /// Returns a port without a node. Another node may have used it before.
+  [[nodiscard]] port_number free_port() {
+    for (;;)
+      if (const auto port = random.between<port_number>(1, 12);
+          std::ranges::count(nodes, port, &node::port) == 0)
+        return port;
+  }
+
+  void run_for(interval time) {
+    net.run_until([] { return false; }, time);
+  }
+
+  /// Returns the node that leads; any node if there is no leader.
+  [[nodiscard]] node& leader() {
+    return *std::ranges::max_element(nodes, {}, [](const node& n) {
+      return std::pair{n.now->runs && n.now->core().leads(), n.now->core().vote().term};
+    });
+  }
+
+  /// Ends all faults. Returns when the roster has all running nodes, and writes succeed.
+  void come_to_rest() {
+    net.partition({});
+    const auto end = net.now() + 40s;
+    for (auto before = rules.writes.acknowledged(); rules.writes.acknowledged() < before + 3;) {
+      for (auto& n : nodes)
+        if (!n.now->runs)
+          restart(n);
+      run_for(200ms);
+      const auto why = unrest();
+      if (!why.empty())
+        before = rules.writes.acknowledged();
+      if (net.now() > end)
+        throw rule_broken{"L2: " + (why.empty() ? "no write succeeds" : why)};
+    }
+  }
+
+  void note(const std::string& what) {
+    story += std::to_string((net.now() - instant{1h}) / 1ms) + " ms: " + what + "\n";
+  }
+
+  random_stream random;
+  sockets net;
+  identity_rules rules;
+  std::vector<node> nodes;
+  std::string story; ///< all faults and starts
+
+private:
+  /// Gives a directory a new id. Returns the cluster in the log of the old id, if any.
+  cluster_id draw_identity(data_directory& in) {
+    auto before = std::exchange(in, {.records = in.records}).life;
+    before.retired = true;
+    in.life.self = {
+        .id = {random.next()}, .name = before.self.name, .start = random.next(), .durable = true};
+    return in.life.take_over(before);
+  }
+
+  void keep_writing() {
+    random.pick(nodes).now->call(rules.begin_write(),
+                                 command{.body = encode_command<tally>(tally::bump{})});
+    net.at(net.now() + random.between(1ms, 400ms), [this] { keep_writing(); });
+  }
+
+  /// Returns why the cluster is not at rest; empty if it is.
+  [[nodiscard]] std::string unrest() {
+    const auto& core = leader().now->core();
+    const auto& roster = core.committed().content;
+    if (!core.leads() || !roster)
+      return "no node leads";
+    for (const auto& n : nodes) {
+      const auto* listed = find(*roster, n.now->self().id);
+      if (!n.now->runs || !listed || listed->status != standing::present)
+        return label(*n.now) + " is not a member";
+      if (listed->address != n.now->self().address)
+        return "the roster has " + label(*n.now) + " at " + listed->address;
+      if (n.now->core().committed().index != core.newest().index)
+        return label(*n.now) + " lacks the newest roster";
+    }
+    const auto voters = roster->voters.size(); // a lost voter stays until it has a successor
+    if (roster->members.size() > std::max(nodes.size(), voters) || roster->joint() || voters < 3)
+      return "the roster has lost members or open seats";
+    return {};
+  }
+
+  simulation_options options_;
+  std::deque<process> all_;
+};
+
+} // namespace wired

@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the components of a node behind a real switchboard, as the actors and the exchange do.
+
+#include <understudy/protocol/message_codec.hpp>
+#include <understudy/protocol/switchboard.hpp>
+#include <understudy/testing/simulated_node.hpp>
+#include <understudy/testing/workload.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include "protocol/support/stream.hpp"
+#include "testing/wired/sockets.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace wired {
+
+/// The directory of a node.
+struct data_directory {
+  incarnation life = {};
+  start_list starts = {};
+  bytes records = {};
+  std::vector<process_start> history = {}; ///< all starts, for the rules
+
+  /// Returns a copy as a volume snapshot makes it.
+  [[nodiscard]] data_directory copy(random_stream& random) const {
+    auto made = *this;
+    made.life.disk = std::make_shared<simulated_disk>(dynamic_cast<simulated_disk&>(*life.disk));
+    made.life.disk->crash(random);
+    return made;
+  }
+};
+
+class process;
+
+/// Receives everything that processes do.
+struct observer {
+  virtual ~observer() = default;
+  virtual void sent(const process& from, member_id to, const protocol::frame& what) = 0;
+  virtual void taken(const process& by, line_id over, const peer_message& what) = 0;
+  virtual void stepped(const process& who) = 0;
+  virtual void answered(const local_answer& what) = 0;
+  virtual void refused(const process& who, const failure& why) = 0;
+};
+
+/// One start of a node. The id of a seed is its port.
+class process final : public socket_owner {
+public:
+  process(sockets& net, observer& rules, data_directory in, const simulation_options& options,
+          const start_order& how, random_stream random)
+      : data{std::move(in)}, net_{net}, rules_{rules}, random_{random},
+        node_{make_node(options, data.life, how, make_port(tally{}), random_)},
+        board_{{.protocol_max = self().protocol_version,
+                .id = self().id,
+                .start = self().start,
+                .name = self().name},
+               {},
+               random_source{random_.next()},
+               {data.starts, self().address},
+               data.records} {
+    port = protocol::endpoint_of(self().address)->port;
+    for (const auto seed : how.contacts)
+      links_[seed] = {"host", static_cast<port_number>(seed.value)};
+    net_.listen(*this);
+    std::vector<member_place> voters;
+    if (how.returning)
+      for (const auto& m : core().newest().content->members)
+        if (m.id != self().id && has_vote(*core().newest().content, m.id))
+          voters.push_back({m.id, m.address});
+    step([&](auto&) {
+      board_.begin(voters, now());
+      node_.start(now(), *this);
+    });
+  }
+
+  [[nodiscard]] const member& self() const { return data.life.self; }
+  [[nodiscard]] const raft_core& core() const { return node_.get<raft_core>(); }
+  [[nodiscard]] bool is_connected(member_id who) const { return board_.is_connected(who); }
+
+  void call(ticket id, request_body what) {
+    step([&](auto&) { tell(local_call{id, std::move(what), now() + 1s}); });
+  }
+
+  void crash(bool loses_power) {
+    if (!runs)
+      return;
+    net_.end(*this, loses_power);
+    data.life.disk->crash(random_);
+  }
+
+  // -- called by the network ----------------------------------------------------------------------
+
+  void accepted(line_id id) override {
+    step([&](auto& out) { board_.accepted(id, now(), out); });
+  }
+  void dialed(const endpoint& where, line_id id) override {
+    step([&](auto& out) { board_.dialed(where, id, now(), out); });
+  }
+  void unreachable(const endpoint& where, bool refused) override {
+    step([&](auto& out) { board_.unreachable(where, refused, now(), out); });
+  }
+  void closed(line_id id) override {
+    step([&](auto& out) { board_.closed(id, now(), out); });
+  }
+  void received(line_id id, const std::vector<std::byte>& what) override {
+    step([&](auto& out) {
+      board_.received(id, what, now(), out);
+      for (const auto& m : out.messages)
+        rules_.taken(*this, id, m.what);
+    });
+  }
+
+  // -- called by the host -------------------------------------------------------------------------
+
+  void send(letter&& what) { letters_.push_back(std::move(what)); }
+  void stepped(std::size_t) {}
+
+  void observed(sibling_message&& what) {
+    if (const auto* answer = std::get_if<local_answer>(&what))
+      rules_.answered(*answer);
+    else if (const auto* e = std::get_if<node_event>(&what))
+      if (e->what == node_event::kind::evicted)
+        retire();
+  }
+
+  /// Learns addresses from notices, and delays the writes to the disk.
+  bool postponed(std::size_t component, sibling_message& what) {
+    if (const auto* view = std::get_if<core_view>(&what))
+      learn(*view);
+    else if (const auto* entered = std::get_if<entered_cluster>(&what))
+      link(entered->roster.content);
+    if (component != static_cast<std::size_t>(place_of::writer))
+      return false;
+    if (const auto* write = std::get_if<store_write>(&what))
+      data.life.disk->begin(*write);
+    disk_free_ = std::max(disk_free_, now() + random_.between(100us, 5ms));
+    net_.at(disk_free_, [this, component, what] {
+      step([&](auto&) { node_.tell_one(component, what, now(), *this); });
+    });
+    return true;
+  }
+
+  data_directory data;
+
+private:
+  using board_outbox = protocol::switchboard_outbox;
+
+  [[nodiscard]] instant now() const { return net_.now(); }
+  void tell(sibling_message what) { node_.tell(std::move(what), now(), *this); }
+
+  /// Handles one event, and everything that follows from it within the process.
+  void step(const std::function<void(board_outbox&)>& event) {
+    if (!runs)
+      return;
+    board_outbox out;
+    event(out);
+    for (bool again = true; again; out = {}) {
+      node_.settle(now(), *this);
+      post_letters();
+      board_.settle(now(), out);
+      notify(out);
+      use_sockets(out);
+      again = !node_.settled() || !out.write.empty();
+    }
+    if (auto unsaved = board_.records().take_unsaved(now()))
+      data.records = std::move(*unsaved);
+    rules_.stepped(*this);
+    set_alarm(node_alarm_, node_.next_wake(), [this](auto&) { node_.wake(now(), *this); });
+  }
+
+  void post_letters() {
+    for (const auto& one : std::exchange(letters_, {})) {
+      const auto known = links_.find(one.to);
+      const auto to = known != links_.end() ? known->second : endpoint{.who = one.to};
+      auto what = protocol::encode(one.what);
+      rules_.sent(*this, to.who, what);
+      board_.send(to, std::move(what), now());
+    }
+  }
+
+  void notify(board_outbox& out) {
+    for (const auto& [where, who] : out.met) {
+      links_.try_emplace(who, endpoint{where.host, where.port, who});
+      tell(seed_met{{where.port}, who});
+    }
+    for (auto& m : out.messages) {
+      if (const auto* census = std::get_if<census_reply>(&m.what))
+        link(census->leader_address);
+      else if (const auto* entry = std::get_if<enter_reply>(&m.what))
+        link(entry->leader_address);
+      node_.receive(m.from, m.what, now(), *this);
+    }
+    for (const auto& one : out.lost)
+      tell(one);
+    for (const auto& one : out.reached)
+      tell(one);
+    if (out.disowned && !data.life.retired) {
+      rules_.refused(*this, *out.disowned);
+      retire();
+    }
+  }
+
+  void use_sockets(const board_outbox& out) {
+    for (const auto& call : out.dial)
+      net_.dial(*this, call);
+    for (const auto& w : out.write) {
+      net_.write(w.to, protocol_samples::on_the_wire(w.what));
+      board_.written(w.to, 0, now());
+    }
+    for (const auto id : out.close)
+      net_.close(id);
+    set_alarm(board_alarm_, out.wake_at, [this](auto& next) { board_.wake(now(), next); });
+  }
+
+  void set_alarm(std::optional<instant>& alarm, std::optional<instant> when,
+                 const std::function<void(board_outbox&)>& event) {
+    if (!when || (alarm && *alarm <= *when))
+      return;
+    alarm = when;
+    net_.at(*when, [this, &alarm, when, event] {
+      if (alarm != when)
+        return;
+      alarm.reset();
+      step(event);
+    });
+  }
+
+  /// Ends the identity. The process needs a moment to stop.
+  void retire() {
+    data.life.retired = true;
+    net_.at(now() + random_.between(1ms, 100ms), [this] { crash(false); });
+  }
+
+  void learn(const core_view& view) {
+    board_.records().confirm_own(view.confirmed, view.led_from);
+    if (std::exchange(newest_, view.newest.content) != view.newest.content)
+      link(newest_);
+    if (std::exchange(committed_, view.committed.content) == view.committed.content)
+      return;
+    std::map<member_id, protocol::known_member> members;
+    for (const auto& m : committed_->members)
+      members[m.id] = {m.name, protocol::endpoint_of(m.address), m.protocol_version};
+    board_.learn(committed_->cluster, std::move(members));
+  }
+
+  /// Keeps the first address of each member, as `directory` does.
+  void link(const std::string& address) {
+    if (const auto where = protocol::endpoint_of(address))
+      links_.try_emplace(where->who, *where);
+  }
+  void link(const configuration_ptr& roster) {
+    if (roster)
+      for (const auto& m : roster->members)
+        link(m.address);
+  }
+
+  sockets& net_;
+  observer& rules_;
+  random_stream random_;
+  node_host node_;
+  protocol::switchboard board_;
+  std::map<member_id, endpoint> links_;
+  std::vector<letter> letters_;
+  configuration_ptr newest_;
+  configuration_ptr committed_;
+  std::optional<instant> node_alarm_;
+  std::optional<instant> board_alarm_;
+  instant disk_free_ = {};
+};
+
+} // namespace wired
