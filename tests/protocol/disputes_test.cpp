@@ -246,4 +246,13 @@ TEST_CASE("an updated node replaces the dead connection of its start with an old
   CHECK(s.hall.received(1, 5).size() == 1);
 }
 
+TEST_CASE("a member connects to a moved node at the address that another member has passed on") {
+  scene s{1};
+  s.start(51, {1});
+  s.meet(51, 1);
+  s.hall.run_for(1s);
+  s.meet(2, 5);
+  CHECK(s.hall.received(51, 2).size() == 1);
+}
+
 } // namespace disputes_test
