@@ -2,6 +2,7 @@
 #include <understudy/protocol/connection.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/nonce.hpp>
+#include <understudy/security/secret_file.hpp>
 #include <understudy/testing/random.hpp>
 
 #include <doctest/doctest.h>

@@ -4,6 +4,7 @@
 #include <understudy/actors/node_start.hpp>
 #include <understudy/client.hpp>
 #include <understudy/node.hpp>
+#include <understudy/transport/dialer.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>
 

@@ -24,7 +24,7 @@ public:
     for (auto port = random.between<port_number>(3, 5); port > 0; --port)
       nodes.push_back({.port = port});
     for (auto& n : nodes)
-      n.now = &start({.life = {.self = {.name = "n" + std::to_string(n.port)}}}, n.port);
+      n.now = &start({.life = {.self = {.id = {}, .name = "n" + std::to_string(n.port)}}}, n.port);
     keep_writing();
   }
 
