@@ -255,4 +255,13 @@ TEST_CASE("a member connects to a moved node at the address that another member 
   CHECK(s.hall.received(51, 2).size() == 1);
 }
 
+TEST_CASE("a member does not look for a node at the address of a connected peer") {
+  scene s{1};
+  s.start(51, {1});
+  s.meet(51, 1);
+  s.hall.send(1, endpoint{"host", 51, {6}});
+  s.hall.run_for(100ms);
+  CHECK(s.hall.at(51).board.counters().accepted == 0);
+}
+
 } // namespace disputes_test
