@@ -465,6 +465,44 @@ TEST_CASE_FIXTURE(fixture,
   REQUIRE_MESSAGE(done, done.error());
 }
 
+TEST_CASE_FIXTURE(fixture,
+                  "a renamed node enters anew, and a wrong certificate costs no identity") {
+  const test_support::authority ours;
+  std::vector<contact> seeds;
+  const auto as = [&](const std::string& directory, const std::string& name,
+                      const std::string& certified) {
+    const auto files
+        = test_support::write_tls_files(disk.path(""), ours.issue({.names = {certified}}), ours);
+    std::filesystem::create_directories(disk.path(directory));
+    return node_options{.name = name,
+                        .found = seeds.empty(),
+                        .seeds = seeds,
+                        .directory = disk.path(directory),
+                        .network
+                        = over_tcp({.certificates = security::credentials::load(files).value()})};
+  };
+  const auto is_ready = [](const node_status& s) { return s.ready; };
+  const auto id_of_run = [&](node_options o) {
+    const auto n = start(std::move(o));
+    wait(n, is_ready);
+    REQUIRE(test_support::is_over(n.stop()));
+    return n.id();
+  };
+  const auto only_voter = id_of_run(as("a", "a", "a"));
+  CHECK_FALSE(spawn_node<inventory>(system, as("a", "x", "x")));
+  const auto a = start(as("a", "a", "a"));
+  CHECK(wait(a, is_ready).id == only_voter);
+  seeds = {seed(a)};
+
+  const auto before = id_of_run(as("b", "b", "b"));
+  CHECK_FALSE(spawn_node<inventory>(system, as("b", "b", "wrong")));
+  CHECK_FALSE(spawn_node<inventory>(system, as("b", "c", "wrong")));
+  CHECK(id_of_run(as("b", "b", "b")) == before);
+  const auto renamed = id_of_run(as("b", "c", "c"));
+  CHECK(renamed != before);
+  CHECK(a.member_named("c") == renamed);
+}
+
 TEST_CASE_FIXTURE(fixture, "SEC3: with a key, those who have it talk, and nobody else") {
   const auto with = [&](char letter) {
     test_support::write_file(disk.path("key"), std::string(32, letter));

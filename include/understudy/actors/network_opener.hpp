@@ -25,13 +25,14 @@ struct network_wish {
   std::uint64_t start = 0;
   std::string name = {};
   std::uint32_t machine_version = 1;
-  std::string service = {}; ///< that all who talk to it have to run; empty: any
-  bool is_client = false;   ///< it calls, and is never called
-  bool resumes = false;     ///< its id and name are those of an earlier start
-  std::uint64_t seed = 0;   ///< for jitter
-  log_sink log = {};        ///< takes what has to be told to people
-  start_list starts = {};   ///< of the node's directory, with this one; empty: it has none
-  bytes records = {};       ///< what the node has stored about other members' starts
+  std::string service = {};  ///< that all who talk to it have to run; empty: any
+  bool is_client = false;    ///< it calls, and is never called
+  bool resumes = false;      ///< its id and name are those of an earlier start
+  std::string new_name = {}; ///< in the options of a node that resumes
+  std::uint64_t seed = 0;    ///< for jitter
+  log_sink log = {};         ///< takes what has to be told to people
+  start_list starts = {};    ///< of the node's directory, with this one; empty: it has none
+  bytes records = {};        ///< what the node has stored about other members' starts
   std::function<void(const bytes&)> store_records = {}; ///< may block
   std::vector<member_place> voters = {};                ///< the other ones, if the node resumes
 };
@@ -47,7 +48,7 @@ struct opened_network {
 };
 
 /// Opens a network. Returns an error if it cannot listen at its address, and `not_trusted` if a
-/// node that resumes cannot prove its name any more.
+/// node that resumes can prove only its `new_name`.
 using network_opener = std::function<expected<opened_network>(caf::actor_system&, network_wish)>;
 
 } // namespace understudy

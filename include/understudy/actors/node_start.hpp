@@ -131,6 +131,7 @@ struct node_start {
                     .machine_version = start.self.machine_version,
                     .service = start.service,
                     .resumes = start.returning.has_value(),
+                    .new_name = o.name,
                     .seed = random.next(),
                     .log = o.log};
   if (start.returning)
@@ -222,6 +223,10 @@ inline void heed_log(node_options& o, const node_start& start) {
                                                         caf::actor_system& system,
                                                         std::uint32_t machine_version,
                                                         node_start& old) {
+  if (other_voters(old.found, old.self.id).empty())
+    return fail(errc::invalid_option, "name: the only voter cannot enter again as " + o.name
+                                          + ". Give it a certificate that also contains "
+                                          + old.self.name);
   auto done = old.store->retire();
   if (done)
     done = old.store->close();
@@ -266,7 +271,8 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
     good = check_version(start.found, start.self);
   if (good)
     good = connect(o, random, system, start);
-  if (!good && good.error().code == errc::not_trusted && start.returning)
+  if (!good && good.error().code == errc::not_trusted && start.returning
+      && start.self.name != o.name)
     return begin_renamed(o, random, system, machine_version, start);
   if (good)
     good = store_start(o.directory, start.identity(), start.starts);

@@ -48,8 +48,10 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (o.certificates && wish.resumes)
     if (const auto names = o.certificates->current().names();
         !protocol::detail::is_certificate_of(wish.name, names, o.cluster_name))
-      return fail(errc::not_trusted, "the certificate is not for " + wish.name
-                                         + ", the name of this node in the roster");
+      return fail(
+          protocol::detail::is_certificate_of(wish.new_name, names, {}) ? errc::not_trusted
+                                                                        : errc::invalid_option,
+          "the certificate is not for " + wish.name + ", the name of this node in the roster");
   auto limits = limits_of(o, wish.service);
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
