@@ -73,7 +73,7 @@ TEST_CASE("small writes to allocated space change no other bytes, also after it 
   const auto in = hold(where);
   std::vector<std::byte> wanted(1 << 20);
   const std::vector data(100, std::byte{7});
-  const auto write_all = [&](file& to, const std::vector<std::size_t>& offsets) {
+  const auto write_all = [&](storage::file& to, const std::vector<std::size_t>& offsets) {
     REQUIRE(to.allocate(wanted.size()));
     for (const auto offset : offsets) {
       REQUIRE(to.write(offset, data));

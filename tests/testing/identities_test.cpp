@@ -16,7 +16,7 @@ using test_support::number_from;
 
 TEST_CASE("B7: every seed keeps every rule while nodes move and directories are copied") {
   const auto first = number_from("UNDERSTUDY_SEED", 1);
-  const auto count = test_support::walks(number_from("UNDERSTUDY_SEEDS", 14));
+  const auto count = test_support::walks(number_from("UNDERSTUDY_SEEDS", 56));
   std::uint64_t excused = 0;
   for (auto seed = first; seed < first + count; ++seed) {
     CAPTURE(seed);
