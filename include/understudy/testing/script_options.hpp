@@ -30,7 +30,8 @@ namespace understudy::testing {
 
 /// What a script decides before its first node starts.
 struct script_setup {
-  simulation_options options = {};
+  /// Recorded results depend on when each message is sent, so `commit_delay` is off unless set.
+  simulation_options options = {.core = {.commit_delay = interval{0}}};
   std::uint64_t seed = 5;
 };
 
@@ -112,6 +113,8 @@ inline constexpr core_row core_rows[]{
      [](core_options& o, std::string_view v) { return set_from(o.retain_entries, v); }},
     {"retain_bytes_max",
      [](core_options& o, std::string_view v) { return set_from(o.retain_bytes_max, v); }},
+    {"commit_delay",
+     [](core_options& o, std::string_view v) { return set_from(o.commit_delay, v); }},
     {"transfer_limit",
      [](core_options& o, std::string_view v) { return set_from(o.transfer_limit, v); }},
     {"volatile_log",
