@@ -83,7 +83,7 @@ TEST_CASE("two members that have accepted different processes refuse both") {
     it.confirm(other, at(5, 10));
     it.learn(contradiction);
     CHECK(judge(it, report_of({1, 2})) == errc::directory_copied);
-    CHECK(judge(it, report_of({1, 2, 4})) == errc::directory_copied);
+    CHECK(judge(it, report_of({1, 2, 4}, 10)) == errc::directory_copied);
   }
 }
 
@@ -162,6 +162,27 @@ TEST_CASE("records survive a restart") {
   CHECK(after.news_for(peer, now).value().others.size() == 1);
   CHECK(judge(after, report_of({2})) == errc::directory_copied);
   CHECK(judge(peer_register{self, {}, bytes{"damaged"}}, report_of({2})) == errc::none);
+}
+
+TEST_CASE("an old copy is reported as outdated even if one member has accepted it first") {
+  const start_list before{.listed = {{.number = 1}}};
+  const start_list restored{.listed = {{.number = 1}, {.number = 2}}};
+  const peer_record witness{.who = other, .starts = before, .confirmed = {.vote = {{5}, {}}}};
+  const peer_record misled{.who = other, .starts = restored};
+  for (const auto& [first, second] : {std::pair{witness, misled}, std::pair{misled, witness}}) {
+    peer_register all{{99}, {}};
+    all.learn(first);
+    all.learn(second);
+    CHECK(all.is_void(other));
+    CHECK(all.check(other, restored).error().code == errc::directory_outdated);
+  }
+}
+
+TEST_CASE("a void identity stays void when a member reports a newer start") {
+  peer_register all{{99}, {}};
+  all.declare_void(other);
+  all.learn({.who = other, .starts = {.listed = {{.number = 1}}}});
+  CHECK(all.is_void(other));
 }
 
 } // namespace peer_register_test

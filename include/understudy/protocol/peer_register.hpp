@@ -89,14 +89,7 @@ public:
   /// Fails with `directory_copied` or `directory_outdated` if the node `who` must not take part.
   [[nodiscard]] expected<void> check(member_id who, const start_list& shown) const {
     const auto* known = find(who);
-    if (!known)
-      return {};
-    const auto how = compare(known->starts, shown);
-    if (known->is_void || how == lineage::other || how == lineage::past)
-      return tl::unexpected<failure>{copied_directory_of(who)};
-    if (!has_kept(known->starts, known->confirmed, shown))
-      return tl::unexpected<failure>{outdated_directory_of(who)};
-    return {};
+    return known ? judge(*known, shown) : expected<void>{};
   }
 
   /// Records the starts and the address of a node that passed `check`.
@@ -131,16 +124,22 @@ public:
       return;
     auto& known = record(told.who).what;
     const auto how = compare(known.starts, told.starts);
-    if (told.is_void || how == lineage::other
-        || !has_kept(known.starts, known.confirmed, told.starts)
-        || !has_kept(told.starts, told.confirmed, known.starts))
+    const bool has_accepted_old_copy = !has_kept(told.starts, told.confirmed, known.starts);
+    if (has_accepted_old_copy && how == lineage::past) { // keeps the record that shows it
+      known.starts = told.starts;
+      known.confirmed = told.confirmed;
+    } else if (how == lineage::same) {
+      confirm(told.who, told.confirmed);
+    }
+    if (told.is_void || known.is_void || how == lineage::other || has_accepted_old_copy
+        || !has_kept(known.starts, known.confirmed, told.starts))
       return declare_void(told.who);
     if (how == lineage::continued) {
       const auto most = both(known.confirmed, told.confirmed);
       known = told;
       known.confirmed = most;
       restarted(record(told.who));
-    } else {
+    } else if (how == lineage::past) {
       confirm(told.who, told.confirmed);
     }
   }
@@ -160,12 +159,7 @@ public:
   /// Checks the record that another member has of this node. Fails if this node must stop.
   [[nodiscard]] expected<void> check_own(const peer_record& told) const {
     UNDERSTUDY_ASSERT(told.who == self_, "this is the record of the node itself");
-    const auto how = compare(told.starts, own_.starts);
-    if (told.is_void || how == lineage::other || how == lineage::past)
-      return tl::unexpected<failure>{copied_directory_of(self_)};
-    if (!has_kept(told.starts, told.confirmed, own_.starts))
-      return tl::unexpected<failure>{outdated_directory_of(self_)};
-    return {};
+    return judge(told, own_.starts);
   }
 
   /// Records what this node itself has confirmed. `led_from` is the first entry of its term if the
@@ -258,6 +252,19 @@ private:
     std::uint64_t changed = 0;           ///< the value of `changes_` after the last change
     std::optional<instant> expires = {}; ///< none: the record is needed
   };
+
+  /// An old copy is reported as outdated even if a member has accepted it, which voids the
+  /// identity.
+  [[nodiscard]] static expected<void> judge(const peer_record& known, const start_list& shown) {
+    const auto how = compare(known.starts, shown);
+    if (how == lineage::other || how == lineage::past)
+      return tl::unexpected<failure>{copied_directory_of(known.who)};
+    if (!has_kept(known.starts, known.confirmed, shown))
+      return tl::unexpected<failure>{outdated_directory_of(known.who)};
+    if (known.is_void)
+      return tl::unexpected<failure>{copied_directory_of(known.who)};
+    return {};
+  }
 
   [[nodiscard]] const peer_record* find(member_id who) const {
     const auto found = known_.find(who);

@@ -185,8 +185,11 @@ private:
       return judge(id, *l, *came.said.starts, now, out);
     if (came.said.introduced && !introduce(id, *l, *came.said.introduced, now, out))
       return;
-    if (l->peer && register_.is_void(l->peer))
-      return turn_away(id, copied_directory_of(l->peer), now, out);
+    if (l->peer && register_.is_void(l->peer)) {
+      if (!l->starts || check_starts(id, now, out)) // the starts give the more exact reason
+        turn_away(id, copied_directory_of(l->peer), now, out);
+      return;
+    }
     for (auto& m : came.said.messages) {
       if (l->starts) // with an older protocol, the start of the sender is unknown
         register_.note(l->peer, m);
