@@ -120,8 +120,10 @@ TEST_CASE("an old copy is detected after all nodes have stopped") {
   restored.end(SIGTERM);
   leader.end(SIGTERM);
   restored.data = old;
-  for (auto* one : {&leader, &restored, &other})
-    all.start(*one);
+  all.start(leader); // the only member that knows of the write has to be reachable
+  REQUIRE(leader.process->says("event=serving"));
+  all.start(restored);
+  all.start(other);
   expect_to_enter_anew(all, restored, id);
   CHECK(read(restored, "x") == "new");
 }
