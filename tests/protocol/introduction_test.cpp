@@ -133,7 +133,7 @@ TEST_CASE("from version 4 on two nodes wait until both have accepted the other's
   REQUIRE(a.received(by_b[0]));
   REQUIRE(a.received(by_b[1]));
 
-  REQUIRE(a.received(yes)); // the verdict of the peer may come before the own one
+  REQUIRE(a.received(yes)); // the verdict of the peer may come before this node's
   CHECK_FALSE(a.is_complete());
   REQUIRE(b.received(a.accept()));
   CHECK(a.is_complete());

@@ -188,7 +188,7 @@ using actor_runner = caf::scheduler;
 using actor_runner = caf::execution_unit;
 #endif
 
-/// What `enqueue` of an actor returns.
+/// The return type of an actor's `enqueue`.
 using enqueue_result = decltype(std::declval<caf::abstract_actor&>().enqueue(
     caf::mailbox_element_ptr{}, static_cast<actor_runner*>(nullptr)));
 

@@ -120,7 +120,7 @@ struct peer_progress {
   bool unfit = false;      ///< its machine has stopped
 };
 
-/// What a node without a leader's entry in its log has stored.
+/// The state of a node during a common founding, before a leader has written to its log.
 struct founding_view {
   bool possible = false; ///< no leader has written to the log
   member_id voted = {};  ///< has this node's vote in its term
@@ -139,10 +139,10 @@ struct core_view {
   instant fresh_at = {}; ///< all that a leader had committed then, as far as it said, is applied
   bool leads = false;
   bool campaigning = false;
-  bool term_committed = false;    ///< leading, and an entry of the own term is committed
+  bool term_committed = false;    ///< this node leads, and has committed an entry of its term
   bool unfit = false;             ///< this node's machine has stopped
   confirmed_state confirmed = {}; ///< durable: other nodes may count on it
-  log_index led_from = {};        ///< leading: the first entry of the own term
+  log_index led_from = {};        ///< the first entry of this node's term; 0: it does not lead
   log_position last = {};
   log_index commit = {};
   log_index applied = {};

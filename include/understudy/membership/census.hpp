@@ -11,7 +11,7 @@
 
 namespace understudy {
 
-/// What a node knows when it replies to a `census_request`.
+/// The state from which a node makes its reply to a `census_request`.
 struct census_facts {
   const core_view& view;
   bool is_member = false;

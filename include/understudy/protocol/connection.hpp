@@ -97,7 +97,7 @@ public:
     close(why);
   }
 
-  /// Asks the peer for a sign of life. `answers` has at least the returned value after the reply.
+  /// Pings the peer. `answers` has at least the returned value after the reply.
   [[nodiscard]] std::uint64_t ask() {
     const auto next = pings_ + 1; // if a full queue drops this ping, a later ping counts
     ping();

@@ -186,12 +186,12 @@ public:
     }
   }
 
-  /// What one peer has received.
+  /// Tracks the news that this node has sent to one peer.
   struct reader {
     instant next = {};              ///< earliest time of the next news
     instant next_others = {};       ///< earliest time of what other members have confirmed
     std::uint64_t changes = 0;      ///< the value of `changes_` up to which it has all records
-    std::uint64_t restarts = 0;     ///< the value of `restarts_` likewise
+    std::uint64_t restarts = 0;     ///< the value of `restarts_` when it last had all records
     confirmed_state confirmed = {}; ///< by this node
   };
 

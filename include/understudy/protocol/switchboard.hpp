@@ -11,7 +11,7 @@
 /// message is the node that the connection belongs to, whatever the message contains (T6).
 ///
 /// A durable node shows its starts before its messages are taken (peer_register.hpp). A connected
-/// process with an older start of that node is asked for a sign of life first.
+/// process with an older start of that node is pinged first.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/connection_counters.hpp>
@@ -288,7 +288,7 @@ private:
     return good.has_value();
   }
 
-  /// If a process with an older start is connected, asks it for a sign of life and returns true.
+  /// If a process with an older start is connected, pings it and returns true.
   bool ask_older(const start_list& newer, dispute about) {
     const auto older = line_to({.who = about.who});
     return older && disputes_.open(lines_, *older, newer, std::move(about));

@@ -195,7 +195,7 @@ public:
     return state.commit() >= first_index_;
   }
 
-  /// The first entry of the own term.
+  /// Returns the index of the first entry of this leader's term.
   [[nodiscard]] log_index first_index() const { return first_index_; }
 
   /// Whether reads are answered without a round at the moment.

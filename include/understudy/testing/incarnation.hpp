@@ -21,7 +21,7 @@
 
 namespace understudy::testing {
 
-/// What one start of a node is told, beyond what all are.
+/// The options of one start of a node, in addition to the shared `simulation_options`.
 struct start_order {
   bool found = false;
   std::uint32_t expect = 0; ///< as in `monitor_options`

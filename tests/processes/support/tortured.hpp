@@ -211,7 +211,7 @@ public:
     });
   }
 
-  /// What each node logged last, and its status.
+  /// Returns the last log lines and the status of each node.
   [[nodiscard]] std::string words() const {
     std::string all;
     for (const auto& n : nodes)

@@ -179,7 +179,7 @@ inline std::vector<peer_message> of_version_2() {
   };
 }
 
-/// What version 4 has added.
+/// Returns samples of the messages that version 4 has added.
 inline std::vector<peer_message> of_version_4() {
   return {
       founding_report{.expect = 3,
