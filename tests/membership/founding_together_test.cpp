@@ -159,7 +159,12 @@ TEST_CASE("B1: nobody founds a cluster if more nodes are there than expected") {
 }
 
 TEST_CASE("a node that one founder does not see keeps all from founding") {
-  table t{{"a", "b", "c"}};
+  std::vector<std::string> seeds{"a", "b"};
+  SUBCASE("only the other founder reports it") {}
+  SUBCASE("it is a silent seed") {
+    seeds.emplace_back("c");
+  }
+  table t{seeds};
   t.loses = [](member_id from, const letter& l) {
     return (from == member_id{1} && l.to == member_id{3})
            || (from == member_id{3} && l.to == member_id{1});
