@@ -67,6 +67,21 @@ if(UNDERSTUDY_TESTS)
   endforeach()
 endif()
 
+# Each program in service/ shows one feature, and checks its own results.
+if(UNDERSTUDY_CAF)
+  file(GLOB features CONFIGURE_DEPENDS service/*.cpp)
+endif()
+foreach(feature IN LISTS features)
+  cmake_path(GET feature STEM name)
+  add_executable(${name} ${feature})
+  understudy_program(${name} understudy::compiled)
+  target_link_libraries(${name} PRIVATE understudy::compiled_testing)
+  if(UNDERSTUDY_TESTS)
+    add_test(NAME example.${name} COMMAND ${name})
+    set_tests_properties(example.${name} PROPERTIES LABELS example TIMEOUT 60)
+  endif()
+endforeach()
+
 # understudy_exit(<test> <program> <status> <text> <argument>...): how a program of the tools ends.
 function(understudy_exit test program status text)
   if(UNDERSTUDY_TESTS AND TARGET ${program})

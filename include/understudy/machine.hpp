@@ -68,6 +68,7 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#include <variant>
 
 namespace understudy {
 
@@ -171,6 +172,8 @@ template <class... Rs> struct listed {
 template <class List> struct list_traits;
 template <class... Cs> struct list_traits<commands<Cs...>> : listed<Cs...> {};
 template <class... Qs> struct list_traits<queries<Qs...>> : listed<Qs...> {};
+
+template <class... Cs> std::variant<Cs...> one_of(commands<Cs...>);
 
 template <class M> using commands_traits = list_traits<typename M::commands>;
 template <class M> using queries_traits = list_traits<typename queries_of<M>::type>;
@@ -315,6 +318,16 @@ template <class M, class Q>
 }
 
 } // namespace detail
+
+/// A `std::variant` of the commands of `M`.
+template <state_machine M> using any_command = decltype(detail::one_of(typename M::commands{}));
+
+/// Returns the command that `encode_command` has encoded.
+template <state_machine M>
+[[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
+  return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
+                                          [](const auto& what) { return any_command<M>{what}; });
+}
 
 /// The version of the machine that brought an encoded command; beyond all versions if this build
 /// knows no such command.
