@@ -68,7 +68,7 @@ endfunction()
 set(UNDERSTUDY_ROOMS ".*" CACHE STRING "The modules whose tests are built, as a regular expression")
 
 # Those of the room testing that are in a program of their own, test_sweeps.
-set(understudy_sweeps "(linearizability|seeds|sweep)")
+set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #

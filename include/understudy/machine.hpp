@@ -45,6 +45,7 @@
 /// - A command or query is known by its place in its list: append, and never reorder or remove.
 /// - Nodes and clients talk only to those of the same service. It has the name of the machine's
 ///   type, or the one that the machine declares: see core/service_name.hpp.
+/// - A state machine can have deadlines, and follow sessions: see core/machine_time.hpp.
 /// - What a new build may do that an old one beside it can not: see core/machine_version.hpp.
 
 #include <understudy/core/bytes.hpp>
@@ -94,9 +95,15 @@ concept applies_command = requires(M machine, const C& c, applied_at at) {
   { machine.apply(c) } -> std::convertible_to<typename C::reply>;
 };
 
-/// `query(q)` gives the query's reply, and changes nothing.
+/// `query(q, read_at)` returns the query's reply.
 template <class M, class Q>
-concept answers_query = requires(const M machine, const Q& q) {
+concept answers_with_time = requires(const M machine, const Q& q, read_at at) {
+  { machine.query(q, at) } -> std::convertible_to<typename Q::reply>;
+};
+
+/// `query(q)` or `query(q, read_at)` returns the query's reply, and changes nothing.
+template <class M, class Q>
+concept answers_query = answers_with_time<M, Q> || requires(const M machine, const Q& q) {
   { machine.query(q) } -> std::convertible_to<typename Q::reply>;
 };
 
@@ -153,6 +160,7 @@ template <class... Rs> struct listed {
   static constexpr bool sendable = ((asked_and_answered<Rs> && count<Rs> == 1) && ...);
   template <class M> static constexpr bool applied_by = (applies_command<M, Rs> && ...);
   template <class M> static constexpr bool answered_by = (answers_query<M, Rs> && ...);
+  template <class M> static constexpr bool timed_by = (answers_with_time<M, Rs> || ...);
   template <class M> static constexpr bool checked_by = (checks_command<M, Rs> && ...);
 
   /// Whether the versions that brought them are from 1 to `newest`, and never go down.
@@ -313,8 +321,11 @@ template <class M, class C>
 }
 
 template <class M, class Q>
-[[nodiscard]] typename Q::reply ask_of(const M& machine, const Q& what) {
-  return machine.query(what);
+[[nodiscard]] typename Q::reply ask_of(const M& machine, const Q& what, const read_at& at) {
+  if constexpr (answers_with_time<M, Q>)
+    return machine.query(what, at);
+  else
+    return machine.query(what);
 }
 
 } // namespace detail
@@ -390,10 +401,11 @@ template <state_machine M>
 /// Answers an encoded query, or returns `rejected` if the machine refuses it. Throws what the
 /// machine throws.
 template <state_machine M>
-[[nodiscard]] expected<bytes> answer_query(const M& machine, const bytes& encoded) {
+[[nodiscard]] expected<bytes> answer_query(const M& machine, const bytes& encoded,
+                                           const read_at& at = {}) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode(detail::ask_of(machine, what));
+      return wire::encode(detail::ask_of(machine, what, at));
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }

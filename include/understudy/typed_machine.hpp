@@ -7,16 +7,21 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/service_name.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/archive.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -30,6 +35,36 @@ template <class M, class... Cs> [[nodiscard]] constexpr bool has_any_check(comma
   return (has_check<M, Cs> || ...);
 }
 
+template <class M> inline constexpr bool reads_time = queries_traits<M>::template timed_by<M>;
+
+/// Returns `M::time_step`, or its default.
+template <class M> [[nodiscard]] constexpr interval time_step_of() {
+  if constexpr (!reads_time<M> && !has_deadlines<M>) {
+    return {};
+  } else if constexpr (requires { M::time_step; }) {
+    static_assert(M::time_step >= std::chrono::milliseconds{10}
+                      && M::time_step <= std::chrono::hours{1},
+                  "`time_step` must be from 10 ms to 1 hour");
+    return M::time_step;
+  } else {
+    return std::chrono::milliseconds{reads_time<M> ? 100 : 1'000};
+  }
+}
+
+/// Calls `step(i)` for i = 0, 1, ... while `more(i)` is true. Returns the results as an encoded
+/// vector, which is empty if `step` returns `void`.
+template <class More, class Step> [[nodiscard]] bytes collect_results(More more, Step step) {
+  using result = std::invoke_result_t<Step, std::size_t>;
+  std::vector<value_or_empty<result>> all;
+  for (std::size_t i = 0; more(i); ++i) {
+    if constexpr (std::is_void_v<result>)
+      step(i);
+    else
+      all.push_back(step(i));
+  }
+  return wire::encode(all);
+}
+
 } // namespace detail
 
 template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
@@ -38,6 +73,8 @@ template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
                                  .accepts_offline = allows_offline<M>,
                                  .can_freeze = freezable<M>,
                                  .calls_check = detail::has_any_check<M>(typename M::commands{}),
+                                 .reads_time = detail::reads_time<M>,
+                                 .time_step = detail::time_step_of<M>(),
                                  .since_in = since_in<M>,
                                  .check = check_command<M>,
                                  .name_of = command_name<M>};
@@ -48,6 +85,8 @@ template <state_machine M> class typed_machine final : public machine_port {
   static_assert(
       freezable<M> || !requires(const M& m) { m.freeze(); },
       "the type that freeze() returns cannot be serialized");
+  static_assert(has_deadlines<M> || !names_deadlines<M>,
+                "due() must be const, and needs expire(applied_at)");
 
 public:
   explicit typed_machine(M machine) : machine_{std::move(machine)} {}
@@ -64,8 +103,38 @@ public:
     return apply_command(machine_, command, at);
   }
 
-  [[nodiscard]] expected<bytes> answer(const bytes& query) const override {
-    return answer_query(machine_, query);
+  [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
+    return answer_query(machine_, query, at);
+  }
+
+  [[nodiscard]] std::optional<log_time> due() const override {
+    if constexpr (has_deadlines<M>)
+      return machine_.due();
+    else
+      return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<bytes> expire([[maybe_unused]] const applied_at& at) override {
+    if constexpr (has_deadlines<M>) {
+      const auto more = [&](std::size_t done) {
+        const auto next = due();
+        return next && *next <= at.stamp && done < expiries_per_entry;
+      };
+      if (more(0))
+        return detail::collect_results(more, [&](std::size_t) { return machine_.expire(at); });
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<bytes>
+  end_sessions([[maybe_unused]] std::span<const session_id> ended,
+               [[maybe_unused]] const applied_at& at) override {
+    if constexpr (follows_sessions<M>)
+      return detail::collect_results(
+          [&](std::size_t i) { return i < ended.size(); },
+          [&](std::size_t i) { return machine_.end_session(ended[i], at); });
+    else
+      return std::nullopt;
   }
 
   void use_version([[maybe_unused]] std::uint32_t version) override {

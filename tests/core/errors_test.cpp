@@ -59,6 +59,7 @@ constexpr bool is_listed(errc code) {
   case errc::service_mismatch:
   case errc::directory_copied:
   case errc::directory_outdated:
+  case errc::history_lost:
   case errc::outcome_unknown:
     return true;
   }

@@ -25,9 +25,10 @@ struct backstage {
   directory peers;
   status_board board;
   call_intake calls;
-  exit_latch exits;                ///< of the node's actors
-  std::atomic<bool> frozen{false}; ///< a fault: everything that arrives is dropped in silence
-  std::atomic<bool> closed{false}; ///< no call is taken any more
+  exit_latch exits;                     ///< of the node's actors
+  std::atomic<std::size_t> watchers{0}; ///< made from the handles
+  std::atomic<bool> frozen{false};      ///< a fault: everything that arrives is dropped in silence
+  std::atomic<bool> closed{false};      ///< no call is taken any more
 };
 
 } // namespace understudy

@@ -9,6 +9,7 @@
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/node_body.hpp>
 #include <understudy/actors/reply_slots.hpp>
+#include <understudy/actors/watcher.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 
@@ -82,6 +83,10 @@ public:
     return call<Q, answered<typename Q::reply>>(detail::query_request<M>(what, how), false,
                                                 deadline);
   }
+
+  /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
+  /// `receipt.index.next()`.
+  [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from}; }
 
   /// Begins to stop: whoever waits for an answer gets one, and from now on every call is answered
   /// with `stopped`. The future is set when the last actor behind this has ended; it need not be

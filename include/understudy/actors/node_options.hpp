@@ -3,6 +3,7 @@
 
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/network_opener.hpp>
+#include <understudy/core/applied_command.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/forwarding/options.hpp>
@@ -11,7 +12,6 @@
 #include <understudy/observe/events.hpp>
 #include <understudy/raft/options.hpp>
 #include <understudy/recovery/remains.hpp>
-#include <understudy/replica/applied_command.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/load_progress.hpp>
 
@@ -58,7 +58,10 @@ struct node_options {
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
-  /// Called for every command that changed the machine, in log order: see `applied_hook`.
+  /// Size of the newest changes that the node keeps in memory for watchers.
+  std::size_t watch_bytes = watch_bytes_default;
+
+  /// Receives every change of the state machine: see `applied_hook`, and `on_change` for types.
   applied_hook on_applied = {};
   /// Called for every event of this node, one at a time: be brief, and do not throw.
   std::function<void(const node_event&)> on_event = {};

@@ -34,7 +34,8 @@ struct log_position {
   template <class Archive> void serialize(Archive& archive) { archive(index, term); }
 };
 
-/// What a new leader writes first, to commit what earlier terms left behind (§5.4.2, §8).
+/// An entry that only has a time. A new leader writes one to commit earlier entries (§5.4.2, §8).
+/// Deadlines of the state machine expire at these entries.
 struct no_op {
   friend bool operator==(no_op, no_op) = default;
 };

@@ -66,14 +66,15 @@ enum class errc : std::uint8_t {
   service_mismatch = 39,   ///< the other side, or the directory, belongs to another service
   directory_copied = 40, ///< another process has this node's identity, and a copy of its directory
   directory_outdated
-  = 41, ///< the directory is an old copy, which lacks what the node has confirmed
+  = 41,              ///< the directory is an old copy, which lacks what the node has confirmed
+  history_lost = 42, ///< the node no longer has the changes that a watcher needs
   // The request may have been applied.
   outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
 };
 
 namespace detail {
 
-inline constexpr std::array<std::pair<errc, std::string_view>, 43> errc_names{{
+inline constexpr std::array<std::pair<errc, std::string_view>, 44> errc_names{{
     {errc::none, "none"},
     {errc::invalid_option, "invalid_option"},
     {errc::cluster_exists, "cluster_exists"},
@@ -116,6 +117,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 43> errc_names{{
     {errc::service_mismatch, "service_mismatch"},
     {errc::directory_copied, "directory_copied"},
     {errc::directory_outdated, "directory_outdated"},
+    {errc::history_lost, "history_lost"},
     {errc::outcome_unknown, "outcome_unknown"},
 }};
 

@@ -16,6 +16,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 
 namespace understudy {
@@ -31,6 +33,13 @@ struct applied_at {
   log_index index = {};
   term_number term = {};
   log_time stamp = {};
+  session_id session = {}; ///< of the command; none in `expire` and `end_session`
+};
+
+/// The last applied entry at the time of a query.
+struct read_at {
+  log_index index = {};
+  log_time stamp = {};
 };
 
 /// Everything about a type of machine that can be known without one.
@@ -40,6 +49,8 @@ struct machine_kind {
   bool accepts_offline = false; ///< takes commands while there is no leader
   bool can_freeze = false;
   bool calls_check = false; ///< the application has a `check` for commands
+  bool reads_time = false;  ///< a query takes `read_at`
+  interval time_step{0};    ///< maximum time between entries while the state machine needs time
   /// Returns the version that brought an encoded command.
   std::uint32_t (*since_in)(const bytes& command) = nullptr;
   /// Fails if an encoded command cannot be read, or if the machine's own `check` refuses it.
@@ -62,7 +73,17 @@ public:
   /// Applies an encoded command and returns the encoded reply, or `rejected` if the machine refuses
   /// it. A command that cannot be read leaves the machine as it is.
   [[nodiscard]] virtual expected<bytes> apply(const bytes& command, const applied_at& at) = 0;
-  [[nodiscard]] virtual expected<bytes> answer(const bytes& query) const = 0;
+  [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
+
+  /// Returns the earliest deadline, if there is one.
+  [[nodiscard]] virtual std::optional<log_time> due() const = 0;
+  /// Handles the deadlines up to `at.stamp`. Returns the encoded results, or none if none was due.
+  [[nodiscard]] virtual std::optional<bytes> expire(const applied_at& at) = 0;
+  /// Returns the encoded results, or none if the state machine has no `end_session`.
+  [[nodiscard]] virtual std::optional<bytes> end_sessions(std::span<const session_id> ended,
+                                                          const applied_at& at)
+      = 0;
+
   virtual void use_version(std::uint32_t version) = 0;
 
   virtual void save(wire::output_archive& to) const = 0;

@@ -60,6 +60,7 @@ struct take_snapshot {};
 /// Everything up to here is applied.
 struct applied_through {
   log_index index = {};
+  std::optional<log_time> tick_at = {}; ///< the state machine needs a `no_op` with this time
 };
 
 /// The state at `at`, written down.

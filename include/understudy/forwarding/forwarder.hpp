@@ -27,6 +27,7 @@
 #include <understudy/forwarding/reconciling.hpp>
 #include <understudy/forwarding/serving.hpp>
 #include <understudy/forwarding/session_owner.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -163,6 +164,10 @@ public:
     const auto age = age_.at(now);
     if (m.result && is_too_old(asked, age))
       return desk_.close(m.id, fail(errc::stale, {}, finder_.leader()));
+    if (m.result && is_cut_off_watch(asked, m.applied, age))
+      return desk_.close(m.id,
+                         fail(errc::no_leader,
+                              "this node has no contact with a leader, so it receives no changes"));
     desk_.close(m.id, std::move(m.result).map([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
@@ -186,7 +191,15 @@ public:
   }
 
   /// The node is about to stop: no more calls are taken, and the open ones go on to their end.
-  void on(drain_calls&, instant, outbox&) { draining_.begin(); }
+  /// Watchers would delay the stop, so their requests end immediately.
+  void on(drain_calls&, instant, outbox&) {
+    draining_.begin();
+    const auto is_watch = [](const call& c) {
+      return c.stage == call_stage::asking && wire::is_watch(std::get<query>(c.body).body);
+    };
+    for (const auto id : desk_.select(is_watch))
+      desk_.close(id, fail(errc::stopped, "the node is stopping"));
+  }
 
   /// All is done by `settle`, which follows.
   void wake(instant, outbox&) {}
@@ -261,6 +274,14 @@ private:
     const auto at_least = asked.consistency == consistency::session ? asked.at_least : log_index{};
     if (const auto id = desk_.take_aside(std::move(c)))
       ask(id, *desk_.find(id), at_least, out);
+  }
+
+  /// Returns true if a watcher has all changes of this node, but the cluster may have many more.
+  [[nodiscard]] bool is_cut_off_watch(const query& asked, log_index applied, interval age) const {
+    if (age <= 10 * options_.suspect_after || !wire::is_watch(asked.body))
+      return false;
+    const auto watch = wire::decode_watch_request(asked.body);
+    return watch && watch->from > applied;
   }
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {

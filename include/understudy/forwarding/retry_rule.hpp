@@ -60,6 +60,7 @@ enum class attempt_meaning : std::uint8_t {
   case errc::service_mismatch:
   case errc::directory_copied:
   case errc::directory_outdated:
+  case errc::history_lost:
   case errc::duplicate_id:
   case errc::no_seed_answers:
   case errc::not_admitted:

@@ -199,6 +199,7 @@ public:
 
   void on(applied_through& m, instant, outbox&) {
     state_.applied = std::max(state_.applied, m.index);
+    state_.tick_at = m.tick_at;
     sight_.applied(state_);
   }
 

@@ -72,6 +72,7 @@ public:
   std::shared_ptr<const snapshot> image; ///< the newest snapshot of this node's state
   log_index entered;                     ///< this node's enter entry, once the leader has named it
   log_index applied;                     ///< what the replica has confirmed
+  std::optional<log_time> tick_at;       ///< see `applied_through`
   member_id lost_leader;                 ///< whose loss this node noticed last
   std::uint32_t defeats = 0;             ///< votes lost in a row, since there was a leader
   log_position refused_with;             ///< the log by which it refused a candidate last

@@ -155,6 +155,7 @@ public:
     if (should_pass_on(state, now))
       pass_on(state, now);
     expire_idle_sessions(state, now);
+    tick(state, now);
   }
 
   void settle(core_state& state, instant now, outbox& out) {
@@ -235,11 +236,32 @@ public:
   }
 
   [[nodiscard]] instant deadline(const core_state& state) const {
-    const auto heartbeat = replication_.deadline(state);
-    return transfer_.active() ? std::min(heartbeat, transfer_.until()) : heartbeat;
+    return std::min(replication_.deadline(state),
+                    transfer_.active() ? transfer_.until() : next_tick(state));
   }
 
 private:
+  /// Minimum time between ticks. It bounds the work of a deadline that is always due.
+  static constexpr interval tick_pause = std::chrono::milliseconds{10};
+
+  /// Returns when to append the `no_op` that the state machine needs. Only one is under way at a
+  /// time, because it changes the deadlines.
+  [[nodiscard]] instant next_tick(const core_state& state) const {
+    if (!state.tick_at || state.applied < std::max(first_index_, tick_index_)
+        || state.machine_failed || transfer_.active() || !replication_.can_store(state))
+      return instant::max();
+    return std::max(since_ + (*state.tick_at - time_base_), ticked_at_ + tick_pause);
+  }
+
+  void tick(core_state& state, instant now) {
+    if (now < next_tick(state))
+      return;
+    append(share(no_op{}), state, now);
+    ticked_at_ = now;
+    tick_index_ = state.log.last().index;
+    replication_.hurry_through(tick_index_);
+  }
+
   void append(std::shared_ptr<const payload>&& what, core_state& state, instant now) {
     // Log time goes on from where the log left it, at the pace of this leader's clock.
     const auto stamp = std::max(state.log.last_stamp(), time_base_ + (now - since_));
@@ -393,6 +415,8 @@ private:
   std::vector<member_id> claimants_;
   instant expired_at_;        ///< when sessions were last looked through
   instant proposed_at_ = {};  ///< time of the last proposal
+  instant ticked_at_ = {};    ///< time of the last tick
+  log_index tick_index_;      ///< its entry
   instant since_;             ///< when this node was elected
   log_time time_base_;        ///< log time at that moment
   log_index first_index_;     ///< of the first entry of this term

@@ -8,6 +8,7 @@
 /// by replication, by pull or from the own log after a restart (R10). An entry is applied once, by
 /// its index, however often it is handed over (C10).
 
+#include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
@@ -15,12 +16,13 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/snapshot.hpp>
-#include <understudy/replica/applied_command.hpp>
+#include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/session_table.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/waiting_queries.hpp>
 #include <understudy/wire/codec.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -52,9 +54,10 @@ public:
 
   /// `knows` is for tests: the newest version of the machine that this build is to know.
   explicit replica(std::unique_ptr<machine_port> machine, applied_hook on_applied = {},
-                   std::optional<std::uint32_t> knows = {})
+                   std::optional<std::uint32_t> knows = {},
+                   std::size_t watch_bytes = watch_bytes_default)
       : blank_{machine->copy()}, machine_{std::move(machine)}, on_applied_{std::move(on_applied)},
-        knows_{knows.value_or(machine_->kind().version)} {}
+        knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes} {}
 
   void on(apply_entries& m, instant, outbox& out) {
     if (failed_)
@@ -124,11 +127,14 @@ public:
     again.on(then, {}, ignored);
     state_ = again.failed_ || again.at_ != at_ ? trust::lost : trust::sound;
     machine_ = std::move(again.machine_);
+    sessions_ = std::move(again.sessions_);
     answer_ready(out);
   }
 
   void on(ask_replica& m, instant now, outbox& out) {
-    if (m.at_least <= at_.index && state_ != trust::torn)
+    if (wire::is_watch(m.body))
+      watch(m, now, out);
+    else if (m.at_least <= at_.index && state_ != trust::torn)
       answer(m, out);
     else if (m.at_least > at_.index && failed_)
       refuse(m.id, {errc::machine_stopped, failed_->why}, out);
@@ -143,15 +149,17 @@ public:
   /// Ends the wait of queries whose time is up.
   void wake(instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& query) { refuse_late(query, out); });
+    feed_.wake(at_.index, now, out);
   }
 
   /// Says what was applied since the last time.
   void settle(instant, outbox& out) {
     tell_outcomes(out);
+    feed_.settle(at_.index, out);
     if (told_ == at_.index)
       return;
     told_ = at_.index;
-    out.tell(applied_through{at_.index});
+    out.tell(applied_through{at_.index, next_tick()});
   }
 
   /// Continues the log at `at` without entries in between. A recovered cluster begins this way.
@@ -172,6 +180,9 @@ public:
 
   /// Queries that wait for entries; at most `waiting_max`.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
+
+  /// Returns the number of watchers that wait for a change.
+  [[nodiscard]] std::size_t watchers() const { return feed_.waiting(); }
 
   /// Whether the machine has stopped, and before which entry and why.
   [[nodiscard]] const std::optional<machine_failed>& stopped() const { return failed_; }
@@ -199,6 +210,8 @@ private:
   void apply(const entry& e, bool answer, outbox& out) {
     UNDERSTUDY_ASSERT(e.what, "an entry has a payload");
     auto result = std::visit([&](const auto& what) { return carry_out(what, e, out); }, *e.what);
+    if (const auto ended = sessions_.take_ended(); !ended.empty())
+      end_sessions(ended, e, out);
     if (failed_)
       return;
     at_ = e.position();
@@ -218,12 +231,9 @@ private:
       stop(e.index, reply.error().detail, reply.error().code == errc::machine_stopped, out);
       return reply;
     }
-    if (!on_applied_)
-      return sessions_.record(what, c, e.stamp, std::move(*reply));
-    auto result = sessions_.record(what, c, e.stamp, *reply);
-    // The application may keep the command, which would keep its whole frame without a copy.
-    on_applied_({e.index, e.stamp, c.session, c.number, bytes{c.body.view()}, std::move(*reply)});
-    return result;
+    applied_command change{e.index, e.stamp, c.session, c.number, c.body, std::move(*reply)};
+    publish(change);
+    return sessions_.record(what, c, e.stamp, std::move(change.reply));
   }
 
   expected<bytes> carry_out(const configuration_ptr& c, const entry& e, outbox& out) {
@@ -252,12 +262,61 @@ private:
     return {};
   }
 
-  expected<bytes> carry_out(const no_op&, const entry&, outbox&) { return {}; }
+  expected<bytes> carry_out(const no_op&, const entry& e, outbox& out) {
+    notify("expire", {.cause = change_cause::deadline}, e, out,
+           [&](const applied_at& at) { return machine_->expire(at); });
+    return {};
+  }
+
+  void end_sessions(const std::vector<session_id>& ended, const entry& e, outbox& out) {
+    notify("end_session", {.body = wire::encode(ended), .cause = change_cause::session_end}, e, out,
+           [&](const applied_at& at) { return machine_->end_sessions(ended, at); });
+  }
+
+  /// Calls the function `name` of the state machine by `step`. Publishes `change` if it has
+  /// results.
+  template <class Step>
+  void notify(std::string_view name, applied_command change, const entry& e, outbox& out,
+              Step step) {
+    std::optional<bytes> results;
+    if (const auto why = thrown_by([&] { results = step({e.index, e.term, e.stamp}); }))
+      return stop(e.index, std::string{name} + " threw: " + *why, true, out);
+    if (!results)
+      return;
+    change.index = e.index;
+    change.stamp = e.stamp;
+    change.reply = std::move(*results);
+    publish(change);
+  }
+
+  void publish(applied_command& change) {
+    feed_.history().add(change);
+    if (!on_applied_)
+      return;
+    // The application may keep the command, which would keep its whole frame without a copy.
+    change.body = bytes{change.body.view()};
+    on_applied_(change);
+  }
+
+  /// Returns the time at which the state machine needs a `no_op`. Ticks before a deadline store the
+  /// time that has passed, because a new leader continues from the last entry.
+  [[nodiscard]] std::optional<log_time> next_tick() const {
+    if (failed_)
+      return std::nullopt;
+    std::optional<log_time> due;
+    if (thrown_by([&] { due = machine_->due(); }))
+      return stamp_; // the tick repeats the call, and stops all nodes at the same entry
+    if (!due && !machine_->kind().reads_time)
+      return std::nullopt;
+    const auto latest = stamp_ + machine_->kind().time_step;
+    return std::clamp(due.value_or(latest), stamp_, latest);
+  }
 
   /// The machine's encoded reply, or what it threw.
   expected<bytes> run(const command& c, const entry& e) {
     try {
-      return machine_->apply(c.body, {.index = e.index, .term = e.term, .stamp = e.stamp});
+      return machine_->apply(
+          c.body, {.index = e.index, .term = e.term, .stamp = e.stamp, .session = c.session});
     } catch (...) {
       return fail(errc::machine_stopped, "apply(" + machine_->kind().name_of(c.body)
                                              + ") threw: " + *thrown_by([] { throw; }));
@@ -346,6 +405,7 @@ private:
     sessions_ = std::move(sessions);
     machine_ = std::move(machine);
     version_ = in_use;
+    feed_.history().skip(at_.index);
     return {};
   }
 
@@ -355,10 +415,17 @@ private:
     if (state_ == trust::lost)
       return refuse(query.id, {errc::machine_stopped, failed_->why}, out);
     const auto why = thrown_by([&] {
-      out.tell(replica_answer{query.id, machine_->answer(query.body), at_.index});
+      out.tell(
+          replica_answer{query.id, machine_->answer(query.body, {at_.index, stamp_}), at_.index});
     });
     if (why)
       refuse(query.id, {errc::machine_stopped, "the query threw: " + *why}, out);
+  }
+
+  void watch(ask_replica& query, instant now, outbox& out) {
+    if (failed_)
+      return refuse(query.id, {errc::machine_stopped, failed_->why}, out);
+    feed_.ask(std::move(query), at_.index, now, out);
   }
 
   void refuse(ticket id, failure why, outbox& out) const {
@@ -395,6 +462,7 @@ private:
   std::optional<machine_failed> failed_;
   trust state_ = trust::sound;
   waiting_queries waiting_;
+  change_feed feed_;
 };
 
 } // namespace understudy

@@ -178,6 +178,9 @@ public:
     members_ = std::move(present);
   }
 
+  /// Returns the sessions that were closed since the last call, in that order.
+  [[nodiscard]] std::vector<session_id> take_ended() { return std::exchange(ended_, {}); }
+
   /// The session, or null: for looking at it.
   [[nodiscard]] const session_record* find(session_id id) const {
     const auto found = sessions_.find(id);
@@ -286,6 +289,7 @@ private:
     s.open = false;
     s.touched = stamp;
     closed_.push_back(id);
+    ended_.push_back(id);
     // Clients that come and go quickly must not fill the memory with what they left.
     while (closed_.size() > rules_.sessions_max)
       forget_oldest_closed();
@@ -313,6 +317,7 @@ private:
   std::unordered_map<session_id, session_record> sessions_;
   std::set<session_id> members_;  ///< open sessions of nodes; follows from the sessions
   std::deque<session_id> closed_; ///< in the order in which they were closed
+  std::vector<session_id> ended_; ///< for `take_ended`
 };
 
 } // namespace understudy

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/node_body.hpp>
+#include <understudy/actors/result_slot.hpp>
+#include <understudy/core/applied_command.hpp>
+#include <understudy/core/seam.hpp>
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <vector>
+
+namespace understudy {
+
+/// The position of a `watcher`, and its requests. Thread-safe.
+class watch_cursor : public std::enable_shared_from_this<watch_cursor> {
+public:
+  /// Receives one batch. `add` runs outside the event loop.
+  struct reader {
+    std::function<expected<void>(const applied_command&)> add = {}; ///< a failure ends the batch
+    result_taker<void> done = {};
+  };
+
+  watch_cursor(std::shared_ptr<const node_body> body, log_index from);
+  watch_cursor(const watch_cursor&) = delete;
+  watch_cursor& operator=(const watch_cursor&) = delete;
+  ~watch_cursor();
+
+  /// See `watcher::next`.
+  void next(interval wait, reader to);
+
+  [[nodiscard]] log_index position() const { return position_; }
+
+private:
+  void ask(instant until, reader to);
+  void take(expected<reply>&& result, instant until, reader to);
+  /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
+  [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
+
+  const std::shared_ptr<const node_body> body_;
+  std::atomic<log_index> position_;
+  std::atomic<bool> busy_ = false;
+};
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/actors/watch_cursor_engine.hpp>
+#endif

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The optional members by which a state machine follows log time and sessions.
+///
+/// \code
+///   std::optional<log_time> due() const;    // returns the earliest deadline
+///   R expire(applied_at);                   // handles that deadline, and removes it
+///   R end_session(session_id, applied_at);  // releases all that the session holds
+///   static constexpr interval time_step = 100ms;
+/// \endcode
+///
+/// These functions must be deterministic, like `apply`, and cannot refuse. `R` is `void`, or a
+/// value for watchers. docs/time.md has the guarantees.
+
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/time.hpp>
+
+#include <concepts>
+#include <cstddef>
+#include <optional>
+#include <type_traits>
+#include <variant>
+
+namespace understudy {
+
+/// Maximum number of calls of `expire` for one entry. It never changes, because every release must
+/// make the same state of a log.
+inline constexpr std::size_t expiries_per_entry = 1'000;
+
+/// A state machine with `due()`, const or not.
+template <class M>
+concept names_deadlines = requires(M machine) {
+  { machine.due() } -> std::same_as<std::optional<log_time>>;
+};
+
+/// A state machine with `due() const` and `expire(applied_at)`.
+template <class M>
+concept has_deadlines
+    = names_deadlines<const M> && requires(M machine, const applied_at at) { machine.expire(at); };
+
+/// A state machine with `end_session(session_id, applied_at)`.
+template <class M>
+concept follows_sessions
+    = requires(M machine, session_id id, const applied_at at) { machine.end_session(id, at); };
+
+namespace detail {
+
+/// The type in which watchers receive a result of `expire` or `end_session`.
+template <class R>
+using value_or_empty
+    = std::conditional_t<std::is_void_v<R>, std::monostate, std::remove_cvref_t<R>>;
+
+} // namespace detail
+
+} // namespace understudy

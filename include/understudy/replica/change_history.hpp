@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/applied_command.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <string>
+
+namespace understudy {
+
+/// Keeps the newest changes of a replica, for watchers.
+///
+/// The raft log cannot serve them: it also has duplicates and refused commands, and no replies.
+/// Changes are encoded once, in blocks. A reply to a watcher is a copy of whole blocks.
+class change_history {
+public:
+  /// Keeps about `bytes_max`, and at least one block.
+  explicit change_history(std::size_t bytes_max) : bytes_max_{bytes_max} {}
+
+  void add(const applied_command& change) {
+    if (!open_) {
+      open_ = std::make_unique<wire::output_archive>();
+      open_->reserve(2 * block_bytes);
+    }
+    (*open_)(change);
+    newest_ = change.index;
+    if (open_->size() >= block_bytes)
+      close_block();
+  }
+
+  /// Drops all changes, because a snapshot has replaced the state up to `through`.
+  void skip(log_index through) {
+    *this = change_history{bytes_max_};
+    lost_through_ = newest_ = through;
+  }
+
+  /// Returns the index of the newest change or snapshot.
+  [[nodiscard]] log_index newest() const { return newest_; }
+
+  /// Returns an encoded `wire::watch_reply` of about `bytes_max` at most, or `history_lost`. `from`
+  /// is at least 1.
+  [[nodiscard]] expected<bytes> read(log_index from, log_index applied, std::size_t bytes_max) {
+    close_block();
+    if (from <= lost_through_)
+      return fail(errc::history_lost,
+                  "the watcher needs the changes from index " + std::to_string(from.value)
+                      + ", but this node has them from "
+                      + std::to_string(lost_through_.next().value)
+                      + ": read the data again, and watch from the index after that read");
+    const auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last);
+    auto end = first;
+    std::size_t size = 0;
+    for (; end != blocks_.end() && size <= bytes_max; ++end)
+      size += end->changes.size();
+    wire::output_archive reply;
+    reply.reserve(sizeof(log_index) + size);
+    reply(end == blocks_.end() ? std::max(from, applied.next()) : std::prev(end)->last.next());
+    for (auto i = first; i != end; ++i)
+      reply.write(i->changes.view().data(), i->changes.size());
+    return reply.take();
+  }
+
+private:
+  static constexpr std::size_t block_bytes = 4'096;
+
+  struct block {
+    log_index last = {};
+    bytes changes = {};
+
+    [[nodiscard]] std::size_t weight_bytes() const { return changes.size() + 64; }
+  };
+
+  void close_block() {
+    if (!open_)
+      return;
+    blocks_.push_back({newest_, bytes{open_->take().view()}}); // the copy has no spare capacity
+    open_.reset();
+    for (size_ += blocks_.back().weight_bytes(); size_ > bytes_max_ && blocks_.size() > 1;
+         blocks_.pop_front()) {
+      size_ -= blocks_.front().weight_bytes();
+      lost_through_ = blocks_.front().last;
+    }
+  }
+
+  std::size_t bytes_max_;
+  std::deque<block> blocks_;
+  std::size_t size_ = 0;                       ///< weight of `blocks_`
+  std::unique_ptr<wire::output_archive> open_; ///< changes after the last block
+  log_index lost_through_;
+  log_index newest_;
+};
+
+} // namespace understudy

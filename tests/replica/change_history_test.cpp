@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/replica/change_history.hpp>
+#include <understudy/wire/watch.hpp>
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace change_history_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// Has a change at every second index up to `last`.
+change_history filled(std::size_t bytes_max, std::uint64_t last) {
+  change_history all{bytes_max};
+  for (std::uint64_t i = 2; i <= last; i += 2)
+    all.add({.index = {i}, .body = bytes{std::to_string(i)}});
+  return all;
+}
+
+expected<wire::watch_reply> read(change_history& all, log_index from,
+                                 std::size_t bytes_max = 1 << 20) {
+  return all.read(from, {1'005}, bytes_max).and_then([&](const bytes& body) {
+    return wire::decode_watch_reply(body, from);
+  });
+}
+
+} // namespace
+
+TEST_CASE("small replies together have each change once, from any index") {
+  auto all = filled(1 << 20, 1'000);
+  for (std::uint64_t begin = 1; begin < 500; begin += 71) {
+    auto wanted = begin + begin % 2;
+    int replies = 0;
+    for (log_index from{begin}; from != log_index{1'006}; ++replies) {
+      const auto got = read(all, from, 0).value();
+      for (const auto& one : got.changes)
+        REQUIRE(one.body.text() == std::to_string(std::exchange(wanted, wanted + 2)));
+      from = got.next;
+    }
+    CHECK(wanted == 1'002);
+    CHECK(replies > 1);
+  }
+}
+
+TEST_CASE("a full history either has all changes from an index on, or reports the loss") {
+  auto all = filled(8'000, 1'000);
+  log_index from{1};
+  while (!read(all, from))
+    REQUIRE(read(all, std::exchange(from, from.next())).error().code == errc::history_lost);
+  CHECK(from.value > 500);
+  CHECK(read(all, from).value().changes.size() == (1'002 - from.value) / 2);
+}
+
+TEST_CASE("a change that is larger than the history can still be read") {
+  change_history all{0};
+  all.add({.index = {7}, .body = bytes{std::string(100'000, 'x')}});
+  CHECK(read(all, {1}, 10).value().changes.at(0).body.size() == 100'000);
+}
+
+TEST_CASE("a snapshot ends the history before it") {
+  auto all = filled(1 << 20, 10);
+  all.skip({1'000});
+  CHECK(read(all, {1'000}).error().code == errc::history_lost);
+  CHECK(read(all, {1'001}).value().next == log_index{1'006});
+}
+
+TEST_CASE("a reply never moves a watcher back") {
+  auto all = filled(1 << 20, 10);
+  CHECK(read(all, {2'000}).value().next == log_index{2'000});
+}
+
+} // namespace change_history_test

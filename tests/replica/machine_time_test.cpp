@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/change.hpp>
+#include <understudy/core/machine_time.hpp>
+#include <understudy/replica/replica.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include <doctest/doctest.h>
+
+#include <support/alarms.hpp>
+
+#include <chrono>
+#include <vector>
+
+namespace machine_time_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+using test_support::alarms;
+
+namespace {
+
+/// A replica with the open session 1.
+struct fixture {
+  std::vector<change<alarms>> seen;
+  replica state{make_port<alarms>(),
+                on_change<alarms>([this](change<alarms> c) { seen.push_back(std::move(c)); })};
+  std::vector<entry> log;
+  outbox out;
+
+  fixture() { apply(open_session{}, 0s); }
+
+  void apply(payload what, interval time) {
+    log.push_back({{log.size() + 1}, {1}, {time}, share(std::move(what))});
+    apply_entries one{{log.back()}};
+    state.on(one, {}, out);
+    state.settle({}, out);
+  }
+
+  void set(const alarms::set& what) {
+    apply(command{{1}, {log.size()}, {}, encode_command<alarms>(what)}, 0s);
+  }
+
+  [[nodiscard]] std::optional<log_time> tick_at() const {
+    return std::get<applied_through>(out.notices.back()).tick_at;
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(fixture, "a replica asks for a tick at the deadline, or after one step") {
+  CHECK_FALSE(tick_at());
+  set({1'500ms, 2});
+  CHECK(tick_at() == log_time{1s});
+  apply(no_op{}, 1'499ms);
+  CHECK(tick_at() == log_time{1'500ms});
+  apply(no_op{}, 1'500ms);
+  CHECK_FALSE(tick_at());
+  REQUIRE(seen.size() == 2);
+  CHECK(seen[0].as<alarms::set>()->command.count == 2);
+  CHECK(std::get<expired<alarms>>(seen[1].what).results == std::vector(2, log_time{1'500ms}));
+}
+
+TEST_CASE_FIXTURE(fixture, "an idle session ends once for the state machine") {
+  apply(expire_sessions{}, 11min);
+  apply(close_session{{1}}, 12min);
+  CHECK(machine_in<alarms>(state.machine()).ended == std::vector{session_id{1}});
+}
+
+TEST_CASE("an exception at a deadline or at a session's end stops the replica before that entry") {
+  using enum alarms::fault;
+  for (const auto how : {due_throws, expire_throws, end_throws}) {
+    fixture f;
+    f.set({0s, 1, how});
+    CHECK(f.tick_at() == log_time{});
+    const auto before = f.state.digest();
+    rebuild_state undo{.entries = f.log};
+    f.apply(how == end_throws ? payload{close_session{{1}}} : payload{no_op{}}, 1s);
+    REQUIRE(f.state.stopped());
+    CHECK(f.state.stopped()->why.ends_with("threw: broken spring"));
+    f.state.on(undo, {}, f.out);
+    CHECK(f.state.digest() == before);
+    CHECK(f.seen.size() == 1);
+  }
+}
+
+} // namespace machine_time_test
