@@ -145,8 +145,10 @@ private:
                                                 http_counters& counters) {
     return understudy::protocol::parse_host_and_port(place).and_then([&](const endpoint& at) {
       const auto waiting = std::min(http_limits{}.waiting_max, file_limit() / 8 + 1);
-      return http_server::bind(at, {.connections_max = connections, .waiting_max = waiting},
-                               counters);
+      const auto streams = std::min(http_limits{}.streams_max, file_limit() / 8 + 1);
+      return http_server::bind(
+          at, {.connections_max = connections, .waiting_max = waiting, .streams_max = streams},
+          counters);
     });
   }
 

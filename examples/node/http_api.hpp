@@ -21,6 +21,7 @@
 #include "service.hpp"
 #include "session_token.hpp"
 #include "status_json.hpp"
+#include "watch_stream.hpp"
 #include <unistd.h>
 
 #include <array>
@@ -65,7 +66,7 @@ private:
 
   static constexpr std::string_view read_parameters
       = "`consistency`, `max_age`, `at_least`, `timeout`";
-  static const std::array<route, 15> routes;
+  static const std::array<route, 19> routes;
 
   // -- reads
   // ---------------------------------------------------------------------------------------
@@ -108,6 +109,10 @@ private:
     return answer;
   }
 
+  http_answer watch(const http_request& asked, const std::string&) {
+    return watch_stream(asked, service_);
+  }
+
   http_answer get_limits(const http_request& asked, const std::string&) {
     const auto got
         = read(asked, [&](const auto& how, auto limit) { return service_.size(how, limit); });
@@ -133,7 +138,10 @@ private:
   }
 
   [[nodiscard]] http_answer submit(const http_request& asked, const table_write& what) {
-    const auto done = only_parameters(asked, {"timeout"})
+    std::vector<std::string> known{"timeout"};
+    if (std::visit([](const auto& c) { return requires { c.ttl; }; }, what))
+      known.emplace_back("ttl");
+    const auto done = only_parameters(asked, known)
                           .and_then([&] { return limit_of(asked); })
                           .and_then([&](understudy::interval limit) {
                             return write_name_of(asked, service_.status().cluster)
@@ -155,6 +163,8 @@ private:
         body["value"] = number;
       if (std::holds_alternative<key_value::clear>(what))
         body["erased"] = number;
+      if (std::holds_alternative<key_value::lock>(what))
+        body["token"] = number;
       answer = {.status = verdict_of == verdict::created ? 201 : 200, .body = dump(body)};
     }
     answer.headers.emplace_back("Understudy-Index", std::to_string(done->receipt.index.value));
@@ -162,11 +172,11 @@ private:
   }
 
   http_answer put_value(const http_request& asked, const std::string& key) {
-    if (auto no = refuse_key(key))
-      return std::move(*no);
-    if (auto bad = key_value::check_value("the value", asked.body))
-      return error_answer("too_large", *bad);
-    return submit(asked, key_value::put{key, asked.body});
+    if (!asked.parameter("ttl"))
+      return submit_read<key_value::put>(asked, key_value::put{key, asked.body});
+    return submit_read(asked, ttl_of(asked).map([&](auto ttl) {
+      return key_value::put_for{key, asked.body, ttl};
+    }));
   }
 
   http_answer erase_value(const http_request& asked, const std::string& key) {
@@ -175,7 +185,7 @@ private:
     return submit(asked, key_value::erase{key});
   }
 
-  /// Validates and submits a write that was read from a JSON body.
+  /// Validates and submits a write that was read from a request.
   template <class Command>
   [[nodiscard]] http_answer submit_read(const http_request& asked,
                                         understudy::expected<Command> what) {
@@ -196,7 +206,37 @@ private:
     return submit_read(asked, read_add(asked.body));
   }
   http_answer clear(const http_request& asked, const std::string&) {
-    return submit_read(asked, read_clear(asked.body));
+    return submit_read(asked, read_only_text(asked.body, "prefix").map([](std::string prefix) {
+      return key_value::clear{std::move(prefix)};
+    }));
+  }
+
+  http_answer touch(const http_request& asked, const std::string&) {
+    const auto with_ttl = [&](const std::string& key) {
+      return ttl_of(asked).map([&](auto ttl) { return key_value::touch{key, ttl}; });
+    };
+    return submit_read(asked, read_only_text(asked.body, "key").and_then(with_ttl));
+  }
+
+  /// Without a session of the caller, all callers of this node would share a lock.
+  template <class Command>
+  [[nodiscard]] http_answer submit_in_session(const http_request& asked,
+                                              understudy::expected<Command> what) {
+    if (!asked.header("Understudy-Session"))
+      return error_answer(
+          "invalid_option",
+          "a lock needs the header Understudy-Session; POST /sessions opens a session");
+    return submit_read(asked, std::move(what));
+  }
+
+  http_answer lock(const http_request& asked, const std::string& key) {
+    return submit_in_session(asked, ttl_of(asked).map([&](auto ttl) {
+      return key_value::lock{key, asked.body, ttl};
+    }));
+  }
+
+  http_answer unlock(const http_request& asked, const std::string& key) {
+    return submit_in_session<key_value::unlock>(asked, key_value::unlock{key});
   }
   http_answer put_limits(const http_request& asked, const std::string&) {
     return submit_read(asked, read_limit(asked.body));
@@ -292,10 +332,11 @@ private:
   std::atomic<bool> draining_ = false;
 };
 
-inline const std::array<http_api::route, 15> http_api::routes{{
+inline const std::array<http_api::route, 19> http_api::routes{{
     {"GET", "/kv/", true, "KEY", &http_api::get_value, read_parameters,
      "returns the value of a key"},
-    {"PUT", "/kv/", true, "KEY", &http_api::put_value, "`timeout`", "sets a key to the body"},
+    {"PUT", "/kv/", true, "KEY", &http_api::put_value, "`ttl`, `timeout`",
+     "sets a key to the body; `ttl` needs table version 3"},
     {"DELETE", "/kv/", true, "KEY", &http_api::erase_value, "`timeout`", "deletes a key"},
     {"POST", "/cas", false, "", &http_api::compare_and_set, "`timeout`",
      R"(`{"key": K, "expected": V, "value": W}`: sets K to W if its value is V; )"
@@ -305,6 +346,14 @@ inline const std::array<http_api::route, 15> http_api::routes{{
      "a missing key counts as 0"},
     {"POST", "/clear", false, "", &http_api::clear, "`timeout`",
      R"(`{"prefix": P}`: deletes all keys that begin with P; needs table version 2)"},
+    {"POST", "/touch", false, "", &http_api::touch, "`ttl`, `timeout`",
+     R"(`{"key": K}`: restarts the time to live of a key or lock; needs table version 3)"},
+    {"PUT", "/locks/", true, "KEY", &http_api::lock, "`ttl`, `timeout`",
+     "creates a key that ends with the caller's session; needs table version 3"},
+    {"DELETE", "/locks/", true, "KEY", &http_api::unlock, "`timeout`",
+     "deletes a lock that the caller's session holds"},
+    {"GET", "/watch", false, "", &http_api::watch, "`prefix`, `from`",
+     "streams the changes of keys as server-sent events"},
     {"POST", "/sessions", false, "", &http_api::open_session, "`timeout`",
      "opens a session, in which retried writes are applied only once"},
     {"DELETE", "/sessions/", true, "SESSION", &http_api::close_session, "`timeout`",

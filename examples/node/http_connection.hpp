@@ -102,6 +102,22 @@ public:
     }
   }
 
+  /// Sends a part of a stream. Returns false if the connection fails, if the caller takes nothing
+  /// for `answer_max`, or if it is not reading when `give_up()` becomes true.
+  template <class GiveUp> [[nodiscard]] bool write_part(std::string_view text, GiveUp give_up) {
+    while (!text.empty()) {
+      write_until_ = clock::now() + limits_.answer_max;
+      while (!ready(POLLOUT, clock::now() + std::chrono::milliseconds{100}))
+        if (give_up() || clock::now() >= write_until_)
+          return false;
+      const auto sent = write(text.data(), text.size());
+      if (sent < 0)
+        return false;
+      text.remove_prefix(static_cast<std::size_t>(sent));
+    }
+    return true;
+  }
+
   /// Closes the connection. Reads remaining input for up to a second first. Otherwise the kernel
   /// would reset the connection, and the caller could lose the response.
   void end() {

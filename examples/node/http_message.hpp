@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,6 +48,9 @@ struct http_answer {
   std::string type = "application/json";
   std::string body = {};
   std::vector<name_value> headers = {};
+  /// Makes the response a stream. Returns the next part of the body within about a second, or none
+  /// at the end.
+  std::function<std::optional<std::string>()> more = {};
 
   [[nodiscard]] std::string header(std::string_view name) const {
     const auto found = std::ranges::find_if(

@@ -89,6 +89,11 @@ limit_of(const http_request& asked) {
   return detail::seconds_of(asked, "timeout", limit_seconds_max, limit_default);
 }
 
+/// Returns the parameter `ttl`, or 0 without one.
+[[nodiscard]] inline understudy::expected<understudy::interval> ttl_of(const http_request& asked) {
+  return detail::seconds_of(asked, "ttl", static_cast<double>(key_value::ttl_max.count()), {});
+}
+
 /// Reads `consistency`, `at_least` and `max_age`.
 [[nodiscard]] inline understudy::expected<understudy::read_options>
 freshness_of(const http_request& asked) {

@@ -42,7 +42,7 @@ public:
     return count > 0 ? static_cast<ssize_t>(count) : -1;
   }
   ssize_t write(const char* from, std::size_t size) override {
-    return connection.write(from, size);
+    return stream ? static_cast<ssize_t>(size) : connection.write(from, size);
   }
   void get_remote_ip_and_port(std::string&, int&) const override {}
   void get_local_ip_and_port(std::string&, int&) const override {}
@@ -51,6 +51,7 @@ public:
   [[nodiscard]] std::string_view head() const { return head_; }
 
   http_connection& connection;
+  std::optional<http_answer> stream; ///< the server sends this in place of httplib's response
 
 private:
   const std::string head_;
@@ -71,7 +72,11 @@ public:
     // All requests are handled here, so httplib neither routes them nor reads their bodies.
     set_pre_routing_handler([this](const auto& asked, auto& answer) {
       auto request = receive(asked);
-      fill(answer, request ? answer_(*request) : std::move(request.error()));
+      auto result = request ? answer_(*request) : std::move(request.error());
+      if (result.more && asked.method != "HEAD")
+        current->stream = std::move(result);
+      else
+        fill(answer, std::move(result));
       return HandlerResponse::Handled;
     });
     set_error_handler([](const httplib::Request&, httplib::Response& answer) {
@@ -115,6 +120,8 @@ public:
         asked.headers.erase("Expect"); // `read_body` replies to it
       });
       current = nullptr;
+      if (active.stream)
+        return begin_stream(socket, std::move(*active.stream));
       // If draining began during the request, the response did not announce the close.
       if (!good || last || caller_closes || connection.must_close())
         break;
@@ -124,23 +131,48 @@ public:
   }
 
   /// Sends 503 without reading the request, and closes the connection. Does not block.
-  void refuse(int socket) const {
-    const auto why
-        = error_answer("overloaded", "too many connections are waiting; try again later");
-    std::string text = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Type: "
-                       + why.type + "\r\nContent-Length: " + std::to_string(why.body.size());
-    for (const auto& [name, value] : why.headers)
-      text += "\r\n" + name + ": " + value;
-    text += "\r\n\r\n" + why.body;
+  void refuse(int socket, const std::string& reason) const {
+    auto why = error_answer("overloaded", reason + "; try again later");
+    why.headers.emplace_back("Content-Length", std::to_string(why.body.size()));
+    const auto text = last_response("503 Service Unavailable", why);
     http_connection::read_what_is_there(socket);
     static_cast<void>(!::send(socket, text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT));
     ::close(socket);
     ++counters_.answers[5];
   }
 
+  /// Waits until all streams have ended. They end when `draining` is set.
+  void join_streams() { streams_.join(); }
+
   std::atomic<bool> draining = false;
 
 private:
+  /// Returns a response after which the connection closes.
+  [[nodiscard]] static std::string last_response(const std::string& status,
+                                                 const http_answer& what) {
+    std::string text = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: " + what.type;
+    for (const auto& [name, value] : what.headers)
+      text += "\r\n" + name + ": " + value;
+    return text + "\r\n\r\n" + what.body;
+  }
+
+  /// Moves a connection to the threads for streams, so that streams delay no other request.
+  void begin_stream(int socket, http_answer what) {
+    auto send = [this, socket, what = std::move(what)] {
+      http_connection connection{socket, limits_};
+      const auto drains = [this] { return draining.load(); };
+      std::optional part = last_response("200 OK", what);
+      while (part && connection.write_part(*part, drains) && !drains())
+        part = what.more();
+      connection.end();
+      --counters_.connections;
+    };
+    if (streams_.start(std::move(send)))
+      return;
+    refuse(socket, "the node already serves " + std::to_string(limits_.streams_max) + " streams");
+    --counters_.connections;
+  }
+
   /// Reads the body, and returns the whole request. If the request is unacceptable, returns the
   /// response to it.
   [[nodiscard]] tl::expected<http_request, http_answer>
@@ -187,6 +219,7 @@ private:
   const http_limits limits_;
   http_counters& counters_;
   http_server::answerer answer_;
+  http_crew streams_{limits_.streams_max, [] {}};
 };
 
 /// Listens at the first usable address of `at`.
@@ -249,6 +282,7 @@ struct http_server::parts {
     if (thread.joinable())
       thread.join();
     gate.join();
+    server.join_streams();
   }
 
   const understudy::protocol::endpoint at;
@@ -279,13 +313,14 @@ understudy::protocol::endpoint http_server::address() const {
 void http_server::start(answerer answer, trouble_listener trouble) {
   parts_->server.answer_with(std::move(answer));
   parts_->thread = std::thread{[all = parts_.get(), trouble = std::move(trouble)]() mutable {
-    all->gate.run({.serve =
-                       [all](int socket, bool urgent) {
-                         all->server.serve(socket, urgent,
-                                           [all] { return all->gate.is_crowded(); });
-                       },
-                   .refuse = [all](int socket) { all->server.refuse(socket); },
-                   .trouble = std::move(trouble)});
+    all->gate.run(
+        {.serve =
+             [all](int socket, bool urgent) {
+               all->server.serve(socket, urgent, [all] { return all->gate.is_crowded(); });
+             },
+         .refuse
+         = [all](int socket) { all->server.refuse(socket, "too many connections are waiting"); },
+         .trouble = std::move(trouble)});
   }};
 }
 

@@ -185,12 +185,11 @@ read_compare_and_set(const std::string& body) {
   });
 }
 
-/// `{"prefix": "a/"}`.
-[[nodiscard]] inline understudy::expected<key_value::clear> read_clear(const std::string& body) {
-  return json_fields::read(body).and_then([](const json_fields& fields) {
-    return fields.only({"prefix"})
-        .and_then([&] { return fields.text("prefix"); })
-        .map([](std::string prefix) { return key_value::clear{std::move(prefix)}; });
+/// Returns the only field of a body such as `{"prefix": "a/"}`.
+[[nodiscard]] inline understudy::expected<std::string> read_only_text(const std::string& body,
+                                                                      const std::string& name) {
+  return json_fields::read(body).and_then([&](const json_fields& fields) {
+    return fields.only({name}).and_then([&] { return fields.text(name); });
   });
 }
 

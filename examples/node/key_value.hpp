@@ -10,8 +10,11 @@
 
 #include <understudy/machine.hpp>
 
+#include "lease_table.hpp"
+
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -22,10 +25,11 @@
 #include <system_error>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
-/// Version 1 builds the program without `clear`. Tests use it to update a cluster.
+/// Version 1 builds the program without the later commands. Tests use it to update a cluster.
 #ifndef NODE_MACHINE_VERSION
-#define NODE_MACHINE_VERSION 2
+#define NODE_MACHINE_VERSION 3
 #endif
 
 namespace node_program {
@@ -33,38 +37,40 @@ namespace node_program {
 /// The result of a write. The numbers are part of the reply format and never change.
 enum class verdict : std::uint8_t {
   done = 0,
-  created = 1,       ///< done, and the key is new
-  key_missing = 2,   ///< the key does not exist
-  key_exists = 3,    ///< the key already exists
-  value_differs = 4, ///< the key does not have the expected value
-  not_a_number = 5,  ///< the value is not a decimal 64-bit integer
-  overflow = 6,      ///< the sum does not fit into 64 bits
-  too_many_keys = 7, ///< the table has reached its maximum number of keys
-  too_many_bytes = 8 ///< the table has reached its maximum size
+  created = 1,        ///< done, and the key is new
+  key_missing = 2,    ///< the key does not exist
+  key_exists = 3,     ///< the key already exists
+  value_differs = 4,  ///< the key does not have the expected value
+  not_a_number = 5,   ///< the value is not a decimal 64-bit integer
+  overflow = 6,       ///< the sum does not fit into 64 bits
+  too_many_keys = 7,  ///< the table has reached its maximum number of keys
+  too_many_bytes = 8, ///< the table has reached its maximum size
+  locked = 9,         ///< the key is a lock, which this write may not change
 };
 
 [[nodiscard]] constexpr std::string_view to_string(verdict v) {
-  constexpr std::array<std::string_view, 9> names{"done",       "created",       "key_missing",
-                                                  "key_exists", "value_differs", "not_a_number",
-                                                  "overflow",   "too_many_keys", "too_many_bytes"};
+  constexpr std::array<std::string_view, 10> names{
+      "done",         "created",  "key_missing",   "key_exists",     "value_differs",
+      "not_a_number", "overflow", "too_many_keys", "too_many_bytes", "locked"};
   const auto place = static_cast<std::size_t>(v);
   return place < names.size() ? names[place] : "unlisted";
 }
 
 /// The state machine.
 struct key_value {
-  /// Version 2 added `clear`.
+  /// Version 2 added `clear`. Version 3 added times to live and locks.
   static constexpr std::uint32_t machine_version = NODE_MACHINE_VERSION;
 
   static constexpr std::size_t key_bytes_max = 256;
   static constexpr std::size_t value_bytes_max = 1 << 20;
+  static constexpr std::chrono::seconds ttl_max = std::chrono::days{3'650};
   /// Size of the largest command, `compare_and_set`, with a key, two values and their framing.
   static constexpr std::size_t command_bytes_max = 2 * value_bytes_max + key_bytes_max + 64;
 
   /// The reply to every write. It is small, because sessions store it for retries.
   struct written {
     verdict what = verdict::done;
-    std::int64_t number = 0; ///< the sum for `add`, the number of deleted keys for `clear`
+    std::int64_t number = 0; ///< `add`: the sum; `clear`: the deleted keys; `lock`: the token
 
     template <class Archive> void serialize(Archive& archive) { archive(what, number); }
   };
@@ -113,6 +119,45 @@ struct key_value {
     template <class Archive> void serialize(Archive& archive) { archive(prefix); }
   };
 
+  /// Sets a key that is deleted after `ttl`. `add` and `compare_and_set` keep the deadline, and
+  /// `put` removes it.
+  struct put_for {
+    using reply = written;
+    static constexpr std::uint32_t since = 3;
+    std::string key = {};
+    std::string value = {};
+    understudy::interval ttl{0};
+    template <class Archive> void serialize(Archive& archive) { archive(key, value, ttl); }
+  };
+
+  /// Restarts the time to live of a key. Only its holder can touch a lock.
+  struct touch {
+    using reply = written;
+    static constexpr std::uint32_t since = 3;
+    std::string key = {};
+    understudy::interval ttl{0}; ///< 0: unchanged
+    template <class Archive> void serialize(Archive& archive) { archive(key, ttl); }
+  };
+
+  /// Creates a key that is deleted when the caller's session ends. Each new holder receives a
+  /// higher token. `erase` and `clear` break a lock.
+  struct lock {
+    using reply = written;
+    static constexpr std::uint32_t since = 3;
+    std::string key = {};
+    std::string value = {};
+    understudy::interval ttl{0}; ///< 0: no time limit
+    template <class Archive> void serialize(Archive& archive) { archive(key, value, ttl); }
+  };
+
+  /// Deletes a lock if the caller's session holds it.
+  struct unlock {
+    using reply = written;
+    static constexpr std::uint32_t since = 3;
+    std::string key = {};
+    template <class Archive> void serialize(Archive& archive) { archive(key); }
+  };
+
   /// The value of a key, or nothing if the key does not exist.
   struct lookup {
     std::optional<std::string> value = {};
@@ -137,10 +182,10 @@ struct key_value {
     template <class Archive> void serialize(Archive&) {}
   };
 
-  using commands
-      = std::conditional_t<machine_version == 1,
-                           understudy::commands<put, erase, compare_and_set, add, limit>,
-                           understudy::commands<put, erase, compare_and_set, add, limit, clear>>;
+  using commands = std::conditional_t<machine_version == 1,
+                                      understudy::commands<put, erase, compare_and_set, add, limit>,
+                                      understudy::commands<put, erase, compare_and_set, add, limit,
+                                                           clear, put_for, touch, lock, unlock>>;
   using queries = understudy::queries<get, size>;
 
   // -- validation
@@ -163,10 +208,24 @@ struct key_value {
            + std::to_string(value_bytes_max);
   }
 
-  [[nodiscard]] static complaint check(const put& c) {
-    const auto bad_key = check_key(c.key);
-    return bad_key ? bad_key : check_value("the value", c.value);
+  [[nodiscard]] static complaint check_entry(std::string_view key, std::string_view value,
+                                             understudy::interval ttl = {}) {
+    if (ttl < understudy::interval{0} || ttl > ttl_max)
+      return "ttl must be from 0 to " + std::to_string(ttl_max.count()) + " seconds";
+    const auto bad_key = check_key(key);
+    return bad_key ? bad_key : check_value("the value", value);
   }
+
+  [[nodiscard]] static complaint check(const put& c) { return check_entry(c.key, c.value); }
+
+  [[nodiscard]] static complaint check(const put_for& c) {
+    return c.ttl == understudy::interval{0} ? "ttl must be above 0"
+                                            : check_entry(c.key, c.value, c.ttl);
+  }
+
+  [[nodiscard]] static complaint check(const touch& c) { return check_entry(c.key, {}, c.ttl); }
+  [[nodiscard]] static complaint check(const lock& c) { return check_entry(c.key, c.value, c.ttl); }
+  [[nodiscard]] static complaint check(const unlock& c) { return check_key(c.key); }
   [[nodiscard]] static complaint check(const erase& c) { return check_key(c.key); }
   [[nodiscard]] static complaint check(const compare_and_set& c) {
     if (auto bad_key = check_key(c.key))
@@ -180,14 +239,13 @@ struct key_value {
   // -- commands
   // ------------------------------------------------------------------------------------
 
-  written apply(const put& c) { return {.what = store(c.key, c.value)}; }
+  written apply(const put& c) { return {.what = store(c.key, c.value, lease{})}; }
 
   written apply(const erase& c) {
     const auto found = values_.find(c.key);
     if (found == values_.end())
       return {.what = verdict::key_missing};
-    bytes_ -= found->first.size() + found->second.size();
-    values_.erase(found);
+    remove(found);
     return {};
   }
 
@@ -225,11 +283,64 @@ struct key_value {
   written apply(const clear& c) {
     std::int64_t count = 0;
     for (auto i = values_.lower_bound(c.prefix);
-         i != values_.end() && i->first.starts_with(c.prefix); ++count) {
-      bytes_ -= i->first.size() + i->second.size();
-      i = values_.erase(i);
-    }
+         i != values_.end() && i->first.starts_with(c.prefix); ++count)
+      i = remove(i);
     return {.number = count};
+  }
+
+  written apply(const put_for& c, understudy::applied_at at) {
+    return {.what = store(c.key, c.value, lease{c.ttl, at.stamp})};
+  }
+
+  written apply(const touch& c, understudy::applied_at at) {
+    auto terms = leases_.of(c.key);
+    if (!values_.contains(c.key))
+      return {.what = verdict::key_missing};
+    if (terms.holder && terms.holder != at.session)
+      return {.what = verdict::locked};
+    terms.since = at.stamp;
+    if (c.ttl > understudy::interval{0})
+      terms.ttl = c.ttl;
+    leases_.set(c.key, terms);
+    return {};
+  }
+
+  written apply(const lock& c, understudy::applied_at at) {
+    const auto before = leases_.of(c.key);
+    if (!before.holder && values_.contains(c.key))
+      return {.what = verdict::key_exists};
+    const auto token = before.holder ? before.token : at.index;
+    return {.what = store(c.key, c.value, lease{c.ttl, at.stamp, at.session, token}),
+            .number = static_cast<std::int64_t>(token.value)};
+  }
+
+  written apply(const unlock& c, understudy::applied_at at) {
+    const auto holder = leases_.of(c.key).holder;
+    if (holder != at.session)
+      return {.what = holder ? verdict::locked : verdict::key_missing};
+    return apply(erase{c.key});
+  }
+
+  // -- the end of leases --------------------------------------------------------------------------
+
+  [[nodiscard]] std::optional<understudy::log_time> due() const {
+    const auto* next = leases_.earliest();
+    return next ? std::optional{next->first} : std::nullopt;
+  }
+
+  /// Returns the deleted key.
+  std::string expire(understudy::applied_at) {
+    auto key = leases_.earliest()->second;
+    apply(erase{key});
+    return key;
+  }
+
+  /// Returns the deleted locks.
+  std::vector<std::string> end_session(understudy::session_id which, understudy::applied_at) {
+    auto keys = leases_.held_by(which);
+    for (const auto& key : keys)
+      apply(erase{key});
+    return keys;
   }
 
   // -- queries
@@ -252,6 +363,8 @@ struct key_value {
 
   template <class Archive> void save(Archive& archive) const {
     archive(version_, keys_max_, bytes_max_, values_);
+    if (version_ >= 3)
+      archive(leases_);
   }
   template <class Archive> void load(Archive& archive) {
     archive(version_);
@@ -260,12 +373,16 @@ struct key_value {
                                         + " of the machine, but this build supports "
                                         + std::to_string(machine_version)};
     archive(keys_max_, bytes_max_, values_);
+    if (version_ >= 3)
+      archive(leases_);
     bytes_ = 0; // computed from the values, not stored
     for (const auto& [key, value] : values_)
       bytes_ += key.size() + value.size();
   }
 
 private:
+  using value_map = std::map<std::string, std::string, std::less<>>;
+
   [[nodiscard]] static std::optional<std::int64_t> as_number(std::string_view text) {
     std::int64_t number = 0;
     const auto* end = text.data() + text.size();
@@ -276,7 +393,11 @@ private:
   }
 
   /// Stores a value unless a limit is reached. A write that does not grow the table always works.
-  verdict store(const std::string& key, const std::string& value) {
+  /// Without `terms` the key keeps its lease.
+  verdict store(const std::string& key, const std::string& value,
+                const std::optional<lease>& terms = {}) {
+    if (const auto holder = leases_.of(key).holder; holder && (!terms || terms->holder != holder))
+      return verdict::locked;
     const auto found = values_.find(key);
     const bool fresh = found == values_.end();
     const auto before = fresh ? 0 : key.size() + found->second.size();
@@ -290,11 +411,21 @@ private:
       values_.emplace(key, value);
     else
       found->second = value;
+    if (terms)
+      leases_.set(key, *terms);
     return fresh ? verdict::created : verdict::done;
   }
 
+  /// Returns the next key.
+  value_map::iterator remove(value_map::iterator which) {
+    bytes_ -= which->first.size() + which->second.size();
+    leases_.set(which->first, {});
+    return values_.erase(which);
+  }
+
   std::uint32_t version_ = 1;
-  std::map<std::string, std::string, std::less<>> values_;
+  value_map values_;
+  lease_table leases_;
   std::uint64_t bytes_ = 0;
   std::uint64_t keys_max_ = 1'000'000;
   std::uint64_t bytes_max_ = std::uint64_t{1} << 30;

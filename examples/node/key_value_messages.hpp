@@ -13,4 +13,6 @@ UNDERSTUDY_MESSAGES(node_program_messages, node_program::key_value::put,
                     node_program::key_value::add, node_program::key_value::limit,
                     node_program::key_value::clear, node_program::key_value::written,
                     node_program::key_value::get, node_program::key_value::size,
-                    node_program::key_value::totals, node_program::key_value::lookup)
+                    node_program::key_value::totals, node_program::key_value::lookup,
+                    node_program::key_value::put_for, node_program::key_value::touch,
+                    node_program::key_value::lock, node_program::key_value::unlock)

@@ -62,6 +62,14 @@ public:
     return asked.get();
   }
 
+  table_watcher watch(understudy::log_index from) override {
+    return [source = node_.watch(from)](understudy::interval wait) mutable {
+      return source.next(wait).get().map([&](auto changes) {
+        return table_changes{std::move(changes), source.position()};
+      });
+    };
+  }
+
   answer_of<understudy::session_id> open_session(understudy::interval limit) override {
     return ask<detail::session_opened>(understudy::open_session{}, limit);
   }

@@ -8,19 +8,24 @@
 
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/status.hpp>
+#include <understudy/change.hpp>
 #include <understudy/core/entry.hpp>
 
 #include "key_value.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace node_program {
 
 /// Any command of the table.
-using table_write = std::variant<key_value::put, key_value::erase, key_value::compare_and_set,
-                                 key_value::add, key_value::limit, key_value::clear>;
+using table_write
+    = std::variant<key_value::put, key_value::erase, key_value::compare_and_set, key_value::add,
+                   key_value::limit, key_value::clear, key_value::put_for, key_value::touch,
+                   key_value::lock, key_value::unlock>;
 
 /// Identifies a write, so that the cluster applies it once even if it is retried at other nodes.
 struct write_name {
@@ -29,6 +34,15 @@ struct write_name {
   /// The caller has received the replies to all lower numbers.
   understudy::request_number answered_below = {};
 };
+
+/// Changes of the table, and the index at which to continue.
+struct table_changes {
+  std::vector<understudy::change<key_value>> changes = {};
+  understudy::log_index next = {};
+};
+
+/// Returns the next changes, or none after `wait`. It may outlive its `service`.
+using table_watcher = std::function<understudy::expected<table_changes>(understudy::interval wait)>;
 
 template <class T> using answer_of = understudy::expected<understudy::answered<T>>;
 
@@ -52,6 +66,8 @@ public:
   [[nodiscard]] virtual answer_of<key_value::totals> size(const understudy::read_options& how,
                                                           understudy::interval limit)
       = 0;
+
+  [[nodiscard]] virtual table_watcher watch(understudy::log_index from) = 0;
 
   [[nodiscard]] virtual answer_of<understudy::session_id> open_session(understudy::interval limit)
       = 0;

@@ -32,8 +32,22 @@ public:
     asked_name = name;
     if (wanted.code != errc::none)
       return tl::unexpected{wanted};
-    return understudy::answered<key_value::written>{
-        std::visit([&](const auto& c) { return table.apply(c); }, what), {{++index}, 2}};
+    const understudy::applied_at at{.index = {++index},
+                                    .session = name.value_or(write_name{}).session};
+    const auto apply = [&]<class C>(const C& c) {
+      const auto reply = understudy::detail::apply_to(table, c, at);
+      changes.push_back({.index = at.index, .what = understudy::applied<C>{c, reply}});
+      return reply;
+    };
+    return understudy::answered<key_value::written>{std::visit(apply, what), {at.index, 2}};
+  }
+  table_watcher watch(understudy::log_index from) override {
+    asked_from = from;
+    return [this](interval) -> understudy::expected<table_changes> {
+      if (wanted.code != errc::none)
+        return tl::unexpected{wanted};
+      return table_changes{std::exchange(changes, {}), {index + 1}};
+    };
   }
   answer_of<key_value::lookup> get(const key_value::get& what, const understudy::read_options& how,
                                    interval limit) override {
@@ -60,6 +74,8 @@ public:
   understudy::node_status status() const override { return now; }
 
   key_value table;
+  std::vector<understudy::change<key_value>> changes;
+  understudy::log_index asked_from;
   understudy::failure wanted;
   understudy::node_status now{
       .id = {1}, .name = "a\xff", .cluster = {5}, .leader = {1}, .ready = true};
@@ -415,6 +431,82 @@ TEST_CASE("the documentation has the tables of this build") {
   CHECK(says(document("metrics.md"), metrics_as_markdown()));
   CHECK(says(document("operating.md"), http_errors_as_markdown()));
   CHECK(says(document("operating.md"), http_api::routes_as_markdown()));
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a ttl of zero or of a century is refused, and /touch changes a good one") {
+  for (const auto* ttl : {"0", "-1", "3153600000", "nan", "30s", ""}) {
+    CHECK(says(detail_of(ask("PUT", "/kv/a", "1", {{"ttl", ttl}})), "ttl must be above 0"));
+    CHECK(ask("POST", "/touch", R"({"key": "a"})", {{"ttl", ttl}}).status == 400);
+  }
+  CHECK(ask("POST", "/touch", R"({"key": "a"})").status == 404);
+  CHECK(ask("PUT", "/kv/a", "1", {{"ttl", "315360000"}}).status == 201);
+  CHECK(ask("POST", "/touch", R"({"key": "a"})", {{"ttl", "0.5"}}).status == 200);
+  CHECK(store.table.due() == understudy::log_time{500ms});
+  CHECK(ask("DELETE", "/kv/a", "", {{"ttl", "1"}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a lock needs a session, and has one holder") {
+  const auto as = [&](std::uint64_t session, const char* method) {
+    return ask(method, "/locks/job", "", {},
+               {{"Understudy-Session", session_token({5}, {session})}, {"Understudy-Number", "1"}});
+  };
+  CHECK(says(detail_of(ask("PUT", "/locks/job")), "Understudy-Session"));
+  CHECK(json_of(as(1, "PUT")).at("token") == 11);
+  CHECK(error_of(as(2, "PUT")) == "423 locked not_applied");
+  CHECK(as(2, "DELETE").status == 423);
+  CHECK(as(1, "DELETE").status == 200);
+  CHECK(json_of(as(2, "PUT")).at("token") == 15);
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch streams the writes that changed a key with its prefix") {
+  const auto stream = ask("GET", "/watch", "", {{"prefix", "a/"}});
+  CHECK(stream.type == "text/event-stream");
+  CHECK(stream.body == "id: 10\n\n");
+  ask("PUT", "/kv/a/1", "two\nlines");
+  ask("PUT", "/kv/a/\xff", "\xfe\xfd");
+  ask("POST", "/add", R"({"key": "a/n", "by": 2})");
+  ask("DELETE", "/kv/a/1");
+  ask("POST", "/clear", R"({"prefix": "a"})");
+  ask("DELETE", "/kv/a/1");
+  ask("PUT", "/kv/b");
+  ask("POST", "/clear", R"({"prefix": "b"})");
+  CHECK(stream.more().value() == R"(id: 11
+data: {"index":11,"changes":[{"op":"put","key":"a/1","value":"two\nlines"}]}
+
+id: 12
+data: {"index":12,"changes":[{"op":"put","key_base64":"YS//","value_base64":"/v0="}]}
+
+id: 13
+data: {"index":13,"changes":[{"op":"put","key":"a/n","value":"2"}]}
+
+id: 14
+data: {"index":14,"changes":[{"op":"delete","key":"a/1","cause":"request"}]}
+
+id: 15
+data: {"index":15,"changes":[{"op":"clear","prefix":"a"}]}
+
+id: 18
+
+)");
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch begins after the last event, at its index, or after the data") {
+  ask("GET", "/watch", "", {{"from", "3"}}, {{"Last-Event-ID", "7"}});
+  CHECK(store.asked_from.value == 8);
+  ask("GET", "/watch", "", {{"from", "3"}});
+  CHECK(store.asked_from.value == 3);
+  ask("GET", "/watch");
+  CHECK(store.asked_from.value == 11);
+  CHECK(ask("GET", "/watch", "", {{"from", "-1"}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
+  const auto stream = ask("GET", "/watch");
+  store.wanted = {errc::history_lost};
+  CHECK(stream.more().value().starts_with("event: failure\ndata: {\"error\":\"history_lost\""));
+  CHECK_FALSE(stream.more());
+  CHECK(ask("GET", "/watch", "", {{"from", "1"}}).status == 410);
 }
 
 } // namespace http_api_test

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <filesystem>
 #include <iterator>
+#include <list>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -53,6 +54,13 @@ public:
     }
   }
 
+  /// Returns the next `size` bytes.
+  std::string hear(std::size_t size) {
+    std::string part(size, ' ');
+    CHECK(::recv(socket_, part.data(), size, MSG_WAITALL) > 0);
+    return part;
+  }
+
   /// All that comes until the other side ends the connection.
   std::string hear() {
     std::string all;
@@ -73,7 +81,8 @@ private:
 
 /// A server that answers with what it was asked.
 struct fixture {
-  http_limits limits{.connections_max = 2, .body_bytes_max = 1'000, .idle_max = 5s};
+  http_limits limits{
+      .connections_max = 2, .streams_max = 3, .body_bytes_max = 1'000, .idle_max = 5s};
   http_counters counters;
   http_server server = serve();
   httplib::Client client{"127.0.0.1", server.address().port};
@@ -85,6 +94,12 @@ struct fixture {
       std::string text = asked.method + ' ' + asked.path + ' ' + asked.body;
       for (const auto& [name, value] : asked.query)
         text += ' ' + name + '=' + value;
+      if (asked.path == "/endless")
+        return http_answer{.more = [] { return std::string(1 << 16, 'x'); }};
+      if (asked.path == "/count")
+        return http_answer{.body = "0", .more = [n = 0]() mutable {
+                             return ++n < 4 ? std::optional{std::to_string(n)} : std::nullopt;
+                           }};
       if (asked.path == "/throw")
         throw std::runtime_error{"on purpose"};
       return http_answer{.type = "text/plain", .body = text};
@@ -379,6 +394,24 @@ TEST_CASE("a port that nobody ever served on is given back") {
   const auto at = first->address();
   { const auto gone = std::move(*first); }
   CHECK(http_server::bind(at, {}, counters));
+}
+
+TEST_CASE_FIXTURE(fixture, "a stream sends its parts, and then closes the connection") {
+  CHECK(client.Get("/count")->body == "0123");
+  CHECK(client.Head("/endless")->status == 200);
+}
+
+TEST_CASE_FIXTURE(fixture, "stuck streams are limited, delay no request and end with the server") {
+  std::list<wire> stuck;
+  while (stuck.size() < limits.streams_max) {
+    stuck.emplace_back(server.address().port).say("GET /endless HTTP/1.1\r\n\r\n");
+    CHECK(stuck.back().hear(12) == "HTTP/1.1 200");
+  }
+  CHECK(client.Get("/a")->status == 200);
+  CHECK(says(client.Get("/count")->body, "already serves 3 streams"));
+  server.close();
+  server.join();
+  CHECK(counters.connections == 0);
 }
 
 } // namespace http_server_test

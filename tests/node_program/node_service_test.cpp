@@ -203,4 +203,25 @@ TEST_CASE("options for other processes are passed on, and a file that is of no u
   CHECK(refused.error().detail.find("/no/such/key") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(fixture, "a listener streams the end of a ttl and of a lock's session") {
+  auto& writer = nodes.front().client;
+  const std::string session = nlohmann::json::parse(writer.Post("/sessions")->body).at("session");
+  const httplib::Headers name{{"Understudy-Session", session}, {"Understudy-Number", "1"}};
+  CHECK(writer.Put("/locks/job", name, "me", "text/plain")->status == 201);
+  CHECK(writer.Delete("/sessions/" + session)->status == 204);
+  CHECK(writer.Put("/kv/brief?ttl=0.05", "x", "text/plain")->status == 201);
+
+  std::string events;
+  const auto has = [&](const char* part) { return events.find(part) != std::string::npos; };
+  nodes.back().client.Get("/watch?from=1", [&](const char* data, std::size_t size) {
+    events.append(data, size);
+    return !has(R"("cause":"ttl")");
+  });
+  CHECK(has(R"({"op":"put","key":"job","value":"me"})"));
+  CHECK(has(R"("key":"job","cause":"session")"));
+  CHECK(has(R"("key":"brief","cause":"ttl")"));
+  CHECK(writer.Get("/kv/job")->status == 404);
+  CHECK(writer.Get("/kv/brief")->status == 404);
+}
+
 } // namespace node_service_test

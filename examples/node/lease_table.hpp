@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace node_program {
+
+/// The conditions under which a key is deleted.
+struct lease {
+  understudy::interval ttl{0};        ///< 0: no time limit
+  understudy::log_time since = {};    ///< time of the last refresh
+  understudy::session_id holder = {}; ///< of a lock
+  understudy::log_index token = {};   ///< entry at which the holder took the lock
+
+  template <class Archive> void serialize(Archive& archive) { archive(ttl, since, holder, token); }
+};
+
+/// The leases of keys, ordered by key, by deadline and by holder.
+class lease_table {
+public:
+  /// Returns an empty lease if the key has none.
+  [[nodiscard]] lease of(const std::string& key) const {
+    const auto found = by_key_.find(key);
+    return found == by_key_.end() ? lease{} : found->second;
+  }
+
+  /// Replaces the lease of a key. An empty lease removes it.
+  void set(const std::string& key, const lease& next) {
+    if (const auto old = by_key_.extract(key)) {
+      by_deadline_.erase({old.mapped().since + old.mapped().ttl, key});
+      by_holder_.erase({old.mapped().holder, key});
+    }
+    const bool expires = next.ttl > understudy::interval{0};
+    if (expires)
+      by_deadline_.emplace(next.since + next.ttl, key);
+    if (next.holder)
+      by_holder_.emplace(next.holder, key);
+    if (expires || next.holder)
+      by_key_.emplace(key, next);
+  }
+
+  /// Returns the earliest deadline with its key, or null.
+  [[nodiscard]] const std::pair<understudy::log_time, std::string>* earliest() const {
+    return by_deadline_.empty() ? nullptr : &*by_deadline_.begin();
+  }
+
+  [[nodiscard]] std::vector<std::string> held_by(understudy::session_id holder) const {
+    std::vector<std::string> keys;
+    for (auto i = by_holder_.lower_bound({holder, {}}); i != by_holder_.end() && i->first == holder;
+         ++i)
+      keys.push_back(i->second);
+    return keys;
+  }
+
+  template <class Archive> void save(Archive& archive) const { archive(by_key_); }
+
+  template <class Archive> void load(Archive& archive) {
+    std::map<std::string, lease> stored;
+    archive(stored);
+    *this = {};
+    for (const auto& [key, one] : stored)
+      set(key, one);
+  }
+
+private:
+  std::map<std::string, lease> by_key_;
+  std::set<std::pair<understudy::log_time, std::string>> by_deadline_;
+  std::set<std::pair<understudy::session_id, std::string>> by_holder_;
+};
+
+} // namespace node_program
