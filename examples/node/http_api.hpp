@@ -164,7 +164,7 @@ private:
       if (std::holds_alternative<key_value::clear>(what))
         body["erased"] = number;
       if (std::holds_alternative<key_value::lock>(what))
-        body["token"] = number;
+        body["token"] = std::to_string(number); // may be too large for a double
       answer = {.status = verdict_of == verdict::created ? 201 : 200, .body = dump(body)};
     }
     answer.headers.emplace_back("Understudy-Index", std::to_string(done->receipt.index.value));
@@ -347,7 +347,7 @@ inline const std::array<http_api::route, 19> http_api::routes{{
     {"POST", "/clear", false, "", &http_api::clear, "`timeout`",
      R"(`{"prefix": P}`: deletes all keys that begin with P; needs table version 2)"},
     {"POST", "/touch", false, "", &http_api::touch, "`ttl`, `timeout`",
-     R"(`{"key": K}`: restarts the time to live of a key or lock; needs table version 3)"},
+     R"(`{"key": K}`: restarts the time to live of a key; needs table version 3)"},
     {"PUT", "/locks/", true, "KEY", &http_api::lock, "`ttl`, `timeout`",
      "creates a key that ends with the caller's session; needs table version 3"},
     {"DELETE", "/locks/", true, "KEY", &http_api::unlock, "`timeout`",

@@ -106,9 +106,8 @@ inline constexpr std::array verdict_errors{
     http_error{"key_exists", 412, not_applied, false, "the key already exists"},
     http_error{"value_differs", 412, not_applied, false,
                "the key does not have the expected value"},
-    http_error{
-        "locked", 423, not_applied, false,
-        "the key is a lock; only its holder can set, touch or unlock it, at `/locks` and `/touch`"},
+    http_error{"locked", 423, not_applied, false,
+               "the key is a lock; only its holder can renew or release it, at `/locks`"},
     http_error{"too_many_keys", 507, not_applied, false,
                "the table has reached the maximum number of keys that `/limits` sets"},
     http_error{"too_many_bytes", 507, not_applied, false,

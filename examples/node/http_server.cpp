@@ -162,8 +162,12 @@ private:
       http_connection connection{socket, limits_};
       const auto drains = [this] { return draining.load(); };
       std::optional part = last_response("200 OK", what);
-      while (part && connection.write_part(*part, drains) && !drains())
+      ++streaming_;
+      while (part && connection.write_part(*part, drains) && !drains()) {
+        std::this_thread::sleep_for(streaming_.load() * part_pause);
         part = what.more();
+      }
+      --streaming_;
       connection.end();
       --counters_.connections;
     };
@@ -219,6 +223,10 @@ private:
   const http_limits limits_;
   http_counters& counters_;
   http_server::answerer answer_;
+  /// All streams together send one part in this time. Many streams then send larger parts, and
+  /// leave the processor to the node.
+  static constexpr std::chrono::microseconds part_pause{250};
+  std::atomic<int> streaming_ = 0;
   http_crew streams_{limits_.streams_max, [] {}};
 };
 

@@ -130,7 +130,7 @@ struct key_value {
     template <class Archive> void serialize(Archive& archive) { archive(key, value, ttl); }
   };
 
-  /// Restarts the time to live of a key. Only its holder can touch a lock.
+  /// Restarts the time to live of a key. A lock is renewed by another `lock`.
   struct touch {
     using reply = written;
     static constexpr std::uint32_t since = 3;
@@ -296,7 +296,7 @@ struct key_value {
     auto terms = leases_.of(c.key);
     if (!values_.contains(c.key))
       return {.what = verdict::key_missing};
-    if (terms.holder && terms.holder != at.session)
+    if (terms.holder)
       return {.what = verdict::locked};
     terms.since = at.stamp;
     if (c.ttl > understudy::interval{0})

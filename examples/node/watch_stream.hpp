@@ -26,9 +26,7 @@ namespace detail {
   for (const auto& one : batch.changes)
     if (auto effects = change_json::of(one, prefix); !effects.empty())
       text += "id: " + std::to_string(one.index.value) + "\ndata: "
-              + nlohmann::ordered_json{{"index", one.index.value}, {"changes", std::move(effects)}}
-                    .dump()
-              + "\n\n";
+              + nlohmann::ordered_json{{"changes", std::move(effects)}}.dump() + "\n\n";
   return text + "id: " + std::to_string(batch.next.previous().value) + "\n\n";
 }
 
@@ -63,7 +61,7 @@ namespace detail {
   auto next = table.watch({*from});
   auto first = next({});
   if (!first && first.error().code == understudy::errc::stale)
-    first = next(wait); // the index may come from a node that is slightly ahead
+    first = next(std::chrono::milliseconds{50}); // the index may be from a node slightly ahead
   if (!first)
     return error_answer(first.error());
   const auto prefix = asked.parameter("prefix").value_or("");

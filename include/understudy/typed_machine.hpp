@@ -39,7 +39,7 @@ template <class M> inline constexpr bool reads_time = queries_traits<M>::templat
 
 /// Returns `M::time_step`, or its default.
 template <class M> [[nodiscard]] constexpr interval time_step_of() {
-  if constexpr (!reads_time<M> && !has_deadlines<M>) {
+  if constexpr (!reads_time<M> && !has_deadlines<M> && !follows_sessions<M>) {
     return {};
   } else if constexpr (requires { M::time_step; }) {
     static_assert(M::time_step >= std::chrono::milliseconds{10}
@@ -74,6 +74,7 @@ template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
                                  .can_freeze = freezable<M>,
                                  .calls_check = detail::has_any_check<M>(typename M::commands{}),
                                  .reads_time = detail::reads_time<M>,
+                                 .follows_sessions = follows_sessions<M>,
                                  .time_step = detail::time_step_of<M>(),
                                  .since_in = since_in<M>,
                                  .check = check_command<M>,
@@ -86,7 +87,10 @@ template <state_machine M> class typed_machine final : public machine_port {
       freezable<M> || !requires(const M& m) { m.freeze(); },
       "the type that freeze() returns cannot be serialized");
   static_assert(has_deadlines<M> || !names_deadlines<M>,
-                "due() must be const, and needs expire(applied_at)");
+                "deadlines need `std::optional<log_time> due() const` and `expire(applied_at)`");
+  static_assert(
+      follows_sessions<M> || !requires(M& m) { m.end_session(session_id{}); },
+      "end_session needs the second parameter applied_at");
 
 public:
   explicit typed_machine(M machine) : machine_{std::move(machine)} {}

@@ -452,11 +452,11 @@ TEST_CASE_FIXTURE(fixture, "a lock needs a session, and has one holder") {
                {{"Understudy-Session", session_token({5}, {session})}, {"Understudy-Number", "1"}});
   };
   CHECK(says(detail_of(ask("PUT", "/locks/job")), "Understudy-Session"));
-  CHECK(json_of(as(1, "PUT")).at("token") == 11);
+  CHECK(json_of(as(1, "PUT")).at("token") == "11");
   CHECK(error_of(as(2, "PUT")) == "423 locked not_applied");
   CHECK(as(2, "DELETE").status == 423);
   CHECK(as(1, "DELETE").status == 200);
-  CHECK(json_of(as(2, "PUT")).at("token") == 15);
+  CHECK(json_of(as(2, "PUT")).at("token") == "15");
 }
 
 TEST_CASE_FIXTURE(fixture, "a watch streams the writes that changed a key with its prefix") {
@@ -472,19 +472,19 @@ TEST_CASE_FIXTURE(fixture, "a watch streams the writes that changed a key with i
   ask("PUT", "/kv/b");
   ask("POST", "/clear", R"({"prefix": "b"})");
   CHECK(stream.more().value() == R"(id: 11
-data: {"index":11,"changes":[{"op":"put","key":"a/1","value":"two\nlines"}]}
+data: {"changes":[{"op":"put","key":"a/1","value":"two\nlines"}]}
 
 id: 12
-data: {"index":12,"changes":[{"op":"put","key_base64":"YS//","value_base64":"/v0="}]}
+data: {"changes":[{"op":"put","key_base64":"YS//","value_base64":"/v0="}]}
 
 id: 13
-data: {"index":13,"changes":[{"op":"put","key":"a/n","value":"2"}]}
+data: {"changes":[{"op":"put","key":"a/n","value":"2"}]}
 
 id: 14
-data: {"index":14,"changes":[{"op":"delete","key":"a/1","cause":"request"}]}
+data: {"changes":[{"op":"delete","key":"a/1","cause":"request"}]}
 
 id: 15
-data: {"index":15,"changes":[{"op":"clear","prefix":"a"}]}
+data: {"changes":[{"op":"clear","prefix":"a"}]}
 
 id: 18
 

@@ -91,10 +91,9 @@ TEST_CASE_FIXTURE(node_fixture, "a coroutine awaits changes") {
 TEST_CASE_FIXTURE(node_fixture, "a change that cannot be read ends the batch, and is not skipped") {
   value(found().submit(apple));
   const auto second = nodes[0].submit_with_receipt(apple).get().value().receipt.index;
-  const auto cursor = std::make_shared<watch_cursor>(
-      std::shared_ptr<const node_body>{std::make_shared<inventory_node>(nodes[0]),
-                                       &nodes[0].body()},
-      log_index{});
+  const std::shared_ptr<const node_body> body{std::make_shared<inventory_node>(nodes[0]),
+                                              &nodes[0].body()};
+  const auto cursor = std::make_shared<watch_cursor>(body, log_index{});
   const auto next = [&] {
     const auto done = std::make_shared<std::promise<expected<void>>>();
     auto result = done->get_future();
@@ -126,6 +125,25 @@ TEST_CASE_FIXTURE(node_fixture,
   }
   for (std::size_t i = 0; i < 10; ++i)
     CHECK(all[i].next().get().error().code == errc::history_lost);
+}
+
+TEST_CASE_FIXTURE(node_fixture, "a client's watcher finds the node with a longer history") {
+  const auto forgetful = add({.found = true, .watch_bytes = 0});
+  const auto other = join("b");
+  wait(other, [](const node_status& s) { return s.ready; });
+  for (int i = 0; i < 3; ++i)
+    value(other.submit(inventory::restock{std::string(5'000, 'x'), 1}));
+  CHECK(forgetful.watch({}).next().get().error().code == errc::history_lost);
+  auto roaming = spawn_client<inventory>(system, {forgetful, other}).value().watch({});
+  CHECK(replies(roaming, 3) == std::vector{1, 2, 3});
+}
+
+TEST_CASE_FIXTURE(node_fixture, "a change that is larger than a reply arrives whole") {
+  add({.found = true, .rules = {.command_bytes_max = 4 << 20}});
+  auto open = nodes[0].watch({}).next(patience);
+  const std::string name(3 << 20, 'x');
+  value(nodes[0].submit(inventory::restock{name, 1}));
+  CHECK(open.get().value().at(0).as<inventory::restock>()->command.sku == name);
 }
 
 } // namespace watcher_test

@@ -16,6 +16,7 @@ namespace {
 struct fixture {
   change_feed feed{1 << 20};
   outbox out;
+  wire::watch_reader reader{{5}};
 
   void ask(interval wait) { ask(wire::as_query({{5}, wait}).body); }
   void ask(const bytes& body) { feed.ask({.body = body, .until = instant{10s}}, {4}, {}, out); }
@@ -34,7 +35,7 @@ TEST_CASE_FIXTURE(fixture, "waiting watchers share one reply at the next change"
   CHECK(out.notices.empty());
   feed.history().add({.index = {6}});
   feed.settle({6}, out);
-  CHECK(wire::decode_watch_reply(result(0).value(), {5}).value().changes.size() == 1);
+  CHECK(reader.read(result(0).value()).value().size() == 1);
   CHECK(result(0)->view().data() == result(1)->view().data());
 }
 
@@ -42,7 +43,8 @@ TEST_CASE_FIXTURE(fixture, "an idle watcher gets its progress well before the de
   ask(interval::max());
   CHECK(out.wake_at == instant{5s});
   feed.wake({8}, instant{5s}, out);
-  CHECK(wire::decode_watch_reply(result(0).value(), {5}).value().next == log_index{9});
+  CHECK(reader.read(result(0).value()).value().empty());
+  CHECK(reader.position() == log_index{9});
 }
 
 TEST_CASE_FIXTURE(fixture, "a waiting watcher is notified when a snapshot skips its changes") {
@@ -65,6 +67,17 @@ TEST_CASE_FIXTURE(fixture,
   ask(whole.part(0, 9));
   CHECK(result(0).error().code == errc::undecodable);
   CHECK_FALSE(detail::split_tag(whole.view()));
+}
+
+TEST_CASE_FIXTURE(fixture, "a stopped state machine is reported after its last change") {
+  feed.history().add({.index = {4}});
+  ask(1s);
+  feed.end({errc::machine_stopped}, {4}, out);
+  ask(1s);
+  ask(wire::as_query({{4}}).body);
+  CHECK(result(0).error().code == errc::machine_stopped);
+  CHECK(result(1).error().code == errc::machine_stopped);
+  CHECK(result(2));
 }
 
 } // namespace change_feed_test

@@ -21,11 +21,26 @@ change_history filled(std::size_t bytes_max, std::uint64_t last) {
   return all;
 }
 
-expected<wire::watch_reply> read(change_history& all, log_index from,
-                                 std::size_t bytes_max = 1 << 20) {
-  return all.read(from, {1'005}, bytes_max).and_then([&](const bytes& body) {
-    return wire::decode_watch_reply(body, from);
+struct watched {
+  std::vector<applied_command> changes;
+  log_index next;
+};
+
+expected<std::vector<applied_command>> step(change_history& all, wire::watch_reader& reader,
+                                            std::size_t bytes_max) {
+  const auto asked = wire::decode_watch_request(reader.request({}, bytes_max).body).value();
+  return all.read(asked, {1'005}).and_then([&](const bytes& body) {
+    CHECK(body.size() <= bytes_max + 8'400);
+    return reader.read(body);
   });
+}
+
+expected<watched> read(change_history& all, log_index from, std::size_t bytes_max = 1 << 20) {
+  wire::watch_reader reader{from};
+  auto got = step(all, reader, bytes_max);
+  while (got && reader.has_part())
+    got = step(all, reader, bytes_max);
+  return got.map([&](const auto& changes) { return watched{changes, reader.position()}; });
 }
 
 } // namespace
@@ -71,6 +86,20 @@ TEST_CASE("a snapshot ends the history before it") {
 TEST_CASE("a reply never moves a watcher back") {
   auto all = filled(1 << 20, 10);
   CHECK(read(all, {2'000}).value().next == log_index{2'000});
+}
+
+TEST_CASE("a large change travels in parts, which are never mixed with those of other bytes") {
+  auto first = filled(1 << 20, 2);
+  auto second = filled(1 << 20, 2);
+  first.add({.index = {5}, .reply = bytes{std::string(30'000, 'a')}});
+  second.add({.index = {5}, .reply = bytes{std::string(30'000, 'b')}});
+  wire::watch_reader reader{{1}};
+  CHECK(step(first, reader, 20'000).value().size() == 1);
+  CHECK(step(first, reader, 20'000).value().empty());
+  CHECK(step(second, reader, 20'000).value().empty());
+  CHECK(step(second, reader, 20'000).value().empty());
+  CHECK(step(second, reader, 20'000).value().at(0).reply.text() == std::string(30'000, 'b'));
+  CHECK(reader.position() == log_index{6});
 }
 
 } // namespace change_history_test

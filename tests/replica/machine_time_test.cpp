@@ -48,14 +48,15 @@ struct fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(fixture, "a replica asks for a tick at the deadline, or after one step") {
-  CHECK_FALSE(tick_at());
   set({1'500ms, 2});
   CHECK(tick_at() == log_time{1s});
   apply(no_op{}, 1'499ms);
   CHECK(tick_at() == log_time{1'500ms});
   apply(no_op{}, 1'500ms);
+  CHECK(tick_at() == log_time{2'500ms}); // for the open session
+  apply(close_session{{1}}, 2s);
   CHECK_FALSE(tick_at());
-  REQUIRE(seen.size() == 2);
+  REQUIRE(seen.size() == 3);
   CHECK(seen[0].as<alarms::set>()->command.count == 2);
   CHECK(std::get<expired<alarms>>(seen[1].what).results == std::vector(2, log_time{1'500ms}));
 }

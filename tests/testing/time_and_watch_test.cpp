@@ -31,6 +31,11 @@ struct wall : alarms {
   [[nodiscard]] log_time query(const now&, read_at at) const { return at.stamp; }
 };
 
+struct watched {
+  std::vector<applied_command> changes;
+  log_index next;
+};
+
 template <class M = alarms> struct cluster : testing::simulation<M> {
   explicit cluster(std::uint64_t seed = 1) : testing::simulation<M>{{}, seed} {
     this->found("a");
@@ -52,9 +57,10 @@ template <class M = alarms> struct cluster : testing::simulation<M> {
 
   [[nodiscard]] const M& data() { return this->machine(this->leader()); }
 
-  expected<wire::watch_reply> watch(member_id at, log_index from, interval limit = {}) {
+  expected<watched> watch(member_id at, log_index from, interval limit = {}) {
     return wait(this->call(at, wire::as_query({from, limit}))).and_then([&](const reply& got) {
-      return wire::decode_watch_reply(got.body, from);
+      wire::watch_reader reader{from};
+      return reader.read(got.body).map([&](auto all) { return watched{all, reader.position()}; });
     });
   }
 
@@ -79,6 +85,7 @@ TEST_CASE("a deadline expires on time in an idle cluster, and then the ticks sto
   REQUIRE(run.data().rung.size() == 1);
   CHECK(run.data().rung.begin()->first >= deadline);
   CHECK(run.data().rung.begin()->first - deadline < 10ms);
+  REQUIRE(run.wait(run.call(run.client, close_session{run.write(alarms::own_session{})})));
   const auto end = run.end();
   run.run_for(5s);
   CHECK(run.end() == end);
@@ -219,6 +226,17 @@ TEST_CASE("a waiting watcher does not delay a node that shuts down") {
   run.shut_down(node);
   CHECK(run.wait(asked).error().code == errc::stopped);
   CHECK(run.now() - begun < 500ms);
+}
+
+TEST_CASE("an idle session ends although each leader leads for less than a sweep's period") {
+  cluster run;
+  run.give_order(run.leader(), set_rules{{.session_expiry_ms = 30'000}});
+  const auto session = run.write(alarms::own_session{});
+  for (int i = 0; i < 22; ++i) {
+    run.give_order(run.leader(), transfer_leadership{});
+    run.run_for(2'300ms);
+  }
+  CHECK(run.data().ended == std::vector{session});
 }
 
 } // namespace time_and_watch_test

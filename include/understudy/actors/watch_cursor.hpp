@@ -5,6 +5,7 @@
 #include <understudy/actors/result_slot.hpp>
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <atomic>
 #include <functional>
@@ -22,7 +23,7 @@ public:
     result_taker<void> done = {};
   };
 
-  watch_cursor(std::shared_ptr<const node_body> body, log_index from);
+  watch_cursor(const std::shared_ptr<const node_body>& body, log_index from);
   watch_cursor(const watch_cursor&) = delete;
   watch_cursor& operator=(const watch_cursor&) = delete;
   ~watch_cursor();
@@ -38,8 +39,11 @@ private:
   /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
   [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
 
-  const std::shared_ptr<const node_body> body_;
-  std::atomic<log_index> position_;
+  const std::weak_ptr<const node_body> body_; ///< an open request must not keep the node running
+  const std::shared_ptr<backstage> stage_;
+  caf::actor_system& system_;
+  wire::watch_reader replies_;
+  std::atomic<log_index> position_; ///< of `replies_`, for other threads
   std::atomic<bool> busy_ = false;
 };
 

@@ -13,51 +13,50 @@
 
 namespace understudy {
 
-UNDERSTUDY_SEAM watch_cursor::watch_cursor(std::shared_ptr<const node_body> body, log_index from)
-    : body_{std::move(body)}, position_{from} {
-  ++body_->stage->watchers;
+UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
+                                           log_index from)
+    : body_{body}, stage_{body->stage}, system_{body->system}, replies_{from}, position_{from} {
+  ++stage_->watchers;
 }
 
 UNDERSTUDY_SEAM watch_cursor::~watch_cursor() {
-  --body_->stage->watchers;
+  --stage_->watchers;
 }
 
 UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
   if (busy_.exchange(true))
     return to.done(fail(errc::busy, "the watcher's previous `next` has no result yet"));
-  const instant now = body_->system.clock().now();
+  const instant now = system_.clock().now();
   ask(now + std::clamp(wait, interval{0}, instant::max() - now), std::move(to));
 }
 
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
   // The watchers of a handle share this size, so that their replies fit into a connection's queue.
   constexpr std::size_t replies_bytes_max = std::size_t{16} << 20;
-  auto& system = body_->system;
-  const wire::watch_request request{.from = position(),
-                                    .wait = until - system.clock().now(),
-                                    .bytes_max = replies_bytes_max / body_->stage->watchers};
+  constexpr std::chrono::seconds grace{2};
   auto then
-      = [weak = weak_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
-          if (const auto self = weak.lock())
-            self->take(std::move(result), until, std::move(to));
-          else
-            to.done(fail(errc::stopped, "the watcher was destroyed"));
+      = [self = shared_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
+          self->take(std::move(result), until, std::move(to));
         };
-  body_->call(wire::as_query(request), {},
-              {false, [&system, then = std::move(then)](expected<reply>&& result) mutable {
-                 if (result || result.error().code != errc::stopped)
-                   answer_aside(system, {false, std::move(then)}, std::move(result));
-                 else // the actor system may be shutting down
-                   then(std::move(result));
-               }});
+  call_slot slot{false, [this, then = std::move(then)](expected<reply>&& result) mutable {
+                   if (result || result.error().code != errc::stopped)
+                     answer_aside(system_, {false, std::move(then)}, std::move(result));
+                   else // the actor system may be shutting down
+                     then(std::move(result));
+                 }};
+  const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
+  if (const auto body = body_.lock())
+    body->call(replies_.request(wait, replies_bytes_max / stage_->watchers), wait + grace,
+               std::move(slot));
 }
 
 UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to) {
   const auto count = read(std::move(result), to);
+  position_ = replies_.position();
   const auto code = count ? errc::none : count.error().code;
   const bool may_come
       = count == 0U || code == errc::stale || code == errc::no_leader || code == errc::timed_out;
-  if (may_come && body_->system.clock().now() < until)
+  if ((count && replies_.has_part()) || (may_come && system_.clock().now() < until))
     return ask(until, std::move(to));
   busy_ = false;
   to.done(count.map([](std::size_t) {}));
@@ -73,13 +72,13 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
     return fail(errc::stale, "the watcher begins at index " + std::to_string(position().value)
                                  + ", but the node has only applied up to "
                                  + std::to_string(result->index.value));
-  const auto batch = wire::decode_watch_reply(result->body, position());
+  const auto batch = replies_.read(result->body);
   if (!batch)
     return tl::unexpected{batch.error()};
   std::size_t count = 0;
-  for (const auto& one : batch->changes) {
+  for (const auto& one : *batch) {
     if (const auto added = to.add(one); !added) {
-      position_ = one.index;
+      replies_ = wire::watch_reader{one.index};
       if (count > 0)
         return count;
       return fail(added.error().code,
@@ -87,7 +86,6 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
     }
     ++count;
   }
-  position_ = batch->next;
   return count;
 }
 

@@ -25,7 +25,7 @@ public:
   static constexpr interval wait_default = std::chrono::seconds{10};
 
   watcher(std::shared_ptr<const node_body> body, log_index from)
-      : cursor_{std::make_shared<watch_cursor>(std::move(body), from)} {}
+      : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from)} {}
 
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
   /// skips no change. docs/watching.md lists the failures.
@@ -57,6 +57,7 @@ public:
   [[nodiscard]] log_index position() const { return cursor_->position(); }
 
 private:
+  std::shared_ptr<const node_body> body_;
   std::shared_ptr<watch_cursor> cursor_;
 };
 

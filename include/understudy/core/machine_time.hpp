@@ -29,10 +29,10 @@ namespace understudy {
 /// make the same state of a log.
 inline constexpr std::size_t expiries_per_entry = 1'000;
 
-/// A state machine with `due()`, const or not.
+/// A state machine whose `due()` returns a log time, even if the signature is wrong.
 template <class M>
 concept names_deadlines = requires(M machine) {
-  { machine.due() } -> std::same_as<std::optional<log_time>>;
+  { machine.due() } -> std::convertible_to<std::optional<log_time>>;
 };
 
 /// A state machine with `due() const` and `expire(applied_at)`.

@@ -37,6 +37,7 @@ struct call {
   instant sent_at = {};         ///< when
   std::size_t weight_bytes = 0; ///< what it counts towards the limit
   std::uint32_t attempts = 0;   ///< in a row at the same node
+  std::uint32_t misses = 0;     ///< nodes that could not serve this watcher
   call_stage stage = call_stage::held;
   bool last_hop = false; ///< another node passed it on: it is not passed on again (C5)
   bool own = false;      ///< a command whose session and number are kept here

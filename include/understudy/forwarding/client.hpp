@@ -19,6 +19,7 @@
 #include <understudy/forwarding/call_desk.hpp>
 #include <understudy/forwarding/known_nodes.hpp>
 #include <understudy/forwarding/mail_sheets.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -71,13 +72,18 @@ public:
 
   void on(member_id from, answers& m, instant now, outbox&) {
     for (auto& a : m.batch) {
-      const auto* c = desk_.find(a.id);
+      auto* c = desk_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
         continue; // of an attempt that was given up
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
         failures_ = 0;
       else
         leave(from, now);
+      if (is_watch_miss(*c, a) && ++c->misses < known_.size()) {
+        leave(from, now);
+        desk_.lose_attempt(a.id);
+        continue;
+      }
       desk_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
     }
   }
@@ -176,6 +182,14 @@ private:
   /// that always has news is asked at once so many times within that pause.
   static constexpr interval question_pause = std::chrono::seconds{1};
   static constexpr int news_max = 32;
+
+  /// Returns true if a node with a longer history, or a newer release, may serve this watcher.
+  [[nodiscard]] static bool is_watch_miss(const call& c, const answer& a) {
+    const auto* asked = std::get_if<query>(&c.body);
+    return !a.result && asked && wire::is_watch(asked->body)
+           && (a.result.error().code == errc::history_lost
+               || a.result.error().code == errc::undecodable);
+  }
 
   /// Returns how soon to ask again.
   interval take_news(instant now) {

@@ -31,7 +31,8 @@ class leading {
 public:
   /// Appends an entry of the new term, because only it commits the earlier entries (§5.4.2).
   leading(core_state& state, instant now)
-      : lease_{state.log.last().index.next()}, expired_at_{now}, since_{now},
+      : lease_{state.log.last().index.next()},
+        expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         time_base_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
         weighed_through_{state.commit()}, had_vote_{state.holds_seat()} {
     for (auto i = weighed_through_.next(); i < first_index_; ++i)
@@ -276,11 +277,17 @@ private:
     choose_peers(state, now);
   }
 
+  /// Returns the time between `expire_sessions` entries. A new leader continues the period by log
+  /// time, so that frequent elections do not keep sessions open.
+  [[nodiscard]] static interval sweep_period(const core_state& state) {
+    using std::chrono::milliseconds;
+    const milliseconds expiry{state.newest().content->rules.session_expiry_ms};
+    return std::clamp<milliseconds>(expiry / 10, std::chrono::seconds{1}, std::chrono::days{1});
+  }
+
   /// Appends an entry that ends idle sessions, at most 1 s or a tenth of their expiry late (C9).
   void expire_idle_sessions(core_state& state, instant now) {
-    const std::chrono::milliseconds expiry{state.newest().content->rules.session_expiry_ms};
-    if (now - expired_at_ < std::max<interval>(expiry / 10, std::chrono::seconds{1})
-        || !replication_.can_store(state))
+    if (now - expired_at_ < sweep_period(state) || !replication_.can_store(state))
       return;
     expired_at_ = now;
     append(share(expire_sessions{}), state, now);

@@ -33,6 +33,8 @@ public:
     if (!asked)
       return out.tell(replica_answer{query.id, tl::unexpected{asked.error()}, applied});
     query.at_least = std::max(asked->from, log_index{1});
+    if (end_ && query.at_least > history_.newest())
+      return out.tell(replica_answer{query.id, tl::unexpected{*end_}, applied});
     const auto wait = std::min(asked->wait, (query.until - now) / 2);
     if (query.at_least <= history_.newest() || wait <= interval{0})
       return answer(query, applied, out);
@@ -53,31 +55,38 @@ public:
     last_ = {};
   }
 
+  /// No further change will come. Watchers receive `why` after the last one.
+  void end(const failure& why, log_index applied, outbox& out) {
+    end_ = why;
+    waiting_.take_after(history_.newest(), [&](const ask_replica& q) {
+      out.tell(replica_answer{q.id, tl::unexpected{why}, applied});
+    });
+  }
+
   /// Replies to the requests whose time is up.
   void wake(log_index applied, instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& q) { answer(q, applied, out); });
   }
 
 private:
-  static constexpr std::uint64_t reply_bytes_max = 1 << 20;
-
   /// Watchers at the same index share their reply.
   void answer(const ask_replica& query, log_index applied, outbox& out) {
-    const auto bytes_max
-        = std::min(wire::decode_watch_request(query.body)->bytes_max, reply_bytes_max);
-    if (const std::tuple key{query.at_least, applied, bytes_max}; key != last_.key)
-      last_ = {key, history_.read(query.at_least, applied, bytes_max)};
+    const auto asked = *wire::decode_watch_request(query.body);
+    if (const std::tuple key{query.at_least, applied, asked.bytes_max, asked.received};
+        key != last_.key)
+      last_ = {key, history_.read(asked, applied)};
     out.tell(replica_answer{query.id, last_.reply, applied});
   }
 
   struct cached_reply {
-    std::tuple<log_index, log_index, std::uint64_t> key = {};
+    std::tuple<log_index, log_index, std::uint64_t, std::uint64_t> key = {};
     expected<bytes> reply = {};
   };
 
   change_history history_;
   waiting_queries waiting_;
   cached_reply last_;
+  std::optional<failure> end_;
 };
 
 } // namespace understudy

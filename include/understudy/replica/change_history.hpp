@@ -2,8 +2,10 @@
 #pragma once
 
 #include <understudy/core/applied_command.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -16,13 +18,17 @@ namespace understudy {
 /// Keeps the newest changes of a replica, for watchers.
 ///
 /// The raft log cannot serve them: it also has duplicates and refused commands, and no replies.
-/// Changes are encoded once, in blocks. A reply to a watcher is a copy of whole blocks.
+/// Changes are encoded once, in blocks. A reply to a watcher is a copy of whole blocks. A large
+/// change has its own block, and travels in parts.
 class change_history {
 public:
   /// Keeps about `bytes_max`, and at least one block.
   explicit change_history(std::size_t bytes_max) : bytes_max_{bytes_max} {}
 
   void add(const applied_command& change) {
+    const bool is_large = change.body.size() + change.reply.size() > block_bytes;
+    if (is_large)
+      close_block();
     if (!open_) {
       open_ = std::make_unique<wire::output_archive>();
       open_->reserve(2 * block_bytes);
@@ -30,7 +36,7 @@ public:
     (*open_)(change);
     newest_ = change.index;
     if (open_->size() >= block_bytes)
-      close_block();
+      close_block(is_large);
   }
 
   /// Drops all changes, because a snapshot has replaced the state up to `through`.
@@ -42,9 +48,10 @@ public:
   /// Returns the index of the newest change or snapshot.
   [[nodiscard]] log_index newest() const { return newest_; }
 
-  /// Returns an encoded `wire::watch_reply` of about `bytes_max` at most, or `history_lost`. `from`
-  /// is at least 1.
-  [[nodiscard]] expected<bytes> read(log_index from, log_index applied, std::size_t bytes_max) {
+  /// Returns the encoded reply, or `history_lost`.
+  [[nodiscard]] expected<bytes> read(const wire::watch_request& asked, log_index applied) {
+    const auto from = std::max(asked.from, log_index{1});
+    const auto bytes_max = std::clamp<std::uint64_t>(asked.bytes_max, block_bytes, 1 << 20);
     close_block();
     if (from <= lost_through_)
       return fail(errc::history_lost,
@@ -53,13 +60,20 @@ public:
                       + std::to_string(lost_through_.next().value)
                       + ": read the data again, and watch from the index after that read");
     const auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last);
+    wire::output_archive reply;
+    if (first != blocks_.end() && first->large_digest && first->changes.size() > bytes_max) {
+      const auto part = first->changes.part(asked.received, bytes_max);
+      reply(wire::watch_head{first->last, first->changes.size(), *first->large_digest});
+      reply.write(part.view().data(), part.size());
+      return reply.take();
+    }
     auto end = first;
     std::size_t size = 0;
-    for (; end != blocks_.end() && size <= bytes_max; ++end)
+    for (; end != blocks_.end() && (size == 0 || size + end->changes.size() <= bytes_max); ++end)
       size += end->changes.size();
-    wire::output_archive reply;
-    reply.reserve(sizeof(log_index) + size);
-    reply(end == blocks_.end() ? std::max(from, applied.next()) : std::prev(end)->last.next());
+    reply.reserve(sizeof(wire::watch_head) + size);
+    reply(wire::watch_head{end == blocks_.end() ? std::max(from, applied.next())
+                                                : std::prev(end)->last.next()});
     for (auto i = first; i != end; ++i)
       reply.write(i->changes.view().data(), i->changes.size());
     return reply.take();
@@ -71,15 +85,18 @@ private:
   struct block {
     log_index last = {};
     bytes changes = {};
+    std::optional<std::uint64_t> large_digest = {}; ///< set if the block is one large change
 
     [[nodiscard]] std::size_t weight_bytes() const { return changes.size() + 64; }
   };
 
-  void close_block() {
+  void close_block(bool is_large = false) {
     if (!open_)
       return;
     blocks_.push_back({newest_, bytes{open_->take().view()}}); // the copy has no spare capacity
     open_.reset();
+    if (is_large)
+      blocks_.back().large_digest = digest_of(blocks_.back().changes.view());
     for (size_ += blocks_.back().weight_bytes(); size_ > bytes_max_ && blocks_.size() > 1;
          blocks_.pop_front()) {
       size_ -= blocks_.front().weight_bytes();

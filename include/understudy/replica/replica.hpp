@@ -133,7 +133,7 @@ public:
 
   void on(ask_replica& m, instant now, outbox& out) {
     if (wire::is_watch(m.body))
-      watch(m, now, out);
+      feed_.ask(std::move(m), at_.index, now, out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
       answer(m, out);
     else if (m.at_least > at_.index && failed_)
@@ -306,9 +306,10 @@ private:
     std::optional<log_time> due;
     if (thrown_by([&] { due = machine_->due(); }))
       return stamp_; // the tick repeats the call, and stops all nodes at the same entry
-    if (!due && !machine_->kind().reads_time)
+    const auto& kind = machine_->kind();
+    if (!due && !kind.reads_time && !(kind.follows_sessions && sessions_.any_portable()))
       return std::nullopt;
-    const auto latest = stamp_ + machine_->kind().time_step;
+    const auto latest = stamp_ + kind.time_step;
     return std::clamp(due.value_or(latest), stamp_, latest);
   }
 
@@ -352,6 +353,7 @@ private:
                              .why = "before entry " + std::to_string(before.value) + ": " + why,
                              .torn = torn};
     out.tell(*failed_);
+    feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
     waiting_.take_after(at_.index, [&](const ask_replica& query) {
       refuse(query.id, {errc::machine_stopped, failed_->why}, out);
     });
@@ -420,12 +422,6 @@ private:
     });
     if (why)
       refuse(query.id, {errc::machine_stopped, "the query threw: " + *why}, out);
-  }
-
-  void watch(ask_replica& query, instant now, outbox& out) {
-    if (failed_)
-      return refuse(query.id, {errc::machine_stopped, failed_->why}, out);
-    feed_.ask(std::move(query), at_.index, now, out);
   }
 
   void refuse(ticket id, failure why, outbox& out) const {

@@ -198,6 +198,7 @@ public:
   }
 
   [[nodiscard]] std::size_t open_count() const { return sessions_.size() - closed_.size(); }
+  [[nodiscard]] bool any_portable() const { return open_count() > members_.size(); }
   [[nodiscard]] std::size_t closed_count() const { return closed_.size(); }
 
   /// The settings of the newest configuration that was applied.

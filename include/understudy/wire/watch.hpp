@@ -14,6 +14,7 @@
 #include <understudy/wire/codec.hpp>
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -24,14 +25,24 @@ struct watch_request {
   log_index from = {};
   interval wait{0};                  ///< maximum time to hold the request
   std::uint64_t bytes_max = 1 << 20; ///< size after which the node adds no more to the reply
+  std::uint64_t received = 0;        ///< bytes of the change at `from` that the watcher already has
 
-  template <class Archive> void serialize(Archive& archive) { archive(from, wait, bytes_max); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(from, wait, bytes_max, received);
+  }
 };
 
-/// All changes from the requested index up to, but without, `next`.
-struct watch_reply {
-  log_index next = {};
-  std::vector<applied_command> changes = {};
+/// Begins a reply. Whole changes follow, or a part of one large change.
+struct watch_head {
+  log_index next = {};            ///< after the whole changes, or of the large change
+  std::uint64_t large_size = 0;   ///< 0: whole changes
+  std::uint64_t large_digest = 0; ///< detects parts from nodes that encode a reply differently
+
+  friend bool operator==(const watch_head&, const watch_head&) = default;
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(next, large_size, large_digest);
+  }
 };
 
 /// The number 0 with a needless second digit.
@@ -50,20 +61,61 @@ inline constexpr std::string_view watch_tag{"\x80\x00", 2};
   return decode<watch_request>(body.part(watch_tag.size(), body.size()).view(), "watch request");
 }
 
-/// Decodes `next` and the changes after it. A node sends whole blocks, so this drops the changes
-/// before `from`.
-[[nodiscard]] inline expected<watch_reply> decode_watch_reply(const bytes& body, log_index from) {
-  watch_reply result;
-  const auto read = [&](input_archive& archive) {
-    archive(result.next);
-    while (archive.left() > 0) {
-      applied_command one;
-      archive(one);
-      if (one.index >= from)
-        result.changes.push_back(std::move(one));
-    }
-  };
-  return read_all(body.view(), "watch reply", read).map([&] { return std::move(result); });
-}
+/// The position of a watcher, which moves with each reply.
+class watch_reader {
+public:
+  explicit watch_reader(log_index from) : at_{from} {}
+
+  [[nodiscard]] log_index position() const { return at_.next; }
+
+  /// Returns true if a large change is partly received.
+  [[nodiscard]] bool has_part() const { return !parts_.empty(); }
+
+  [[nodiscard]] query request(interval wait, std::uint64_t bytes_max = 1 << 20) const {
+    return as_query({at_.next, wait, bytes_max, parts_.size()});
+  }
+
+  /// Takes the reply to `request`, and returns the changes that are now complete.
+  [[nodiscard]] expected<std::vector<applied_command>> read(const bytes& body) {
+    watch_head head;
+    bytes rest;
+    const auto split = [&](input_archive& archive) {
+      archive(head);
+      archive.share(body);
+      rest = archive.take_shared(archive.left());
+    };
+    if (auto good = read_all(body.view(), "watch reply", split); !good)
+      return tl::unexpected{std::move(good.error())};
+    if (head.large_size == 0)
+      return finish(rest.view(), head.next);
+    if (has_part() && head != at_)
+      return finish({}, at_.next);
+    at_ = head;
+    parts_ += rest.text();
+    if (parts_.size() < head.large_size)
+      return {};
+    return finish(std::as_bytes(std::span{parts_}), head.next.next());
+  }
+
+private:
+  /// A node sends whole blocks, so this drops the changes before the position.
+  expected<std::vector<applied_command>> finish(std::span<const std::byte> encoded,
+                                                log_index next) {
+    std::vector<applied_command> changes;
+    auto good = read_all(encoded, "watch reply", [&](input_archive& archive) {
+      while (archive.left() > 0) {
+        archive(changes.emplace_back());
+        if (changes.back().index < at_.next)
+          changes.pop_back();
+      }
+    });
+    at_ = {good ? next : at_.next};
+    std::string{}.swap(parts_);
+    return std::move(good).map([&] { return std::move(changes); });
+  }
+
+  watch_head at_;
+  std::string parts_;
+};
 
 } // namespace understudy::wire
