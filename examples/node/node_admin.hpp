@@ -12,6 +12,7 @@
 #include "key_value_messages.hpp"
 #include "leave_wish.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <future>
 #include <memory>
@@ -65,15 +66,16 @@ public:
     return outcome_of(node_.use_machine_version(version), limit);
   }
   expected<log_index> change(const understudy::settings& to, interval limit) override {
-    return outcome_of(node_.change_settings(to), limit);
+    const auto end = std::chrono::steady_clock::now() + limit;
+    const auto done = outcome_of(node_.change_settings(to), limit);
+    // The next change starts from this node's settings, so they should include this change.
+    if (done)
+      static_cast<void>(node_.wait_until([&](const auto& now) { return now.commit >= *done; },
+                                         end - std::chrono::steady_clock::now()));
+    return done;
   }
 
-  expected<understudy::settings> settings(interval) override {
-    const auto now = node_.status();
-    if (!now.cluster)
-      return understudy::fail(understudy::errc::no_leader, "the node has not entered a cluster");
-    return now.rules;
-  }
+  expected<understudy::settings> settings(interval) override { return node_.settings(); }
 
   expected<understudy::forecast> plan_if(const std::vector<understudy::supposed>& what,
                                          interval limit) override {

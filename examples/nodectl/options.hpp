@@ -5,6 +5,7 @@
 /// The command line of nodectl.
 
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/setting_table.hpp>
 
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
@@ -78,6 +79,16 @@ EXIT STATUS
 
 docs/operating.md is the complete manual.
 )";
+
+/// Returns the list for `settings --help`. The node validates changes, because it may be of a newer
+/// release with more settings.
+[[nodiscard]] inline std::string settings_help() {
+  std::string text = "KEYS\n";
+  for (const auto& row : understudy::setting_table)
+    text += "  " + std::string{row.name} + " (" + range_of(row) + ")\n      "
+            + std::string{row.help} + '\n';
+  return text;
+}
 
 /// Returns the value of a setting as JSON, or null if the text is not a valid value.
 [[nodiscard]] inline nlohmann::ordered_json setting_value(const std::string& text) {
@@ -175,6 +186,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
       ->required()
       ->check(CLI::PositiveNumber);
   add("settings", "show the cluster's settings, or change them: KEY=VALUE...")
+      ->footer(settings_help())
       ->add_option("CHANGE", settings, "KEY=VALUE");
   auto* plan = add("plan", "predict the voters if members die or leave");
   plan->add_option("--dies", o.dies, "a member whose process ends; can be repeated")

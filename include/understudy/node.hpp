@@ -16,11 +16,13 @@
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/machine_keeper.hpp>
 #include <understudy/actors/node_body.hpp>
+#include <understudy/actors/node_metrics.hpp>
 #include <understudy/actors/node_options.hpp>
 #include <understudy/actors/start.hpp>
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/core/setting_table.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/membership/forecast.hpp>
@@ -111,8 +113,18 @@ public:
     return this->body().give_order(understudy::transfer_leadership{to});
   }
 
+  /// Returns the cluster's committed settings, as known to this node. They include a change once
+  /// `status().commit` has reached the index of the change. Fails with `no_leader` until the node
+  /// has a committed configuration.
+  [[nodiscard]] expected<understudy::settings> settings() const {
+    const auto now = status();
+    if (!now.cluster)
+      return fail(errc::no_leader, "the node has not entered a cluster");
+    return now.rules;
+  }
+
   /// Replaces the cluster's settings.
-  std::future<expected<log_index>> change_settings(const settings& rules) const {
+  std::future<expected<log_index>> change_settings(const understudy::settings& rules) const {
     return this->body().give_order(set_rules{rules});
   }
 
@@ -169,6 +181,20 @@ public:
     return this->body().wait_until(condition, limit);
   }
 };
+
+/// Returns the node's metrics in Prometheus's text format (docs/metrics.md). Safe from any thread,
+/// also if the node is stalled or stopped.
+template <state_machine M> [[nodiscard]] std::string prometheus_text(const node<M>& of) {
+  return prometheus_text(of.status());
+}
+
+/// Returns the node's metrics and the application's `own` metrics in Prometheus's text format.
+/// Fails with `invalid_option` and the name of a metric that is malformed or a duplicate.
+template <state_machine M>
+[[nodiscard]] expected<std::string> prometheus_text(const node<M>& of,
+                                                    const std::vector<metric>& own) {
+  return prometheus_text(of.status(), own);
+}
 
 /// Starts a node, and lets it found or enter its cluster; `wait_until` tells when it has.
 ///

@@ -260,9 +260,7 @@ TEST_CASE_FIXTURE(fixture, "settings are changed one by one, and the others stay
   CHECK(node.rules.max_voters == 7);
   CHECK(node.rules.lease_ms == 100);
   CHECK(node.rules.sessions_max == 42);
-  std::size_t count = 0;
-  each_setting(node.rules, [&](const char*, const auto&) { ++count; });
-  CHECK(json_of(ask("GET", "/admin/settings")).size() == count);
+  CHECK(json_of(ask("GET", "/admin/settings")).size() == std::size(understudy::setting_table));
 }
 
 TEST_CASE_FIXTURE(fixture, "settings that are unknown or make no sense change nothing") {
@@ -344,12 +342,17 @@ TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes 
   CHECK(says(ask("GET", "/").body, "PUT /admin/settings"));
 }
 
-TEST_CASE("the documentation has the routes for operators of this build") {
+TEST_CASE("the documentation has the admin routes and the settings of this build") {
   std::ifstream file{UNDERSTUDY_DOCS "/operating.md"};
   REQUIRE(file);
   std::stringstream text;
   text << file.rdbuf();
   CHECK(says(text.str(), admin_api::routes_as_markdown()));
+  std::string rows = "| --- |\n";
+  for (const auto& row : understudy::setting_table)
+    rows += "| `" + std::string{row.name} + "` | " + std::to_string(row.value_in({})) + " | "
+            + range_of(row) + " | " + std::string{row.help} + " |\n";
+  CHECK_MESSAGE(says(text.str(), rows + '\n'), rows);
 }
 
 } // namespace admin_api_test

@@ -181,6 +181,13 @@ TEST_CASE("the help has every command and what the exit status means") {
   CHECK(says(read({"plan", "--help"}).text, "--dies"));
 }
 
+TEST_CASE("the help of settings describes each setting of the library") {
+  const auto help = read({"settings", "--help"}).text;
+  CHECK(says(help, "min_voters (from 1 to max_voters)"));
+  for (const auto& row : understudy::setting_table)
+    CHECK(says(help, std::string{row.help}));
+}
+
 TEST_CASE("columns are as wide as what is in them, and nothing is a dash") {
   CHECK(table({{"a", "long", "x"}, {"wide", "", ""}}) == "a     long  x\nwide  -\n");
   CHECK(table({{"\xc3\xa4", "b"}, {"aa", "b"}}) == "\xc3\xa4   b\naa  b\n");

@@ -363,4 +363,29 @@ TEST_CASE("C4: when all is closed, only what was never out is called stopped") {
   CHECK(d.it.size() == 0);
 }
 
+TEST_CASE("each retry counts with its reason, and only the last error is a refusal") {
+  desk d;
+  d.it.take({.body = query{}, .deadline = d.now + 10s});
+  d.it.end_attempt(d.send(a).at(0).id, fail(errc::not_leader), 0ms, d.now);
+  d.it.resume_all();
+  d.it.lose_attempt(d.send(b).at(0).id);
+  d.send(a);
+  d.pass(350ms);
+  d.it.end_attempt(d.send(b).at(0).id, fail(errc::overloaded), 0ms, d.now);
+  const auto& counted = d.it.counters();
+  for (const auto why : {errc::not_leader, errc::no_leader, errc::timed_out})
+    CHECK(counted.retried.of(why) == 1);
+  CHECK(counted.retried.rows().size() == 3);
+  CHECK(counted.refused.of(errc::overloaded) == 1);
+  CHECK(counted.refused.rows().size() == 1);
+}
+
+TEST_CASE("the leader does not count the refusal of a call that another node forwarded") {
+  desk d;
+  d.it.refuse({.origin = a, .last_hop = true}, errc::too_large, "");
+  CHECK(d.it.counters().refused.of(errc::too_large) == 0);
+  d.it.refuse({.origin = a}, errc::too_large, "");
+  CHECK(d.it.counters().refused.of(errc::too_large) == 1);
+}
+
 } // namespace call_desk_test

@@ -178,4 +178,19 @@ TEST_CASE("what tools/certs makes can be loaded, and is not made twice") {
       {dir.path("n2.example.pem"), dir.path("n2.example-key.pem"), dir.path("ca.pem")}));
 }
 
+TEST_CASE("for each use, the dates are those of the certificate that expires first") {
+  shelf s;
+  const auto lasting = [&](long minutes, bool is_authority) {
+    return s.ours.issue({.valid_from = 0, .valid_to = minutes * 60, .is_authority = is_authority})
+        .certificate_pem();
+  };
+  write_file(s.files.certificate, s.own.certificate_pem() + lasting(10, true) + lasting(20, true));
+  write_file(s.files.authority, s.ours.pem() + lasting(30, true) + lasting(5, false));
+  const auto context = tls_context::load(s.files).value();
+  std::string found;
+  for (const auto& [use, from, to] : context.dates())
+    found += std::string{use} + ' ' + std::to_string((to - from).count() / 60) + ' ';
+  CHECK(found == "node 120 chain 10 authority 30 ");
+}
+
 } // namespace tls_context_test

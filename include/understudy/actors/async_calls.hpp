@@ -52,7 +52,7 @@ public:
     using results = std::vector<expected<typename asked::reply>>;
     return defer<results>([requests = detail::command_requests<M>(what),
                            deadline](const node_body& body, auto then) mutable {
-      auto calls = detail::calls_for<asked>(std::move(requests), std::move(then));
+      auto calls = detail::calls_for<asked>(body, std::move(requests), std::move(then));
       body.call(calls, deadline);
     });
   }

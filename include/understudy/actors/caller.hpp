@@ -60,7 +60,7 @@ public:
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
     using asked = std::ranges::range_value_t<Commands>;
     std::future<std::vector<expected<typename asked::reply>>> results;
-    auto calls = detail::calls_for<asked>(detail::command_requests<M>(what),
+    auto calls = detail::calls_for<asked>(*body_, detail::command_requests<M>(what),
                                           detail::fulfiller_of(results));
     body_->call(calls, deadline);
     return results;

@@ -49,10 +49,12 @@ private:
     call_slot slot{changes_data, [promise, deliver](expected<reply>&& result) mutable {
                      deliver(promise, std::move(result));
                    }};
-    if (what)
+    if (what) {
       arrived_.push_back({std::move(*what), std::move(slot)});
-    else
+    } else {
+      this->shared().board.count_refused(what.error().code);
       slot.answer(tl::unexpected<failure>{std::move(what.error())});
+    }
     begin_arrived();
     return promise;
   }
@@ -132,6 +134,8 @@ private:
     std::erase_if(what->batch, [&](const understudy::request& r) {
       const auto* written = std::get_if<command>(&r.body);
       auto good = written ? machine_.kind->check(written->body) : expected<void>{};
+      if (!good && !what->forwarded)
+        this->shared().board.count_refused(good.error().code);
       if (!good)
         refused.batch.push_back({r.id, tl::unexpected<failure>{std::move(good.error())}});
       return !good;

@@ -76,8 +76,8 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 }
 
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
-  if (stage->closed)
-    return; // the slots answer by themselves
+  if (stage->closed) // the slots answer by themselves
+    return stage->board.count_refused(errc::stopped, calls.size());
   const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
   for (auto& one : calls)
     one.deadline = until;
@@ -86,6 +86,7 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
     post_from_outside(doors.front, node_control{calls_wait{}});
   if (how != call_intake::result::full)
     return;
+  stage->board.count_refused(errc::overloaded, calls.size());
   const auto why = fail(errc::overloaded, "too many open calls: calls_max is reached");
   for (auto& one : calls)
     if (one.slot.has_future())
@@ -96,8 +97,10 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
                                      call_slot&& slot) const {
-  if (!what)
+  if (!what) {
+    stage->board.count_refused(what.error().code);
     return slot.answer(tl::unexpected<failure>{std::move(what.error())});
+  }
   outside_call one{std::move(*what), std::move(slot)};
   call({&one, 1}, deadline);
 }

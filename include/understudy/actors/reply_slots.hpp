@@ -6,6 +6,7 @@
 
 #include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
+#include <understudy/actors/node_body.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/machine.hpp>
@@ -56,8 +57,8 @@ template <class Result> [[nodiscard]] auto fulfiller_of(std::future<Result>& fut
 /// Returns the calls for all commands that could be encoded. `then` receives the results of all
 /// `commands` at once, in their order.
 template <class Asked, class Then>
-[[nodiscard]] std::vector<outside_call> calls_for(std::vector<expected<request_body>> commands,
-                                                  Then then) {
+[[nodiscard]] std::vector<outside_call>
+calls_for(const node_body& body, std::vector<expected<request_body>> commands, Then then) {
   using value = typename Asked::reply;
   struct collection {
     collection(Then&& last, std::size_t size)
@@ -81,8 +82,8 @@ template <class Asked, class Then>
     });
     if (commands[i])
       calls.push_back({std::move(*commands[i]), std::move(slot)});
-    else
-      slot.answer(tl::unexpected<failure>{std::move(commands[i].error())});
+    else // counts the error, and passes it to the slot
+      body.call(std::move(commands[i]), {}, std::move(slot));
   }
   return calls;
 }

@@ -11,6 +11,11 @@
 #include <understudy/membership/monitor.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/replica/replica.hpp>
+#include <understudy/storage/any_store.hpp>
+#include <understudy/storage/log_writer.hpp>
+
+#include <chrono>
+#include <utility>
 
 namespace understudy {
 
@@ -37,6 +42,19 @@ inline void report(const raft_core& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.last = from.log().last().index;
     notes.commit = from.commit();
+    const auto& counts = from.state().counts;
+    notes.measures.commit_latency = counts.commit_latency;
+    const auto snapshots = counts.snapshots + counts.installs;
+    if (std::exchange(notes.measures.snapshots, snapshots) != snapshots)
+      notes.measures.last_snapshot = std::chrono::system_clock::now();
+  });
+}
+
+inline void report(const log_writer<any_store>& from, status_board& board) {
+  board.update([&](status_notes& notes) {
+    notes.measures.fsync_latency = from.store().sync_latency();
+    if (notes.measures.snapshots == 0)
+      notes.measures.last_snapshot = from.store().first_snapshot_time();
   });
 }
 
@@ -53,6 +71,7 @@ inline void report(const forwarder& from, status_board& board) {
     notes.open_calls = from.open_calls();
     notes.retries = from.retries();
     notes.reconciled = from.reconciled();
+    notes.measures.calls = from.counters();
   });
 }
 

@@ -4,18 +4,22 @@
 /// \file
 /// How a node sees itself and its cluster, for people and for programs that wait for something.
 
+#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/connection_counters.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -58,6 +62,18 @@ struct member_status {
   std::uint32_t machine_version = 1;  ///< the newest version of the machine that its build knows
   log_index match = {};               ///< seen from the leader: stored there for certain
   bool in_contact = false;            ///< seen from the leader: answered lately
+  /// Entries of the leader's log that the member has not confirmed. Set only on the leader, for the
+  /// members that it replicates to.
+  std::optional<std::uint64_t> lag = {};
+};
+
+/// The measurements of a node since its start, for its metrics.
+struct node_measures {
+  latency_histogram commit_latency = {}; ///< of each request that this node committed as the leader
+  latency_histogram fsync_latency = {};  ///< of each successful `sync` of the store
+  std::uint64_t snapshots = 0;           ///< taken or received
+  std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
+  call_counters calls = {};
 };
 
 /// Everything about one node at one moment.
@@ -97,6 +113,8 @@ struct node_status {
   bool ready = false;
   bool stopped = false; ///< takes no calls any more
   failure trouble = {}; ///< why the node or its machine has stopped; `none` if all is well
+  node_measures measures = {};
+  std::vector<certificate_dates> certificates = {}; ///< for each use, the first to expire
 
   [[nodiscard]] const member_status* member(member_id who) const {
     const auto found = std::ranges::find(members, who, &member_status::id);

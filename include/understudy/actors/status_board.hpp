@@ -5,8 +5,10 @@
 /// Collects what the actors of a node report, and makes a `node_status` of it.
 
 #include <understudy/actors/status.hpp>
+#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/connection_counters.hpp>
+#include <understudy/core/error_counts.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -26,11 +28,13 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <sstream>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -59,6 +63,9 @@ struct status_notes {
   bool stopped = false;
   failure obstacle = {};
   failure trouble = {};
+  node_measures measures = {};
+  /// A function, because the application reloads certificates without notifying the node.
+  std::function<std::vector<certificate_dates>()> certificates = {};
 };
 
 namespace detail {
@@ -94,6 +101,7 @@ inline void add_members(node_status& s, const core_view& core) {
         peer != core.peers.end()) {
       row.match = peer->match;
       row.in_contact = peer->in_contact;
+      row.lag = core.last.index - peer->match;
     }
     s.members.push_back(std::move(row));
   }
@@ -135,6 +143,9 @@ inline void note_leadership(status_notes& notes) {
   s.leaving = notes.leaving;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;
+  s.measures = notes.measures;
+  if (notes.certificates)
+    s.certificates = notes.certificates();
   if (core.newest.content)
     s.changing = core.newest.content->joint() || core.newest.index != core.committed.index;
   if (notes.plan && core.leads) {
@@ -190,6 +201,9 @@ public:
     changed_.notify_all();
   }
 
+  /// Counts calls that were refused before they reached the request forwarder. Takes no lock.
+  void count_refused(errc why, std::uint64_t calls = 1) { refused_early_.add(why, calls); }
+
   /// Returns what the node has confirmed to other members, and `core_view::led_from`.
   [[nodiscard]] std::pair<confirmed_state, log_index> confirmed() const {
     const std::lock_guard lock{mutex_};
@@ -221,9 +235,12 @@ public:
 
 private:
   [[nodiscard]] status_notes copy(std::uint64_t& version) const {
-    const std::lock_guard lock{mutex_};
+    std::unique_lock lock{mutex_};
     version = version_;
-    return notes_;
+    auto notes = notes_;
+    lock.unlock();
+    refused_early_.add_to(notes.measures.calls.refused);
+    return notes;
   }
 
   /// Waits for a version other than `seen`. Returns whether there is one before `end`.
@@ -241,6 +258,7 @@ private:
   mutable std::size_t waiting_ = 0;
   std::uint64_t version_ = 0;
   status_notes notes_;
+  shared_error_counts refused_early_;
 };
 
 } // namespace understudy

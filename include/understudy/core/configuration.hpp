@@ -59,6 +59,7 @@ struct member {
 }
 
 /// What all nodes must agree on. Set at founding; changed only through the log.
+/// Each field has a row in setting_table.hpp.
 struct settings {
   std::uint32_t max_voters = 5; ///< T, the most members the raft group may have; 1 to 63
   std::uint32_t min_voters = 3; ///< evictions do not take the group below this; 1 to max_voters

@@ -10,6 +10,7 @@
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>
+#include <understudy/forwarding/counters.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/forwarding/reply_progress.hpp>
 #include <understudy/forwarding/retry_rule.hpp>
@@ -54,6 +55,7 @@ public:
 
   /// Closes a call that never came in.
   void refuse(const call& c, errc code, std::string detail, member_id leader = {}) {
+    count_refused(c, code);
     const auto retry_after = code == errc::overloaded ? options_.retry_after : interval{0};
     ended_.push_back(
         {c.origin, c.caller, fail(code, std::move(detail), leader), retry_after, false, false});
@@ -73,6 +75,7 @@ public:
   [[nodiscard]] std::size_t own_open() const { return own_open_; } ///< own commands
   /// Attempts at other nodes, without the first of each call.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
+  [[nodiscard]] const call_counters& counters() const { return counters_; }
   [[nodiscard]] call_window& window() { return window_; }
   [[nodiscard]] const call_window& window() const { return window_; }
   [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }
@@ -180,6 +183,8 @@ public:
         = c->doubtful || (meaning_of(code) == attempt_meaning::unknown && is_write(c->body));
     if (c->own && code == errc::session_unknown)
       window_.lost(std::get<command>(c->body).session);
+    if (step != next_step::answer && step != next_step::give_up)
+      counters_.retried.add(code);
     switch (step) {
     case next_step::answer:
       return close(id, std::move(result), retry_after);
@@ -198,7 +203,7 @@ public:
   }
 
   /// Ends an attempt that will get no reply. The call may have been applied, and is tried again.
-  void lose_attempt(ticket id) {
+  void lose_attempt(ticket id, errc why = errc::no_leader) {
     auto* c = calls_.find(id);
     if (!c)
       return;
@@ -206,6 +211,7 @@ public:
     if (c->last_hop)
       return close(id, c->doubtful ? fail(errc::outcome_unknown, "the leader lost its leadership")
                                    : fail(errc::not_leader));
+    counters_.retried.add(why);
     hold(id);
   }
 
@@ -285,7 +291,7 @@ public:
       if (now >= c->deadline)
         close(id, tl::unexpected{at_deadline(*c)});
       else if (c->stage == call_stage::sent)
-        lose_attempt(id);
+        lose_attempt(id, errc::timed_out);
       else
         hold(id);
     }
@@ -314,6 +320,8 @@ public:
       --internal_open_;
       return end_internal(c, result);
     }
+    if (!result)
+      count_refused(c, result.error().code);
     if (!result && meaning_of(result.error().code) == attempt_meaning::crowded
         && retry_after == interval{0})
       retry_after = options_.retry_after;
@@ -341,6 +349,11 @@ private:
   /// An own command waits for its session and number before it can be sent.
   [[nodiscard]] static bool needs_number(const call& c) {
     return c.own && !std::get<command>(c.body).session;
+  }
+
+  void count_refused(const call& c, errc why) {
+    if (!c.last_hop)
+      counters_.refused.add(why);
   }
 
   void hold(ticket id) {
@@ -404,6 +417,7 @@ private:
   bool opening_ = false;
   instant next_look_ = {};
   std::uint64_t retries_ = 0;
+  call_counters counters_;
   std::vector<ended_call> ended_;
 };
 

@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/error_counts.hpp>
+
 #include <cstdint>
 
 namespace understudy {
+
+/// The errors of calls. Calls that another node forwarded count only at that node.
+struct call_counters {
+  error_counts refused = {}; ///< calls that ended with an error
+  error_counts retried = {}; ///< failed attempts after which the call stayed open
+};
 
 /// What became of the calls that were reconciled.
 struct reconcile_counters {

@@ -238,6 +238,7 @@ public:
   [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
   [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
+  [[nodiscard]] const call_counters& counters() const { return desk_.counters(); }
   /// What became of the calls that hung when this node took a seat, or found a leader again.
   [[nodiscard]] const reconcile_counters& reconciled() const { return reconciling_.total(); }
 

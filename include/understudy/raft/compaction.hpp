@@ -107,6 +107,7 @@ private:
     state.durable.snapshot_taken(staging_);
     stored_by_ = state.durable.covering();
     pause_ = {};
+    ++state.counts.snapshots;
     cut_through_ = keep_behind(state, needed_from);
     cut(state);
     end(state);

@@ -5,6 +5,7 @@
 /// What a raft core has in every role: ballot, log, commit index, and what is durable of them.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
@@ -50,9 +51,11 @@ using next_role = std::variant<become_follower, become_candidate, become_leader>
 
 /// What a core has been through.
 struct core_counts {
-  std::uint64_t truncations = 0; ///< how often an uncommitted tail was dropped
-  std::uint64_t installs = 0;    ///< how many snapshots were put in force
-  std::uint64_t lease_reads = 0; ///< how often questions were answered without a round
+  std::uint64_t truncations = 0;         ///< how often an uncommitted tail was dropped
+  std::uint64_t installs = 0;            ///< how many snapshots were put in force
+  std::uint64_t lease_reads = 0;         ///< how often questions were answered without a round
+  std::uint64_t snapshots = 0;           ///< snapshots taken of this node's own state
+  latency_histogram commit_latency = {}; ///< of proposals, in all terms that this node led
 };
 
 /// State and steps that all roles share. Roles change it only through these functions, so each rule

@@ -5,6 +5,7 @@
 /// Takes proposals as the leader, replicates them and determines what is committed.
 
 #include <understudy/core/messages.hpp>
+#include <understudy/raft/commit_timer.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/read_lease.hpp>
 #include <understudy/raft/reads.hpp>
@@ -65,6 +66,7 @@ public:
       append(std::move(what), state, now);
       ++taken.count;
     }
+    commit_timer_.appended(state.log.last().index, taken.count, now);
     if (const auto pause = now - std::exchange(proposed_at_, now);
         m.urgent || pause >= state.options.commit_delay)
       replication_.hurry_through(state.log.last().index);
@@ -165,6 +167,7 @@ public:
       continue_change(state, now);
       commit(state); // a group of one commits what it has just appended
     }
+    commit_timer_.committed(state.commit(), now, state.counts.commit_latency);
     weigh_committed(state);
     if (reads_.waits() && leased(state, now)) {
       reads_.answer_all(state.commit(), out);
@@ -419,6 +422,7 @@ private:
   read_queue reads_;
   read_lease lease_;
   transfer transfer_;
+  commit_timer commit_timer_;
   std::vector<member_id> claimants_;
   instant expired_at_;        ///< when sessions were last looked through
   instant proposed_at_ = {};  ///< time of the last proposal

@@ -7,7 +7,9 @@
 /// All connections use TLS 1.3, and both peers send a certificate. Sessions are not resumed, so
 /// each connection proves that the peer has its key.
 
+#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/security/certificate_expiry.hpp>
 #include <understudy/security/certificate_names.hpp>
 #include <understudy/security/openssl.hpp>
 #include <understudy/security/secret_file.hpp>
@@ -19,6 +21,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -97,15 +100,19 @@ read_certificates(std::string_view what, const std::string& path) {
                "extendedKeyUsage";
 }
 
-/// Makes `store` trust all authorities in `found`, also those that another authority has signed.
-/// Skips certificates of nodes, which OpenSSL would trust for themselves. Returns false if there is
-/// no authority.
-[[nodiscard]] inline bool trust(X509_STORE& store, const std::vector<certificate_ptr>& found) {
+/// Returns false for the certificate of a node, which OpenSSL would trust for itself.
+[[nodiscard]] inline bool is_authority(const certificate_ptr& one) {
+  return X509_check_ca(one.get()) != 0 || (X509_get_extension_flags(one.get()) & EXFLAG_SS) != 0;
+}
+
+/// Makes `store` trust all `authorities`, also those that another authority has signed. Returns
+/// false if there is no authority.
+[[nodiscard]] inline bool trust(X509_STORE& store,
+                                const std::vector<certificate_ptr>& authorities) {
   X509_STORE_set_flags(&store, X509_V_FLAG_PARTIAL_CHAIN);
   bool has_any = false;
-  for (const auto& one : found)
-    if (X509_check_ca(one.get()) != 0 || (X509_get_extension_flags(one.get()) & EXFLAG_SS) != 0)
-      has_any = X509_STORE_add_cert(&store, one.get()) == 1 || has_any;
+  for (const auto& one : authorities)
+    has_any = X509_STORE_add_cert(&store, one.get()) == 1 || has_any;
   return has_any;
 }
 
@@ -146,7 +153,7 @@ public:
     const auto key = detail::read_private_key(files.key);
     if (!key)
       return tl::unexpected<failure>{key.error()};
-    const auto authorities = detail::read_certificates("authority", files.authority);
+    auto authorities = detail::read_certificates("authority", files.authority);
     if (!authorities)
       return tl::unexpected<failure>{authorities.error()};
 
@@ -155,12 +162,13 @@ public:
     if (!made)
       return fail(errc::invalid_option,
                   "OpenSSL cannot set up TLS 1.3: " + detail::error_text("unknown reason"));
+    std::erase_if(*authorities, [](const auto& one) { return !detail::is_authority(one); });
     if (!detail::trust(*SSL_CTX_get_cert_store(made.get()), *authorities))
       return detail::file_failure("authority", files.authority,
                                   "does not contain the certificate of an authority");
     if (auto shown = show(*made, files, *chain, **key); !shown)
       return tl::unexpected<failure>{std::move(shown.error())};
-    return tls_context{std::move(made)};
+    return tls_context{std::move(made), *chain, *authorities};
   }
 
   /// Returns why the process cannot accept connections with its certificate; empty if it can.
@@ -177,11 +185,22 @@ public:
     return X509_cmp_current_time(X509_get0_notAfter(&own())) < 0;
   }
 
+  /// Returns for each use the dates of the certificate that expires first.
+  [[nodiscard]] const std::vector<certificate_dates>& dates() const { return dates_; }
+
   /// Returns the context of OpenSSL, from which tls_session.hpp creates sessions. Do not change it.
   [[nodiscard]] SSL_CTX* native() const { return context_.get(); }
 
 private:
-  explicit tls_context(detail::ssl_context_ptr made) : context_{std::move(made)} {}
+  tls_context(detail::ssl_context_ptr made, std::span<const detail::certificate_ptr> chain,
+              std::span<const detail::certificate_ptr> authorities)
+      : context_{std::move(made)} {
+    for (const auto& first : {detail::first_to_expire("node", chain.first(1)),
+                              detail::first_to_expire("chain", chain.subspan(1)),
+                              detail::first_to_expire("authority", authorities)})
+      if (first)
+        dates_.push_back(*first);
+  }
 
   [[nodiscard]] X509& own() const { return *SSL_CTX_get0_certificate(context_.get()); }
 
@@ -212,6 +231,7 @@ private:
   }
 
   std::shared_ptr<SSL_CTX> context_;
+  std::vector<certificate_dates> dates_;
 };
 
 } // namespace understudy::security

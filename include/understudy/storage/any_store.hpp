@@ -12,11 +12,13 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/store_write.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>
 
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <functional>
@@ -26,16 +28,26 @@
 
 namespace understudy {
 
-/// Holds a `node_store` of any type.
+/// Holds a `node_store` of any type, and measures its syncs.
 class any_store {
 public:
+  using wall_time = std::chrono::system_clock::time_point;
+
   // The check for `any_store` comes first. Otherwise a move would evaluate `node_store<any_store>`.
   template <class S>
     requires(!std::same_as<S, any_store> && node_store<S>)
-  explicit any_store(S store) : held_{std::make_unique<model<S>>(std::move(store))} {}
+  explicit any_store(S store, wall_time first_snapshot_time = {})
+      : held_{std::make_unique<model<S>>(std::move(store))},
+        first_snapshot_time_{first_snapshot_time} {}
 
   [[nodiscard]] expected<void> write(const store_write& what) { return held_->write(what); }
-  [[nodiscard]] expected<void> sync() { return held_->sync(); }
+  [[nodiscard]] expected<void> sync() {
+    const auto begun = std::chrono::steady_clock::now();
+    auto done = held_->sync();
+    if (done)
+      sync_latency_.add(std::chrono::steady_clock::now() - begun);
+    return done;
+  }
   /// Fails with `storage_full` if the store has no `sync_ballot`.
   [[nodiscard]] expected<void> sync_ballot() { return held_->sync_ballot(); }
   /// Returns 0 if the store has no `left_out`.
@@ -47,6 +59,10 @@ public:
 
   /// Returns an empty function if the store has no `stager`.
   [[nodiscard]] snapshot_stager stager() { return held_->stager(); }
+
+  [[nodiscard]] const latency_histogram& sync_latency() const { return sync_latency_; }
+  /// Returns the date of the snapshot that the store was opened with; the epoch if it is unknown.
+  [[nodiscard]] wall_time first_snapshot_time() const { return first_snapshot_time_; }
 
   /// Closes the store without a sync, as a killed process would. Do not use the store afterwards.
   void abandon() { held_.reset(); }
@@ -99,6 +115,8 @@ private:
   };
 
   std::unique_ptr<base> held_;
+  wall_time first_snapshot_time_;
+  latency_histogram sync_latency_;
 };
 
 static_assert(node_store<any_store>);

@@ -62,6 +62,7 @@ public:
   }
 
   [[nodiscard]] Store& store() { return store_; }
+  [[nodiscard]] const Store& store() const { return store_; }
 
 private:
   /// No election waits until somebody makes room.

@@ -5,14 +5,33 @@
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/aside.hpp>
 #include <understudy/storage/durable_store.hpp>
+#include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/service_mark.hpp>
 
+#include <sys/stat.h>
+
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
 
 namespace understudy {
+
+namespace storage {
+
+/// Returns when the newest snapshot file was written; the epoch if there is no snapshot.
+[[nodiscard]] inline any_store::wall_time newest_snapshot_time(directory& in) {
+  const auto files = survey_of(in);
+  if (!files || files->snapshots.empty())
+    return {};
+  const auto path = in.path() + '/' + snapshot_name(files->snapshots.front());
+  struct stat found {};
+  return std::chrono::system_clock::from_time_t(::stat(path.c_str(), &found) == 0 ? found.st_mtime
+                                                                                  : 0);
+}
+
+} // namespace storage
 
 /// Opens the durable store in the directory `path`, which has to be there and belongs to this node
 /// alone. Errors: those of `posix_directory::open` and of `durable_store::open`, and
@@ -33,14 +52,13 @@ store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.s
         {.segment_bytes = segment_bytes, .seed = wish.seed}, wish.on_loading);
     if (!store)
       return tl::unexpected<failure>{std::move(store.error())};
+    const auto in = storage::posix_directory::open(path, storage::access::look);
+    if (!in)
+      return tl::unexpected<failure>{in.error()};
     // Only now: a directory in which no node can start stays as it was.
-    const auto marked
-        = storage::posix_directory::open(path, storage::access::look).and_then([&](auto in) {
-            return storage::mark_service(*in, wish.service);
-          });
-    if (!marked)
-      return tl::unexpected<failure>{marked.error()};
-    return any_store{std::move(*store)};
+    if (auto marked = storage::mark_service(**in, wish.service); !marked)
+      return tl::unexpected<failure>{std::move(marked.error())};
+    return any_store{std::move(*store), storage::newest_snapshot_time(**in)};
   };
 }
 

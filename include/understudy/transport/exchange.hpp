@@ -22,6 +22,8 @@
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/name_book.hpp>
 #include <understudy/protocol/switchboard.hpp>
+#include <understudy/security/credentials.hpp>
+#include <understudy/security/tls_context.hpp>
 #include <understudy/transport/errands.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
@@ -56,6 +58,7 @@ struct exchange_parts {
   log_sink log = {};
   std::function<void(const bytes&)> store_records = {}; ///< these two: see `network_wish`
   std::vector<member_place> voters = {};
+  std::optional<security::credentials> certificates = {}; ///< the status reports their dates
 };
 
 /// The state of the broker. All of it runs in the thread that has the sockets.
@@ -114,6 +117,10 @@ private:
     stage_ = std::move(to.stage);
     stage_->exits.enter();
     desks_ = std::move(to.desks);
+    if (parts_.certificates)
+      stage_->board.update([&](status_notes& notes) {
+        notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
+      });
     if (parts_.doorman)
       self_->add_doorman(std::exchange(parts_.doorman, nullptr));
     use([&](auto& board, outbox&) { board.begin(parts_.voters, now()); });

@@ -74,7 +74,8 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
       .knows_by_seed = wish.is_client,
       .log = wish.log,
       .store_records = std::move(wish.store_records),
-      .voters = std::move(wish.voters)});
+      .voters = std::move(wish.voters),
+      .certificates = o.certificates});
   const auto exchange = forget_type(system.middleman().spawn_broker(run_exchange, parts));
   return opened_network{.address
                         = wish.is_client ? std::string{} : protocol::to_address(places->advertise),

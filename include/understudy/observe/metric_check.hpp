@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Validates metrics, because Prometheus discards a whole scrape that has one malformed line.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/observe/metric.hpp>
+
+#include <algorithm>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace understudy {
+
+namespace detail::metric_check {
+
+[[nodiscard]] inline bool is_name(std::string_view text) {
+  const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  return !text.empty() && is_letter(text.front()) && std::ranges::all_of(text, [&](char c) {
+    return is_letter(c) || (c >= '0' && c <= '9') || c == '_';
+  });
+}
+
+/// Returns the first error in a metric; empty if the metric is valid.
+[[nodiscard]] inline std::string complaint(const metric& m) {
+  const auto labels = labels_of(m);
+  if (!is_name(without_labels(m.name)) || !std::ranges::all_of(labels, is_name)
+      || (!labels.empty() && !m.name.ends_with('}')))
+    return "must be named NAME or NAME{LABEL,...}, each a letter followed by letters, digits or _";
+  const bool is_histogram = m.kind == metric_kind::histogram;
+  for (const auto label : labels)
+    if (std::ranges::count(labels, label) > 1 || (is_histogram && label == "le"))
+      return "already has the label " + std::string{label};
+  std::set<std::vector<std::string>> seen;
+  for (const auto& sample : m.samples) {
+    if (sample.labels.size() != labels.size())
+      return "needs one value for each label, but a sample has "
+             + std::to_string(sample.labels.size());
+    if (std::holds_alternative<latency_histogram>(sample.value) != is_histogram)
+      return "is a " + std::string{to_string(m.kind)} + ", but has a sample of another kind";
+    if (!seen.insert(sample.labels).second)
+      return "has two samples with the same labels";
+  }
+  return {};
+}
+
+/// Returns all names that a metric uses in Prometheus's text.
+[[nodiscard]] inline std::vector<std::string> names_used_by(const metric& m) {
+  const std::string name{without_labels(m.name)};
+  if (m.kind == metric_kind::histogram)
+    return {name, name + "_bucket", name + "_sum", name + "_count"};
+  return {name};
+}
+
+} // namespace detail::metric_check
+
+/// Fails with `invalid_option` and the name of the first metric that is malformed or a duplicate.
+[[nodiscard]] inline expected<void> check_metrics(std::span<const metric> all) {
+  std::set<std::string> used;
+  for (const auto& m : all) {
+    const auto refuse = [&](const std::string& why) {
+      return fail(errc::invalid_option, "the metric '" + m.name + "' " + why);
+    };
+    if (const auto why = detail::metric_check::complaint(m); !why.empty())
+      return refuse(why);
+    for (const auto& name : detail::metric_check::names_used_by(m))
+      if (!used.insert(name).second)
+        return refuse("needs another name, because " + name + " is already in use");
+  }
+  return {};
+}
+
+} // namespace understudy

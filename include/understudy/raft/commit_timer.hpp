@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/latency_histogram.hpp>
+#include <understudy/core/time.hpp>
+
+#include <cstdint>
+#include <deque>
+
+namespace understudy {
+
+/// Measures how long a leader takes to commit each batch of proposals. It stores only uncommitted
+/// batches, so `uncommitted_bytes_max` limits its size.
+class commit_timer {
+public:
+  /// Starts to measure a batch of `entries` that ends at `last`.
+  void appended(log_index last, std::uint64_t entries, instant now) {
+    if (entries > 0)
+      open_.push_back({last, entries, now});
+  }
+
+  /// Counts each entry of the batches that are completely committed.
+  void committed(log_index through, instant now, latency_histogram& into) {
+    for (; !open_.empty() && open_.front().last <= through; open_.pop_front())
+      into.add(now - open_.front().appended_at, open_.front().entries);
+  }
+
+private:
+  struct batch {
+    log_index last;
+    std::uint64_t entries;
+    instant appended_at;
+  };
+
+  std::deque<batch> open_;
+};
+
+} // namespace understudy

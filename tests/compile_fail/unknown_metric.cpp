@@ -1,0 +1,7 @@
+// expect: unknown metric
+//
+// A misspelt name of a metric.
+
+#include <understudy/actors/metric_table.hpp>
+
+const auto row = understudy::node_metric("understudy_votres");
