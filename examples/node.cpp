@@ -269,7 +269,7 @@ private:
         = [](std::uint64_t number) { return number ? std::to_string(number) : std::string{}; };
     log_.line(
         level_of(what.what), to_string(what.what),
-        {{"who", text(what.who.value)},
+        {{"who", what.who_name},
          {"index", text(what.index.value)},
          {"error", std::string{what.code == understudy::errc::none ? "" : to_string(what.code)}},
          {"detail", what.detail}});
@@ -277,9 +277,7 @@ private:
       fate_->evicted = true;
     if (what.code == understudy::errc::directory_outdated)
       fate_->outdated = true;
-    if (what.what == node_event::kind::left
-        && (what.detail == "left" || what.detail.starts_with("last member")
-            || what.detail.starts_with("keeps its seat")))
+    if (what.outcome && what.outcome != understudy::leave_outcome::timed_out)
       fate_->left = true;
     if (what.what == node_event::kind::evicted || manager_.is_there())
       wake_.notify();

@@ -32,8 +32,8 @@ using node = understudy::node<tally>;
 /// Reports new leaders. Any actor with a handler for `node_event` can receive events.
 caf::behavior herald(caf::event_based_actor*) {
   return {[](const understudy::node_event& e) {
-    if (e.what == understudy::node_event::kind::role_changed && e.detail.starts_with("leader"))
-      std::cout << "another node leads\n";
+    if (e.what == understudy::node_event::kind::role_changed && e.role == understudy::role::leader)
+      std::cout << e.leader_name << " leads\n";
   }};
 }
 

@@ -261,8 +261,8 @@ private:
       options.core.campaign_step = std::chrono::milliseconds{50}; // a vote waits for the disk
     }
     options.on_event = [won = won_from_outside_](const understudy::node_event& e) {
-      if (e.what == understudy::node_event::kind::role_changed
-          && e.detail == "leader without a vote")
+      if (e.what == understudy::node_event::kind::role_changed && e.role == understudy::role::leader
+          && !e.votes)
         ++*won;
     };
     // Evictions after a crash are part of the demo, so they are not logged.

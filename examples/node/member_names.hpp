@@ -6,6 +6,7 @@
 
 #include <understudy/actors/status.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/nearest_name.hpp>
 
 #include <nlohmann/json.hpp>
@@ -14,11 +15,8 @@
 #include "error_answer.hpp"
 #include "http_message.hpp"
 
-#include <algorithm>
 #include <cctype>
-#include <cstddef>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace node_program {
@@ -58,31 +56,30 @@ member_called(const std::string& text, const understudy::node_status& now) {
   return {{"id", std::to_string(who.value)}, {"name", m ? m->name : std::string{}}};
 }
 
-/// Returns `text` with known ids replaced by names: `member 17 votes` becomes `a votes`.
-[[nodiscard]] inline std::string with_names(std::string_view text,
-                                            const understudy::node_status& now) {
-  const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0; };
-  const std::string_view label = "member ";
-  std::string result;
-  while (!text.empty()) {
-    const auto from = static_cast<std::size_t>(std::ranges::find_if(text, is_digit) - text.begin());
-    const auto to = static_cast<std::size_t>(
-        std::find_if_not(text.begin() + static_cast<std::ptrdiff_t>(from), text.end(), is_digit)
-        - text.begin());
-    const auto number = text.substr(from, to - from);
-    const auto m = std::ranges::find_if(
-        now.members, [&](const auto& one) { return std::to_string(one.id.value) == number; });
-    result += text.substr(0, from);
-    if (m == now.members.end() || m->name.empty()) {
-      result += number;
+/// Replaces each occurrence of `from` that is not part of a longer word, or in parentheses.
+inline void replace_word(std::string& text, const std::string& from, const std::string& to) {
+  const auto joins = [](char c) { return c == '(' || std::isalnum(static_cast<unsigned char>(c)); };
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at)) {
+    if ((at > 0 && joins(text[at - 1])) || joins(text[at + from.size()])) {
+      ++at;
     } else {
-      if (result.ends_with(label))
-        result.resize(result.size() - label.size());
-      result += m->name;
+      text.replace(at, from.size(), to);
+      at += to.size();
     }
-    text.remove_prefix(to);
   }
-  return result;
+}
+
+/// Returns `text` with bare names: `member a votes` becomes `a votes`. Also replaces known ids,
+/// which leaders of earlier releases send.
+[[nodiscard]] inline std::string with_names(std::string text, const understudy::node_status& now) {
+  for (const auto& m : now.members) {
+    if (m.name.empty())
+      continue;
+    if (const auto id = std::to_string(m.id.value); text.find(id) != std::string::npos)
+      replace_word(text, id, understudy::name_among(now.members, m.id));
+    replace_word(text, "member " + m.name, m.name);
+  }
+  return text;
 }
 
 } // namespace node_program

@@ -67,16 +67,20 @@ template <state_machine M> struct change {
   }
 };
 
-/// Fails with `undecodable` if this build does not know the change.
+/// Fails with `undecodable` or `version_not_in_use` if this build does not know the change.
 template <state_machine M>
 [[nodiscard]] expected<change<M>> decode_change(const applied_command& from) {
   change<M> to{.index = from.index, .stamp = from.stamp, .session = from.session};
-  const auto finish = [&](auto& reply) {
-    return wire::decode_into(from.reply.view(), "reply", reply).map([&] { return std::move(to); });
+  const auto finish = [&]<class Reply>(Reply& reply) {
+    return wire::decode_layered<Reply>(from.reply.view(), "reply").map([&](Reply&& read) {
+      reply = std::move(read);
+      return std::move(to);
+    });
   };
   if (from.cause == change_cause::command)
     return detail::dispatch<change<M>>(
-        typename M::commands{}, from.body.view(), "command", [&]<class C>(const C& what) {
+        typename M::commands{}, from.body.view(), "command", version_of<M>,
+        [&]<class C>(const C& what) {
           return finish(to.what.template emplace<applied<C>>(applied<C>{what}).reply);
         });
   if constexpr (has_deadlines<M>) {

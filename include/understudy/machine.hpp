@@ -54,8 +54,12 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/service_name.hpp>
+#include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/request.hpp>
+#include <understudy/wire/versioned.hpp>
 
+#include <algorithm>
 #include <array>
 #include <concepts>
 #include <cstddef>
@@ -187,7 +191,7 @@ template <class M> using commands_traits = list_traits<typename M::commands>;
 template <class M> using queries_traits = list_traits<typename queries_of<M>::type>;
 
 /// A tag takes one byte or two.
-inline constexpr std::size_t tags_max = 1 << 14;
+inline constexpr std::size_t tags_max = wire::versioned_tag;
 
 } // namespace detail
 
@@ -253,61 +257,50 @@ concept query_of = detail::queries_traits<M>::template count<Q> == 1;
 /// What goes into the log: the command's place in the list, and its bytes.
 template <state_machine M, command_of<M> C> [[nodiscard]] bytes encode_command(const C& what) {
   constexpr std::size_t tag = detail::commands_traits<M>::template place<C>;
-  return wire::encode(cereal::make_size_tag(tag), what);
+  return wire::encode_request(tag, what, version_of<M>);
 }
 
 /// What a query is on its way.
 template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const Q& what) {
   constexpr std::size_t tag = detail::queries_traits<M>::template place<Q>;
-  return wire::encode(cereal::make_size_tag(tag), what);
+  return wire::encode_request(tag, what, version_of<M>);
 }
 
 /// The reply to a command or query `R`.
 template <asked_and_answered R>
 [[nodiscard]] expected<typename R::reply> decode_reply(const bytes& encoded) {
-  return wire::decode<typename R::reply>(encoded.view(), "reply");
+  return wire::decode_layered<typename R::reply>(encoded.view(), "reply");
 }
 
 namespace detail {
 
-/// A tag, and what follows it.
-struct tagged {
-  std::size_t tag = 0;
-  std::span<const std::byte> body = {};
-};
-
-[[nodiscard]] inline std::optional<tagged> split_tag(std::span<const std::byte> encoded) {
-  const auto digit = [&](std::size_t i) { return std::to_integer<std::size_t>(encoded[i]); };
-  if (encoded.empty())
-    return std::nullopt;
-  if (digit(0) < 0x80)
-    return tagged{digit(0), encoded.subspan(1)};
-  if (encoded.size() < 2 || digit(1) == 0 || digit(1) >= 0x80)
-    return std::nullopt;
-  return tagged{(digit(0) & 0x7f) | digit(1) << 7, encoded.subspan(2)};
-}
-
 template <class Result, class R, class Use>
-[[nodiscard]] expected<Result> read_and_use(std::span<const std::byte> body, std::string_view what,
+[[nodiscard]] expected<Result> read_and_use(const wire::request_parts& parts, std::string_view what,
                                             Use& use) {
   R asked{};
-  if (auto read = wire::decode_into(body, what, asked); !read)
+  if (auto read = wire::decode_in(parts.version, parts.body, what, asked); !read)
     return tl::unexpected<failure>{std::move(read.error())};
   return use(std::as_const(asked));
 }
 
 /// Reads whichever of `Rs` is in `encoded`, and hands it to `use`, which gives the result.
+/// Refuses a request with fields that are newer than `version`.
 template <class Result, template <class...> class List, class... Rs, class Use>
 [[nodiscard]] expected<Result> dispatch(List<Rs...>, std::span<const std::byte> encoded,
-                                        std::string_view what, Use use) {
-  const auto parts = split_tag(encoded);
+                                        std::string_view what, std::uint32_t version, Use use) {
+  const auto parts = wire::split_request(encoded);
   if (!parts)
     return fail(errc::undecodable, std::string{what} + ": has no tag");
+  if (parts->version > version)
+    return fail(
+        errc::version_not_in_use,
+        "the " + std::string{what} + " sets fields of version " + std::to_string(parts->version)
+            + " of the state machine, but its receiver uses version " + std::to_string(version));
   static constexpr std::array<
-      expected<Result> (*)(std::span<const std::byte>, std::string_view, Use&), sizeof...(Rs)>
+      expected<Result> (*)(const wire::request_parts&, std::string_view, Use&), sizeof...(Rs)>
       readers{read_and_use<Result, Rs, Use>...};
   if (std::cmp_less(parts->tag, readers.size()))
-    return readers[parts->tag](parts->body, what, use);
+    return readers[parts->tag](*parts, what, use);
   return fail(errc::undecodable, std::string{what} + ": tag " + std::to_string(parts->tag)
                                      + ", and this version knows " + std::to_string(sizeof...(Rs)));
 }
@@ -337,17 +330,19 @@ template <state_machine M> using any_command = decltype(detail::one_of(typename 
 template <state_machine M>
 [[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
   return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
+                                          version_of<M>,
                                           [](const auto& what) { return any_command<M>{what}; });
 }
 
-/// The version of the machine that brought an encoded command; beyond all versions if this build
-/// knows no such command.
+/// Returns the version that an encoded command and its fields need. The result is beyond all
+/// versions if this build does not know the command.
 template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& encoded) {
   constexpr auto all = detail::commands_traits<M>::versions();
-  const auto parts = detail::split_tag(encoded.view());
+  const auto parts = wire::split_request(encoded.view());
   if (!parts)
     return 1; // and no command
-  return parts->tag < all.size() ? all[parts->tag] : std::numeric_limits<std::uint32_t>::max();
+  return parts->tag < all.size() ? std::max(all[parts->tag], parts->version)
+                                 : std::numeric_limits<std::uint32_t>::max();
 }
 
 /// Whether a command may be proposed as far as this build can tell: it can be read, and the
@@ -371,47 +366,50 @@ template <state_machine M> [[nodiscard]] expected<void> check_command(const byte
     return true;
   };
   const typename M::commands list{};
-  if (auto checked = detail::dispatch<bool>(list, encoded.view(), "command", check); !checked)
+  if (auto checked = detail::dispatch<bool>(list, encoded.view(), "command", version_of<M>, check);
+      !checked)
     return tl::unexpected<failure>{std::move(checked.error())};
   return {};
 }
 
 /// Returns the name of an encoded command's type, for people.
 template <state_machine M> [[nodiscard]] std::string command_name(const bytes& encoded) {
-  const auto parts = detail::split_tag(encoded.view());
+  const auto parts = wire::split_request(encoded.view());
   return detail::commands_traits<M>::name_at(parts ? parts->tag : detail::tags_max);
 }
 
 /// Applies an encoded command and returns its encoded reply, or `rejected` if the machine refuses
 /// it. Throws what the machine throws. A command that cannot be read leaves the machine as it is.
+/// Sessions store the reply, so it has only the fields of `version`, which the cluster uses.
 template <state_machine M>
-[[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded,
-                                            const applied_at& at) {
+[[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded, const applied_at& at,
+                                            std::uint32_t version = version_of<M>) {
   const auto apply = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode(detail::apply_to(machine, what, at));
+      return wire::encode_layered(detail::apply_to(machine, what, at), {version, version_of<M>});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }
   };
   const typename M::commands list{};
-  return detail::dispatch<bytes>(list, encoded.view(), "command", apply);
+  return detail::dispatch<bytes>(list, encoded.view(), "command", version, apply);
 }
 
 /// Answers an encoded query, or returns `rejected` if the machine refuses it. Throws what the
 /// machine throws.
 template <state_machine M>
 [[nodiscard]] expected<bytes> answer_query(const M& machine, const bytes& encoded,
-                                           const read_at& at = {}) {
+                                           const read_at& at = {},
+                                           std::uint32_t version = version_of<M>) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode(detail::ask_of(machine, what, at));
+      return wire::encode_layered(detail::ask_of(machine, what, at), {version, version_of<M>});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }
   };
   const typename detail::queries_of<M>::type list{};
-  return detail::dispatch<bytes>(list, encoded.view(), "query", answer);
+  return detail::dispatch<bytes>(list, encoded.view(), "query", version, answer);
 }
 
 } // namespace understudy

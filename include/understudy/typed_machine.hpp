@@ -53,7 +53,8 @@ template <class M> [[nodiscard]] constexpr interval time_step_of() {
 
 /// Calls `step(i)` for i = 0, 1, ... while `more(i)` is true. Returns the results as an encoded
 /// vector, which is empty if `step` returns `void`.
-template <class More, class Step> [[nodiscard]] bytes collect_results(More more, Step step) {
+template <class More, class Step>
+[[nodiscard]] bytes collect_results(wire::field_versions versions, More more, Step step) {
   using result = std::invoke_result_t<Step, std::size_t>;
   std::vector<value_or_empty<result>> all;
   for (std::size_t i = 0; more(i); ++i) {
@@ -62,7 +63,7 @@ template <class More, class Step> [[nodiscard]] bytes collect_results(More more,
     else
       all.push_back(step(i));
   }
-  return wire::encode(all);
+  return wire::encode_layered(all, versions);
 }
 
 } // namespace detail
@@ -100,15 +101,17 @@ public:
   [[nodiscard]] const machine_kind& kind() const override { return kind_of<M>(); }
 
   [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
-    return std::make_unique<typed_machine>(machine_);
+    auto twin = std::make_unique<typed_machine>(machine_);
+    twin->versions_ = versions_;
+    return twin;
   }
 
   [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at) override {
-    return apply_command(machine_, command, at);
+    return apply_command(machine_, command, at, versions_.used);
   }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
-    return answer_query(machine_, query, at);
+    return answer_query(machine_, query, at, versions_.used);
   }
 
   [[nodiscard]] std::optional<log_time> due() const override {
@@ -125,7 +128,8 @@ public:
         return next && *next <= at.stamp && done < expiries_per_entry;
       };
       if (more(0))
-        return detail::collect_results(more, [&](std::size_t) { return machine_.expire(at); });
+        return detail::collect_results(versions_, more,
+                                       [&](std::size_t) { return machine_.expire(at); });
     }
     return std::nullopt;
   }
@@ -135,24 +139,33 @@ public:
                [[maybe_unused]] const applied_at& at) override {
     if constexpr (follows_sessions<M>)
       return detail::collect_results(
-          [&](std::size_t i) { return i < ended.size(); },
+          versions_, [&](std::size_t i) { return i < ended.size(); },
           [&](std::size_t i) { return machine_.end_session(ended[i], at); });
     else
       return std::nullopt;
   }
 
-  void use_version([[maybe_unused]] std::uint32_t version) override {
+  void use_version(std::uint32_t version) override {
+    versions_.used = version;
     if constexpr (requires { machine_.use_version(version); })
       machine_.use_version(version);
   }
 
-  void save(wire::output_archive& to) const override { to(machine_); }
-  void load(wire::input_archive& from) override { from(machine_); }
+  void save(wire::output_archive& to) const override {
+    to.select(versions_);
+    to(machine_);
+  }
+  void load(wire::input_archive& from) override {
+    from.select(versions_);
+    from(machine_);
+  }
 
   [[nodiscard]] std::function<void(wire::output_archive&)> freeze() const override {
     if constexpr (freezable<M>) {
       using frozen = std::remove_cvref_t<decltype(machine_.freeze())>;
-      return [state = std::make_shared<const frozen>(machine_.freeze())](wire::output_archive& to) {
+      return [versions = versions_,
+              state = std::make_shared<const frozen>(machine_.freeze())](wire::output_archive& to) {
+        to.select(versions);
         to(*state);
       };
     } else {
@@ -162,6 +175,7 @@ public:
 
 private:
   M machine_;
+  wire::field_versions versions_{.used = 1, .known = version_of<M>};
 };
 
 template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port(M machine = {}) {

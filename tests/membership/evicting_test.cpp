@@ -370,7 +370,7 @@ TEST_CASE("an older start of the same name counts as gone as soon as it is silen
   b.run(200ms);
   CHECK(b.voters() == ids({1, 2, 4}));
   CHECK(b.line(1, decision::eviction)
-            .starts_with("member 3 is gone: c has rejoined as a new member"));
+            .starts_with("member c (3) is gone: c has rejoined as a new member"));
 }
 
 TEST_CASE("a durable member is gone when another one has its address: its directory is lost") {

@@ -23,6 +23,7 @@ TEST_CASE("each line is an event too, with its kind and its text") {
   CHECK(event.what == node_event::kind::decided);
   CHECK(event.who == member_id{3});
   CHECK(event.index == log_index{7});
+  CHECK(event.decision == decision::eviction);
   CHECK(event.detail == "eviction: member 3 is gone");
 }
 

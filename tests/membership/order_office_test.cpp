@@ -262,16 +262,16 @@ TEST_CASE("orders are written down, with what became of them") {
 }
 
 TEST_CASE("orders read like sentences") {
-  CHECK(describe(mark_member{{1}, standing::leaving}) == "mark as leaving member 1");
-  CHECK(describe(mark_member{{1}, standing::present}) == "mark as present member 1");
-  CHECK(describe(pin_member{{1}, false}) == "unpin member 1");
-  CHECK(describe(drop_member{{1}}) == "drop member 1");
-  CHECK(describe(set_rules{}) == "replace the settings");
-  CHECK(describe(transfer_leadership{{1}}) == "transfer leadership to member 1");
-  CHECK(describe(transfer_leadership{}) == "transfer leadership to any voter");
-  CHECK(describe(declare_versions{{1}, 1, 2})
+  CHECK(describe(mark_member{{1}, standing::leaving}, {}) == "mark as leaving member 1");
+  CHECK(describe(mark_member{{1}, standing::present}, {}) == "mark as present member 1");
+  CHECK(describe(pin_member{{1}, false}, {}) == "unpin member 1");
+  CHECK(describe(drop_member{{1}}, {}) == "drop member 1");
+  CHECK(describe(set_rules{}, {}) == "replace the settings");
+  CHECK(describe(transfer_leadership{{1}}, {}) == "transfer leadership to member 1");
+  CHECK(describe(transfer_leadership{}, {}) == "transfer leadership to any voter");
+  CHECK(describe(declare_versions{{1}, 1, 2}, {})
         == "record that member 1 knows version 2 of the state machine");
-  CHECK(describe(use_machine_version{2}) == "use version 2 of the state machine");
+  CHECK(describe(use_machine_version{2}, {}) == "use version 2 of the state machine");
 }
 
 } // namespace order_office_test

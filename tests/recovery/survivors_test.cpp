@@ -149,7 +149,7 @@ TEST_CASE("what is lost is said, as far as anybody can know") {
   heir.committed = {38};
   const auto text = text_of({heir, log_of(2, members, 2, 30)});
   CHECK(says(text, "member 1 has the newest data: its log ends with entry 40 of term 2."));
-  CHECK(says(text, "missing: member 3 (c), member 4, member 5."));
+  CHECK(says(text, "missing: member c, member 4, member 5."));
   CHECK(says(text, "Entries after 38 are kept, although they may be uncommitted."));
   CHECK_FALSE(says(text, "are lost."));
 }

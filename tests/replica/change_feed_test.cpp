@@ -66,7 +66,7 @@ TEST_CASE_FIXTURE(fixture,
   const auto whole = wire::as_query({}).body;
   ask(whole.part(0, 9));
   CHECK(result(0).error().code == errc::undecodable);
-  CHECK_FALSE(detail::split_tag(whole.view()));
+  CHECK_FALSE(wire::split_request(whole.view()));
 }
 
 TEST_CASE_FIXTURE(fixture, "a stopped state machine is reported after its last change") {

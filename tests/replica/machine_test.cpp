@@ -306,13 +306,13 @@ TEST_CASE("U4: a command tells which version brought it, and to an older build i
 TEST_CASE("every tag that a list can be long enough for is read as it was written") {
   for (std::size_t tag = 0; tag < detail::tags_max; ++tag) {
     const auto encoded = wire::encode(cereal::make_size_tag(tag), 'x');
-    const auto parts = detail::split_tag(encoded.view());
+    const auto parts = wire::split_request(encoded.view());
     REQUIRE(parts);
     REQUIRE(parts->tag == tag);
     REQUIRE(parts->body.size() == 1);
   }
   const auto beyond = wire::encode(cereal::make_size_tag(std::size_t{detail::tags_max}));
-  CHECK_FALSE(detail::split_tag(beyond.view()));
+  CHECK_FALSE(wire::split_request(beyond.view()));
 }
 
 TEST_CASE("a reply that is not one is refused") {

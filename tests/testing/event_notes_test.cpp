@@ -38,12 +38,12 @@ TEST_CASE("what kept a node out last is remembered") {
 TEST_CASE("a leader that sends a node away is told apart from all others") {
   event_notes notes;
   node_counters counters;
-  const auto sends_away = [&](kind what, const char* detail) {
-    return notes.note({1}, {.what = what, .who = {2}, .detail = detail}, counters);
+  const auto sends_away = [&](kind what, std::optional<decision> made) {
+    return notes.note({1}, {.what = what, .who = {2}, .decision = made}, counters);
   };
-  CHECK(sends_away(kind::decided, "eviction: n2 was silent"));
-  CHECK_FALSE(sends_away(kind::decided, "plan: settled"));
-  CHECK_FALSE(sends_away(kind::evicted, "eviction"));
+  CHECK(sends_away(kind::decided, decision::eviction));
+  CHECK_FALSE(sends_away(kind::decided, decision::plan));
+  CHECK_FALSE(sends_away(kind::evicted, std::nullopt));
   CHECK(counters.evictions == 1);
 }
 

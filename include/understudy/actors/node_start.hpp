@@ -14,6 +14,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
@@ -177,8 +178,8 @@ struct node_start {
   start.found = std::move(*begin);
   discard(*old);
   if (o.log)
-    o.log("understudy: node " + std::to_string(start.self.id.value) + ": member "
-          + std::to_string(old->from.node.value)
+    o.log(log_prefix(display_name(start.self.id, o.name)) + "member "
+          + display_name(old->from.node, o.name, true)
           + " has lost its place in the roster. This node reuses its log from " + old->path
           + " and enters cluster "
           + std::to_string(newest_configuration(start.found).content->cluster.value));

@@ -10,6 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/latency_histogram.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
@@ -124,12 +125,9 @@ struct node_status {
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`
 inline std::ostream& operator<<(std::ostream& out, const node_status& s) {
-  const auto name_of = [&](member_id id) {
-    const auto* m = s.member(id);
-    return m && !m->name.empty() ? m->name : std::to_string(id.value);
-  };
-  out << (s.name.empty() ? std::to_string(s.id.value) : s.name) << ' ' << s.role << ", rank "
-      << s.rank << " of " << s.members.size() << ", term " << s.term << ", leader "
+  const auto name_of = [&](member_id id) { return name_among(s.members, id); };
+  out << name_among(s.members, s.id, s.name) << ' ' << s.role << ", rank " << s.rank << " of "
+      << s.members.size() << ", term " << s.term << ", leader "
       << (s.leader ? name_of(s.leader) : "none") << ", log " << s.last << '/' << s.commit << '/'
       << s.applied << ", lag " << s.lag << ", voters";
   for (const auto v : s.voters)

@@ -19,6 +19,7 @@
 #include <understudy/membership/claimants.hpp>
 #include <understudy/membership/leave_step.hpp>
 #include <understudy/membership/plan_result.hpp>
+#include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
@@ -69,20 +70,6 @@ struct status_notes {
 };
 
 namespace detail {
-
-[[nodiscard]] inline role role_of(const core_view& core, member_id id, bool is_self) {
-  if (is_self ? core.leads : core.leader == id)
-    return role::leader;
-  if (is_self && core.campaigning)
-    return role::candidate;
-  if (core.newest.content && has_vote(*core.newest.content, id))
-    return role::follower;
-  if (!core.committed.content || !find(*core.committed.content, id))
-    return role::joining;
-  return seats(*core.committed.content).claim_of(id) == claim::temporary_listener
-             ? role::temporary_listener
-             : role::listener;
-}
 
 inline void add_members(node_status& s, const core_view& core) {
   const auto& roster = *core.committed.content;

@@ -13,6 +13,7 @@
 #include <understudy/actors/interface.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/core/routing.hpp>
+#include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>
 
 #include <algorithm>
@@ -55,7 +56,8 @@ inline constexpr std::size_t place_of_notice
 class supervisor final : public caf::event_based_actor {
 public:
   supervisor(caf::actor_config& config, std::shared_ptr<backstage> stage, node_hooks hooks)
-      : caf::event_based_actor(config), stage_{std::move(stage)}, hooks_{std::move(hooks)} {
+      : caf::event_based_actor(config), stage_{std::move(stage)}, hooks_{std::move(hooks)},
+        context_{stage_->self, stage_->board.read().name} {
     stage_->exits.enter();
     on_unexpected(*this, [] {});
   }
@@ -157,6 +159,7 @@ private:
   void announce(node_event what) {
     if (stage_->frozen)
       return;
+    context_.complete(what);
     if (is_warning(what.what)) // before the status shows it
       complain(what);
     if (what.what == node_event::kind::machine_failed)
@@ -175,7 +178,7 @@ private:
     if (!hooks_.log)
       return;
     std::ostringstream line;
-    line << "understudy: node " << stage_->self << ": " << what;
+    line << log_prefix(context_.node_name()) << what;
     hooks_.log(line.str());
   }
 
@@ -242,6 +245,7 @@ private:
 
   std::shared_ptr<backstage> stage_;
   node_hooks hooks_;
+  event_context context_;
   std::shared_ptr<const call_sheet> sheet_;
   std::map<caf::actor_id, std::vector<member_id>> peers_;
   std::vector<caf::actor> subscribers_;

@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// How a machine changes from one release to the next.
+/// Declares the version of a state machine and of its commands.
 ///
-/// While a cluster is updated node by node, old builds and new ones must make the same of the same
-/// log. So a build that brings new commands raises the machine's version, and says of each command
-/// since when there is one:
+/// During an update, old and new builds must derive the same state from the same log. So a build
+/// with new commands, fields (wire/added_in.hpp) or behavior raises the version:
 ///
 /// \code
 ///   static constexpr std::uint32_t machine_version = 2; // absent: 1
@@ -16,14 +15,10 @@
 ///   };
 /// \endcode
 ///
-/// The leader refuses such a command with `version_not_in_use` until
-/// `node::use_machine_version(2)` was ordered, which is refused as long as a member knows less.
-/// From then on no build that knows less is let in, and one that meets the new version stops
-/// applying. What a new build does in another way than the old one, and the form in which it writes
-/// snapshots, may change at that moment only. If the machine has a `use_version(2)`, that is called
-/// for it: at the same place in the log on every node, and before a snapshot is read that was
-/// written behind that place. A new cluster uses what its founder knows from the start. Queries
-/// have no version: a node that does not know one says `undecodable`.
+/// The leader refuses such a command with `version_not_in_use` until `use_machine_version(2)` is
+/// committed. At that entry every node calls the state machine's `use_version(2)`, if it has that
+/// function. A node also calls it before it reads a later snapshot. A new cluster starts with the
+/// version of its founder. docs/evolving.md describes a whole release.
 
 #include <cstdint>
 #include <type_traits>

@@ -3,18 +3,32 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/node_state.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace understudy {
 
-/// Something happened that an operator or an application may want to know.
+/// A member of the committed roster.
+struct event_member {
+  member_id id = {};
+  std::string name = {};
+  bool votes = false;
+
+  friend bool operator==(const event_member&, const event_member&) = default;
+};
+
+/// Reports a change in a node to the application.
+///
+/// The fields that end in `_name` hold a `display_name` (core/member_name.hpp).
 struct node_event {
   enum class kind : std::uint8_t {
     founded,            ///< this node founded the cluster
     entered,            ///< this node stands in the committed roster
-    role_changed,       ///< this node's role; `detail` names it
+    role_changed,       ///< this node began or ceased to lead or to campaign
     leader_changed,     ///< `who` leads now; none: nobody known
     roster_changed,     ///< the committed roster is another
     voters_changed,     ///< the committed voters are others
@@ -27,8 +41,8 @@ struct node_event {
     protocol_violation, ///< a peer sent what no correct peer sends
     decided,            ///< a decision about seats was made here; `detail` has reason and inputs
     evicted,            ///< this node was sent away; it takes part no more
-    leaving,            ///< this node is on its way out; `detail` names the step
-    left,               ///< this node has left, or given up leaving; `detail` says how
+    leaving,            ///< this node has reached `step` of its leave
+    left,               ///< this node has left, or given up leaving, with `outcome`
     reconciled,    ///< calls taken before a seat or a leader were settled; `detail` counts them
     storage_full,  ///< nothing more can be stored until there is room; nothing is lost
     storage_ready, ///< there is room again, and all that waited is stored
@@ -37,7 +51,21 @@ struct node_event {
   member_id who = {};
   log_index index = {};
   errc code = errc::none;
-  std::string detail = {};
+  std::string detail = {};   ///< human-readable: programs use the other fields
+  std::string who_name = {}; ///< empty without `who`
+
+  // The state of the node, in every event.
+  std::string node_name = {};
+  member_id leader = {};                  ///< none: no leader is known
+  std::string leader_name = {};           ///< empty without `leader`
+  std::vector<event_member> members = {}; ///< in join order
+  std::uint32_t copies = 0; ///< on a leader: number of nodes that store a write before its reply
+  enum role role = role::joining;
+  bool votes = false; ///< false also for a leader that has no seat yet
+
+  std::optional<enum decision> decision = {}; ///< set in `decided`
+  leave_step step = leave_step::none;         ///< set in `leaving`
+  std::optional<leave_outcome> outcome = {};  ///< set in `left`
 };
 
 } // namespace understudy

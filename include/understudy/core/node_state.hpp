@@ -15,6 +15,30 @@ enum class role : std::uint8_t {
   leader = 5,
 };
 
+/// The subject of a line in the journal.
+enum class decision : std::uint8_t {
+  plan = 0,          ///< the plan for the voters has changed
+  eviction = 1,      ///< a member is marked as evicted
+  drop = 2,          ///< a departed member is removed from the roster
+  passed_over = 3,   ///< a claimant did not catch up, so the next in line may claim the seat
+  hand_back = 4,     ///< leadership goes to a voter
+  instruction = 5,   ///< an operator or a leaving node sent an admin request
+  leave = 6,         ///< a step of this node's own leave
+  reinstatement = 7, ///< a marked voter gets its rank back
+  move = 8,          ///< a member has another address
+};
+
+/// The step that a leaving node has reached. A node that only stops skips `announce` and
+/// `drop_out`.
+enum class leave_step : std::uint8_t {
+  none = 0,      ///< the node stays
+  announce = 1,  ///< waiting for the `leaving` mark to commit
+  hand_over = 2, ///< passing on leadership, and the seat if the node leaves
+  drain = 3,     ///< waiting for the replies to open requests
+  drop_out = 4,  ///< waiting for the removal from the roster
+  ended = 5,
+};
+
 /// How a node left.
 enum class leave_outcome : std::uint8_t {
   left = 0,        ///< its seat is passed on, its calls are answered, the roster is without it

@@ -14,6 +14,7 @@
 /// having heard of it, and then nobody but a pull will tell. One that a change is about to vote out
 /// pulls at once: the leader may have nothing more to say to it than what ends the change.
 
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/listener/answer_size.hpp>
 #include <understudy/listener/counters.hpp>
@@ -162,8 +163,12 @@ private:
 
   /// The configuration to go by: the newest in the log, which may also be rolled back. A node that
   /// has just entered was shown the roster before its log holds it; until then the log is history.
+  [[nodiscard]] const placed_configuration& newest_roster() const {
+    return newest_.content && newest_.index >= roster_.index ? newest_ : roster_;
+  }
+
   void choose_members() {
-    const auto& use = newest_.content && newest_.index >= roster_.index ? newest_ : roster_;
+    const auto& use = newest_roster();
     if (!use.content || use.content == members_)
       return;
     members_ = use.content;
@@ -185,7 +190,10 @@ private:
       return out.wake(pick->not_before);
     if (pick->source != source_) {
       source_ = pick->source;
-      out.tell(node_event{.what = node_event::kind::source_changed, .who = source_});
+      const auto& roster = newest_roster().content;
+      out.tell(node_event{.what = node_event::kind::source_changed,
+                          .who = source_,
+                          .who_name = roster ? name_among(roster->members, source_) : ""});
     }
     ++counters_.asked;
     ++last_ask_;

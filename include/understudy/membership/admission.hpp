@@ -62,7 +62,9 @@ public:
       return refuse(newcomer.id, errc::removed,
                     "the cluster may have removed this node before: restart it to rejoin", view,
                     out);
-    if (auto good = detail::knows_enough(known, newcomer.id, newcomer.machine_version); !good)
+    if (auto good
+        = detail::knows_enough(known, newcomer.id, newcomer.machine_version, newcomer.name);
+        !good)
       return refuse(newcomer.id, good.error().code, std::move(good.error().detail), view, out);
     if (!view.leads)
       return refuse(newcomer.id, errc::not_leader, {}, view, out);

@@ -46,7 +46,7 @@ public:
       if (!why)
         continue;
       s.out.tell(change_roster{.what = drop_member{m.id}, .id = slot_.begin(s.tickets)});
-      return s.note(decision::drop, m.id, detail::label_of(m.id) + " " + *why);
+      return s.note(decision::drop, m.id, s.label(m.id) + " " + *why);
     }
   }
 

@@ -132,7 +132,7 @@ private:
       s.out.tell(change_roster{.what = mark_member{m.id, standing::evicted},
                                .id = slot_.begin(s.tickets),
                                .heir = found->heir});
-      s.note(decision::eviction, m.id, detail::label_of(m.id) + " " + found->why);
+      s.note(decision::eviction, m.id, s.label(m.id) + " " + found->why);
       return true;
     }
     return false;
@@ -214,7 +214,7 @@ private:
 
   /// Adds the successor to the reason. The leader itself is always ready as a successor.
   [[nodiscard]] static ground inherited(const std::string& why, member_id heir, const scene& s) {
-    return {why + ", and " + detail::label_of(heir) + " is ready to take its seat",
+    return {why + ", and " + s.label(heir) + " is ready to take its seat",
             heir == s.self ? member_id{} : heir};
   }
 

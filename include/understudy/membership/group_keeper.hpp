@@ -73,7 +73,7 @@ public:
   [[nodiscard]] expected<bool> safe_to_stop(member_id who, const core_view& view,
                                             const signs_of_life& signs, instant now) const {
     if (!find(*view.newest.content, who))
-      return fail(errc::removed, detail::label_of(who) + " is not in the roster");
+      return fail(errc::removed, label_of(*view.newest.content, who) + " is not in the roster");
     return is_safe_to_stop(giver_.supposed_input(view, signs, now), who);
   }
 

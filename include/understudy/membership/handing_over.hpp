@@ -56,7 +56,7 @@ public:
       next_ = s.now + options_->seat_retry;
       s.out.tell(transfer_leadership{to});
       if (std::exchange(told_, to) != to)
-        s.note(decision::hand_back, to, "leadership goes to " + detail::label_of(to) + ": " + why);
+        s.note(decision::hand_back, to, "leadership goes to " + s.label(to) + ": " + why);
     }
     s.out.wake(next_);
   }

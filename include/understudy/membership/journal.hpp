@@ -24,7 +24,8 @@ public:
     out.tell(node_event{.what = node_event::kind::decided,
                         .who = line.who,
                         .index = line.base,
-                        .detail = std::string{to_string(line.what)} + ": " + line.text});
+                        .detail = std::string{to_string(line.what)} + ": " + line.text,
+                        .decision = line.what});
     if (lines_.size() == lines_max)
       lines_.pop_front();
     lines_.push_back(std::move(line));

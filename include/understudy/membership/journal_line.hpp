@@ -2,27 +2,14 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/node_state.hpp>
 #include <understudy/core/time.hpp>
 
-#include <cstdint>
 #include <ostream>
 #include <string>
 #include <string_view>
 
 namespace understudy {
-
-/// What kind of decision a line of the journal is about.
-enum class decision : std::uint8_t {
-  plan = 0,          ///< plan() came to another result
-  eviction = 1,      ///< a member is marked evicted
-  drop = 2,          ///< a member that has gone is taken from the roster
-  passed_over = 3,   ///< a claimant did not catch up: the next in line may ask
-  hand_back = 4,     ///< leadership goes to a voter
-  instruction = 5,   ///< an operator, or a node on its way out, asked for something
-  leave = 6,         ///< a step of this node's own leave
-  reinstatement = 7, ///< a marked voter gets its rank back
-  move = 8,          ///< a member has another address
-};
 
 [[nodiscard]] constexpr std::string_view to_string(decision what) {
   switch (what) {

@@ -137,7 +137,8 @@ private:
   void show(leave_step next, scene& s) {
     step_ = next;
     const std::string name{to_string(next)};
-    s.out.tell(node_event{.what = node_event::kind::leaving, .who = s.self, .detail = name});
+    s.out.tell(
+        node_event{.what = node_event::kind::leaving, .who = s.self, .detail = name, .step = next});
     s.note(decision::leave, s.self, name);
     if (next == leave_step::drain)
       s.out.tell(drain_calls{});
@@ -155,8 +156,8 @@ private:
     if (!end_.detail.empty())
       text += ": " + end_.detail;
     s.note(decision::leave, s.self, text);
-    s.out.tell(
-        node_event{.what = node_event::kind::left, .who = s.self, .detail = std::move(text)});
+    s.out.tell(node_event{
+        .what = node_event::kind::left, .who = s.self, .detail = std::move(text), .outcome = how});
     s.out.tell(end_);
   }
 

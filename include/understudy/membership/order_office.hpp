@@ -30,20 +30,20 @@
 namespace understudy {
 
 /// Returns a human-readable description of an admin request.
-[[nodiscard]] inline std::string describe(const order& what) {
+[[nodiscard]] inline std::string describe(const order& what, const configuration& now) {
   if (const auto* m = std::get_if<mark_member>(&what))
     return (m->status == standing::evicted   ? "evict "
             : m->status == standing::leaving ? "mark as leaving "
                                              : "mark as present ")
-           + detail::label_of(m->who);
+           + label_of(now, m->who);
   if (const auto* p = std::get_if<pin_member>(&what))
-    return (p->pinned ? "pin " : "unpin ") + detail::label_of(p->who);
+    return (p->pinned ? "pin " : "unpin ") + label_of(now, p->who);
   if (const auto* d = std::get_if<drop_member>(&what))
-    return "drop " + detail::label_of(d->who);
+    return "drop " + label_of(now, d->who);
   if (const auto* t = std::get_if<transfer_leadership>(&what))
-    return "transfer leadership to " + (t->to ? detail::label_of(t->to) : "any voter");
+    return "transfer leadership to " + (t->to ? label_of(now, t->to) : "any voter");
   if (const auto* v = std::get_if<declare_versions>(&what))
-    return "record that " + detail::label_of(v->who) + " knows version "
+    return "record that " + label_of(now, v->who) + " knows version "
            + std::to_string(v->machine_version) + " of the state machine";
   if (const auto* v = std::get_if<use_machine_version>(&what))
     return "use version " + std::to_string(v->version) + " of the state machine";
@@ -69,15 +69,15 @@ namespace understudy {
 [[nodiscard]] inline expected<void> judge(const order& what, member_id from, member_id self,
                                           const configuration& now) {
   if (!find(now, from))
-    return fail(errc::removed, detail::label_of(from)
-                                   + " is not in the roster: use another node for admin requests");
+    return fail(errc::removed,
+                label_of(now, from) + " is not in the roster: use another node for admin requests");
   if (const auto* t = std::get_if<transfer_leadership>(&what)) {
     const auto line = detail::sitting(now);
     if (t->to == self || detail::is_among(line, t->to))
       return {};
     if (t->to)
       return fail(errc::invalid_option,
-                  detail::label_of(t->to) + " cannot lead: choose a voter without a mark or pin");
+                  label_of(now, t->to) + " cannot lead: choose a voter without a mark or pin");
     if (std::ranges::all_of(line, [&](member_id id) { return id == self; }))
       return fail(errc::invalid_option, "no other voter can take over leadership");
     return {};
@@ -85,18 +85,18 @@ namespace understudy {
   if (const auto* m = std::get_if<mark_member>(&what);
       m && m->status == standing::evicted && m->who == from)
     return fail(errc::invalid_option,
-                detail::label_of(from) + " cannot evict itself: let it leave instead");
+                label_of(now, from) + " cannot evict itself: let it leave instead");
   if (const auto* v = std::get_if<declare_versions>(&what); v && v->who != from)
-    return fail(errc::invalid_option, "only " + detail::label_of(v->who)
-                                          + " can declare the versions that its build knows");
+    return fail(errc::invalid_option,
+                "only " + label_of(now, v->who) + " can declare the versions that its build knows");
   if (const auto* d = std::get_if<drop_member>(&what)) {
     const auto* who = find(now, d->who);
     if (who && d->who != from && who->status != standing::evicted)
-      return fail(errc::invalid_option, "only " + detail::label_of(d->who)
-                                            + " can drop itself, because it is not evicted");
+      return fail(errc::invalid_option,
+                  "only " + label_of(now, d->who) + " can drop itself, because it is not evicted");
     if (who && who->status == standing::present)
       return fail(errc::invalid_option,
-                  detail::label_of(d->who)
+                  label_of(now, d->who)
                       + " is neither leaving nor evicted, so it stays in the roster");
   }
   const auto next = apply(now, *roster_change_of(what), {});
@@ -148,7 +148,7 @@ public:
       return send(
           {from, id, fail(errc::overloaded, "too many admin requests are open: try again later")},
           s);
-    s.note(decision::instruction, from, detail::label_of(from) + " requests: " + describe(what));
+    s.note(decision::instruction, from, s.label(from) + " requests: " + describe(what, s.roster()));
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
       return answer(from, id, tl::unexpected{good.error()}, s);
     if (const auto* t = std::get_if<transfer_leadership>(&what))
@@ -199,11 +199,11 @@ public:
       const auto over = one;
       open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(i));
       if (over.until)
-        answer(over.from, over.id,
-               fail(errc::timed_out,
-                    (over.to ? detail::label_of(over.to) + " did not take" : "no voter took")
-                        + " over leadership in time"),
-               s);
+        answer(
+            over.from, over.id,
+            fail(errc::timed_out, (over.to ? s.label(over.to) + " did not take" : "no voter took")
+                                      + " over leadership in time"),
+            s);
       else
         answer(over.from, over.id, over.at, s);
     }
@@ -302,7 +302,7 @@ private:
   void answer(member_id to, ticket id, expected<log_index> outcome, scene& s) {
     if (!outcome)
       s.note(decision::instruction, to,
-             "request of " + detail::label_of(to) + " refused: " + outcome.error().detail);
+             "request of " + s.label(to) + " refused: " + outcome.error().detail);
     if (done_.size() == orders_max)
       done_.pop_front();
     done_.push_back({to, id, std::move(outcome)});

@@ -146,13 +146,14 @@ private:
     }
     if (s.now < one.deadline)
       return false;
-    finish(one,
-           one.sent_to() ? fail(
-               errc::outcome_unknown,
-               describe(one.what)
-                   + ": no reply in time. It may have taken effect. You can safely repeat it")
-                         : fail(errc::no_leader, describe(one.what) + ": no leader was available"),
-           s);
+    finish(
+        one,
+        one.sent_to()
+            ? fail(errc::outcome_unknown,
+                   describe(one.what, s.roster())
+                       + ": no reply in time. It may have taken effect. You can safely repeat it")
+            : fail(errc::no_leader, describe(one.what, s.roster()) + ": no leader was available"),
+        s);
     return true;
   }
 

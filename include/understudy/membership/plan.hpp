@@ -18,6 +18,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/membership/claimants.hpp>
 #include <understudy/membership/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
@@ -211,7 +212,7 @@ private:
         return;
       text += "; " + std::string{what};
       for (auto id : ids)
-        text += " " + std::to_string(id.value);
+        text += " " + name_among(now_.members, id);
     };
     std::vector<member_id> passed;
     for (const auto& o : input_.outlooks)

@@ -118,7 +118,7 @@ private:
     s.out.tell(
         change_roster{.what = reinstate_member{id}, .id = slot_.begin(s.tickets), .heir = ready});
     s.note(decision::reinstatement, id,
-           detail::label_of(id) + " replies again, and is now the last in line");
+           s.label(id) + " replies again, and is now the last in line");
   }
 
   std::shared_ptr<const monitor_options> options_;

@@ -56,7 +56,7 @@ public:
       return;
     const auto& [who, way] = *moves_.begin();
     s.out.tell(change_roster{.what = move_member{who, way.to}, .id = slot_.begin(s.tickets)});
-    s.note(decision::move, who, detail::label_of(who) + " has moved to " + way.to);
+    s.note(decision::move, who, s.label(who) + " has moved to " + way.to);
   }
 
 private:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/membership/journal.hpp>
@@ -28,6 +29,14 @@ struct scene {
     return view.leads && view.term_committed && view.newest.index == view.committed.index
            && !view.newest.content->joint();
   }
+
+  /// Returns the newest configuration. It is empty until the node has received one.
+  [[nodiscard]] const configuration& roster() const {
+    static const configuration none{};
+    return view.newest.content ? *view.newest.content : none;
+  }
+
+  [[nodiscard]] std::string label(member_id id) const { return label_of(roster(), id); }
 
   void note(decision what, member_id who, std::string text) {
     notes.note({now, view.term, view.newest.index, what, who, std::move(text)}, out);

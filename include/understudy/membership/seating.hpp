@@ -107,7 +107,7 @@ public:
       return;
     auto next = plan(input_of(s));
     if (next != last_)
-      s.note(decision::plan, {}, text_of(next));
+      s.note(decision::plan, {}, text_of(next, s.roster()));
     last_ = std::move(next);
     if (last_->reason != plan_reason::change)
       return;
@@ -171,7 +171,7 @@ private:
       }
       if (passed(c.id) && !std::exchange(c.noted, true))
         s.note(decision::passed_over, c.id,
-               detail::label_of(c.id) + " has not caught up for " + in_ms(s.now - c.since)
+               s.label(c.id) + " has not caught up for " + in_ms(s.now - c.since)
                    + ", so the next in line may take the seat");
     }
     const auto& known = *s.view.committed.content;
@@ -216,10 +216,10 @@ private:
     return now - since >= options_->leave_limit;
   }
 
-  [[nodiscard]] static std::string text_of(const plan_result& result) {
+  [[nodiscard]] static std::string text_of(const plan_result& result, const configuration& in) {
     std::string text{to_string(result.reason)};
     for (auto id : result.voters)
-      text += " " + std::to_string(id.value);
+      text += " " + name_among(in.members, id);
     return text + (result.detail.empty() ? "" : ": ") + result.detail;
   }
 

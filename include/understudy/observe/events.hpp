@@ -5,6 +5,7 @@
 /// A node's events as text, and which of them an operator should see.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/observe/stderr_lines.hpp>
 
@@ -68,11 +69,11 @@ inline std::ostream& operator<<(std::ostream& out, node_event::kind what) {
   return out << to_string(what);
 }
 
-/// `leader_changed 17 at 4: ...`, without what is not set.
+/// `leader_changed alpha at 4: ...`, without what is not set.
 inline std::ostream& operator<<(std::ostream& out, const node_event& e) {
   out << e.what;
   if (e.who)
-    out << ' ' << e.who;
+    out << ' ' << display_name(e.who, e.who_name);
   if (e.index != log_index{})
     out << " at " << e.index;
   if (e.code != errc::none)
@@ -86,6 +87,11 @@ inline std::ostream& operator<<(std::ostream& out, const node_event& e) {
   return what == settings_differ || what == machine_failed || what == enter_failed
          || what == node_stopped || what == protocol_violation || what == evicted
          || what == storage_full;
+}
+
+/// Returns the beginning of a node's log lines.
+[[nodiscard]] inline std::string log_prefix(const std::string& node_name) {
+  return "understudy: node " + node_name + ": ";
 }
 
 /// Takes a node's warnings, a line each, without a line end.

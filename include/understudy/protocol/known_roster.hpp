@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame_kind.hpp>
 #include <understudy/protocol/hello.hpp>
@@ -45,6 +46,13 @@ public:
   [[nodiscard]] const known_member* find(member_id who) const {
     const auto found = members_.find(who);
     return found == members_.end() ? nullptr : &found->second;
+  }
+
+  /// Returns the `display_name` of a peer that has introduced itself.
+  [[nodiscard]] std::string name_of(const hello& peer) const {
+    const auto is_namesake
+        = [&](const auto& m) { return m.first != peer.id && m.second.name == peer.name; };
+    return display_name(peer.id, peer.name, std::ranges::any_of(members_, is_namesake));
   }
 
   /// Returns true if `who` is a member, or if the roster is not known yet.

@@ -5,6 +5,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/channel.hpp>
 #include <understudy/protocol/endpoint.hpp>
+#include <understudy/protocol/known_roster.hpp>
 #include <understudy/protocol/peer_register.hpp>
 #include <understudy/protocol/start_report.hpp>
 
@@ -38,9 +39,9 @@ struct line {
 }
 
 /// Returns a human-readable name of the peer.
-[[nodiscard]] inline std::string describe(const line& l) {
-  if (l.peer)
-    return "member " + std::to_string(l.peer.value);
+[[nodiscard]] inline std::string describe(const line& l, const known_roster& roster) {
+  if (l.peer || l.starts)
+    return "member " + roster.name_of(l.end.theirs());
   return l.dialed ? host_and_port(*l.dialed) : "an unidentified peer";
 }
 

@@ -134,9 +134,9 @@ public:
   }
 
   /// Counts and logs why a connection has failed.
-  void complain(switchboard_outbox& out, const line& l, const failure& why) {
+  void complain(switchboard_outbox& out, const std::string& peer, const failure& why) {
     ++counters.faulty;
-    complain(out, describe(l) + ": " + std::string{to_string(why.code)} + ": " + why.detail);
+    complain(out, peer + ": " + std::string{to_string(why.code)} + ": " + why.detail);
   }
 
   [[nodiscard]] std::size_t size() const { return lines_.size(); }

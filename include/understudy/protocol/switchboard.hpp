@@ -307,7 +307,7 @@ private:
     auto* l = lines_.find(id);
     if (!l)
       return;
-    lines_.complain(out, *l, why);
+    lines_.complain(out, describe(*l, roster_), why);
     l->end.refuse(why);
     close(id, *l, now, out);
   }
@@ -345,7 +345,7 @@ private:
     } else if (why.code != errc::stopped) {
       if (why.code == errc::service_mismatch && l.dialed && !l.dialed->who)
         out.refused.emplace_back(*l.dialed, why);
-      lines_.complain(out, l, why);
+      lines_.complain(out, describe(l, roster_), why);
     }
     close(id, l, now, out);
   }

@@ -2,10 +2,12 @@
 #pragma once
 
 /// \file
-/// Tells the siblings and the application what the raft core's state has become.
+/// Publishes Raft core state changes to the node's other components and the application.
 
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <string>
@@ -26,10 +28,14 @@ public:
            || view.unfit != last_.unfit || view.founding != last_.founding;
   }
 
-  void announce(core_view view, outbox& out) {
+  /// Takes the roster that admitted this node. It supplies names until the log has caught up.
+  void learn(placed_configuration roster) { admitted_by_ = std::move(roster); }
+
+  void announce(member_id self, core_view view, outbox& out) {
     const auto event = [&](node_event::kind what, member_id who, std::string detail = {}) {
-      out.tell(
-          node_event{.what = what, .who = who, .index = view.commit, .detail = std::move(detail)});
+      node_event e{.what = what, .who = who, .index = view.commit, .detail = std::move(detail)};
+      add_state(self, view, e);
+      out.tell(std::move(e));
     };
     if (view.leader != last_.leader)
       event(node_event::kind::leader_changed, view.leader);
@@ -44,6 +50,27 @@ public:
   }
 
 private:
+  void add_state(member_id self, const core_view& view, node_event& e) const {
+    e.who_name = name_of(e.who, view);
+    e.leader = view.leader;
+    e.leader_name = name_of(view.leader, view);
+    e.copies = view.leads ? view.copies : 0;
+    e.role = role_of(view, self, true);
+    e.votes = view.newest.content && has_vote(*view.newest.content, self);
+    if (const auto& roster = view.committed.content)
+      for (const auto& m : roster->members)
+        e.members.push_back({m.id, m.name, has_vote(*roster, m.id)});
+  }
+
+  [[nodiscard]] std::string name_of(member_id id, const core_view& view) const {
+    if (!id)
+      return {};
+    for (const auto* roster : {&view.newest, &view.committed, &admitted_by_})
+      if (roster->content && find(*roster->content, id))
+        return name_among(roster->content->members, id);
+    return display_name(id, {});
+  }
+
   /// A listener that won the election leads without a vote until it is seated (S5).
   static std::string role_in(const core_view& view) {
     if (!view.leads)
@@ -63,6 +90,7 @@ private:
   }
 
   core_view last_;
+  placed_configuration admitted_by_;
 };
 
 } // namespace understudy

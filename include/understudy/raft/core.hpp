@@ -156,7 +156,10 @@ public:
     take_role(now, out);
   }
 
-  void on(entered_cluster& m, instant, outbox&) { state_.entered = m.entered; }
+  void on(entered_cluster& m, instant, outbox&) {
+    state_.entered = m.entered;
+    announcer_.learn(m.roster);
+  }
   void on(lead_alone& m, instant now, outbox& out) { roles_.allow(m, state_, now, out); }
   void on(track_members& m, instant now, outbox&) {
     if (auto* leader = roles_.as<leading>())
@@ -362,7 +365,7 @@ private:
     view.newest = state_.newest();
     if (leader)
       view.peers = leader->report(state_, now);
-    announcer_.announce(std::move(view), out);
+    announcer_.announce(state_.self, std::move(view), out);
   }
 
   /// Returns the part of the view that costs little, which is enough to detect news.

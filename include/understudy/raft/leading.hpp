@@ -105,7 +105,7 @@ public:
       return refuse({errc::busy, "too few of the old or the new voters reply"});
     for (const auto id : next->voters)
       if (id != state.self && !has_vote(*base.content, id) && !is_ready(id, state, now))
-        return refuse({errc::busy, detail::label_of(id) + " is not ready to vote"});
+        return refuse({errc::busy, label_of(*next, id) + " is not ready to vote"});
     const auto at = state.log.last().index.next();
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at});

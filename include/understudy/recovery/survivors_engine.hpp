@@ -4,6 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/raft/quorum.hpp>
 #include <understudy/recovery/survivors.hpp>
 #include <understudy/roster/roster.hpp>
@@ -19,9 +20,9 @@ namespace understudy {
 
 namespace detail {
 
-[[nodiscard]] inline std::string name_in(const configuration& all, member_id id) {
-  const auto* who = find(all, id);
-  return label_of(id) + (who && !who->name.empty() ? " (" + who->name + ")" : "");
+/// Names a survivor whose data has a roster.
+[[nodiscard]] inline std::string survivor_label(const remains& one) {
+  return label_of(*one.members().content, one.node);
 }
 
 [[nodiscard]] inline std::vector<std::string> losses_of(std::span<const remains> survivors,
@@ -31,9 +32,9 @@ namespace detail {
   const auto& members = *heir.members().content;
   std::string missing;
   for (const auto id : so_far.missing)
-    missing += (missing.empty() ? "" : ", ") + name_in(members, id);
+    missing += (missing.empty() ? "" : ", ") + label_of(members, id);
   std::vector<std::string> lines;
-  lines.push_back(name_in(members, heir.node) + " has the newest data: its log ends with entry "
+  lines.push_back(label_of(members, heir.node) + " has the newest data: its log ends with entry "
                   + std::to_string(last.index.value) + " of term " + std::to_string(last.term.value)
                   + ".");
   lines.push_back("Of " + std::to_string(members.voters.size()) + " voters, these are missing: "
@@ -78,8 +79,8 @@ UNDERSTUDY_SEAM expected<inheritance> inherit(std::span<const remains> survivors
     here.insert(one.node);
     if (cluster && of != cluster)
       return fail(errc::cluster_mismatch,
-                  detail::label_of(survivors[found.from].node) + " belongs to cluster "
-                      + std::to_string(cluster.value) + ", but " + detail::label_of(one.node)
+                  detail::survivor_label(survivors[found.from]) + " belongs to cluster "
+                      + std::to_string(cluster.value) + ", but " + detail::survivor_label(one)
                       + " to cluster " + std::to_string(of.value)
                       + "; recover one cluster at a time");
     if (!cluster || one.last() > survivors[found.from].last())
@@ -91,7 +92,7 @@ UNDERSTUDY_SEAM expected<inheritance> inherit(std::span<const remains> survivors
   for (const auto& one : survivors)
     if (detail::could_lead(one, survivors))
       return fail(errc::quorum_intact, "the remaining voters can elect "
-                                           + detail::label_of(one.node)
+                                           + detail::survivor_label(one)
                                            + "; start them instead of recovering the cluster");
   const auto in_force = survivors[found.from].members().content;
   for (const auto* half : {&in_force->voters, &in_force->outgoing})

@@ -19,6 +19,7 @@
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/session_table.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/replica/unused_fields.hpp>
 #include <understudy/replica/waiting_queries.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -328,8 +329,12 @@ private:
   expected<void> use_version(std::uint32_t version) {
     if (version > knows_)
       return unknown_version(version);
-    if (std::exchange(version_, version) == version)
+    const auto before = std::exchange(version_, version);
+    if (before == version)
       return {};
+    if (at_.index != log_index{}) // a new cluster keeps the initial state with all its fields
+      if (const auto why = thrown_by([&] { reset_unused_fields(machine_, *blank_, before); }))
+        return fail(errc::machine_stopped, "the snapshot for a new version threw: " + *why);
     return tell_version(*machine_, version);
   }
 

@@ -10,6 +10,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/roster/settings.hpp>
 
@@ -67,10 +68,6 @@ inline constexpr std::size_t member_text_limit = 255;
 
 namespace detail {
 
-[[nodiscard]] inline std::string label_of(member_id id) {
-  return "member " + std::to_string(id.value);
-}
-
 /// Returns how often `half` contains `id`.
 [[nodiscard]] inline auto times_in(const std::vector<member_id>& half, member_id id) {
   return std::ranges::count(half, id);
@@ -91,14 +88,17 @@ namespace detail {
 }
 
 /// Returns an error if a build that knows `version` is too old for the state machine in use.
+/// `name` is needed for a node that is not in the roster.
 [[nodiscard]] inline expected<void> knows_enough(const configuration& in, member_id who,
-                                                 std::uint32_t version) {
+                                                 std::uint32_t version,
+                                                 const std::string& name = {}) {
   if (version >= in.machine_version)
     return {};
   return fail(errc::version_unsupported,
               "the cluster uses version " + std::to_string(in.machine_version)
-                  + " of the state machine, but " + label_of(who) + " knows it only up to version "
-                  + std::to_string(version) + ": update the node");
+                  + " of the state machine, but " + label_of(in, who, name)
+                  + " knows it only up to version " + std::to_string(version)
+                  + ": update the node");
 }
 
 [[nodiscard]] inline expected<configuration> changed(configuration next, const enter_member& what,
@@ -107,15 +107,15 @@ namespace detail {
   if (const auto* present = find(next, newcomer.id)) {
     if (present->start != newcomer.start)
       return fail(errc::duplicate_id,
-                  "another incarnation of " + label_of(newcomer.id) + " is in the roster");
+                  "another incarnation of " + label_of(next, newcomer.id) + " is in the roster");
     return next; // a retry (B12)
   }
   if (auto good = acceptable_member(newcomer); !good)
     return tl::unexpected{good.error()};
   if (may_have_departed(next, newcomer.id, what.since))
-    return fail(errc::removed,
-                label_of(newcomer.id) + " may have left before: restart it to rejoin (M12)");
-  if (auto good = knows_enough(next, newcomer.id, newcomer.machine_version); !good)
+    return fail(errc::removed, label_of(next, newcomer.id, newcomer.name)
+                                   + " may have left before: restart it to rejoin (M12)");
+  if (auto good = knows_enough(next, newcomer.id, newcomer.machine_version, newcomer.name); !good)
     return tl::unexpected{good.error()};
   if (next.members.size() >= members_limit)
     return fail(errc::overloaded,
@@ -132,7 +132,7 @@ namespace detail {
 [[nodiscard]] inline expected<member*> subject(configuration& next, member_id id) {
   const auto found = std::ranges::find(next.members, id, &member::id);
   if (found == next.members.end())
-    return fail(errc::removed, label_of(id) + " is not in the roster");
+    return fail(errc::removed, label_of(next, id) + " is not in the roster");
   return &*found;
 }
 
@@ -142,7 +142,8 @@ namespace detail {
   if (!who)
     return tl::unexpected{who.error()};
   if (what.status < (*who)->status)
-    return fail(errc::invalid_option, "the mark of " + label_of(what.who) + " cannot be removed");
+    return fail(errc::invalid_option,
+                "the mark of " + label_of(next, what.who) + " cannot be removed");
   (*who)->status = what.status;
   (*who)->pinned = (*who)->pinned || what.by_operator;
   return next;
@@ -159,8 +160,8 @@ namespace detail {
     return fail(errc::busy, "a change of the voters is in progress");
   // Other members may already have reported to it that its place is gone, and that must stay true.
   if (!has_vote(next, what.who))
-    return fail(errc::removed,
-                label_of(what.who) + " is marked and has lost its vote: restart it to rejoin");
+    return fail(errc::removed, label_of(next, what.who)
+                                   + " is marked and has lost its vote: restart it to rejoin");
   if (auto good = knows_enough(next, what.who, found->machine_version); !good)
     return tl::unexpected{good.error()};
   found->status = standing::present;
@@ -194,7 +195,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   if (auto who = subject(next, what.who); !who)
     return tl::unexpected{who.error()};
   if (has_vote(next, what.who))
-    return fail(errc::invalid_option, label_of(what.who) + " still votes and cannot be dropped");
+    return fail(errc::invalid_option,
+                label_of(next, what.who) + " still votes and cannot be dropped");
   std::erase_if(next.members, [&](const member& m) { return m.id == what.who; });
   remember_departure(next, what.who, at);
   return next;
@@ -242,7 +244,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                           + std::to_string(what.version));
   if (const auto* who = first_without(next, what.version))
     return fail(errc::version_unsupported,
-                label_of(who->id) + " knows the state machine only up to version "
+                label_of(next, who->id) + " knows the state machine only up to version "
                     + std::to_string(who->machine_version) + ", not " + std::to_string(what.version)
                     + ": update the node first");
   next.machine_version = what.version;
@@ -291,9 +293,9 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
     return next;
   for (auto id : voters) {
     if (!find(base, id))
-      return fail(errc::invalid_option, detail::label_of(id) + " is not in the roster");
+      return fail(errc::invalid_option, label_of(base, id) + " is not in the roster");
     if (detail::times_in(voters, id) > 1)
-      return fail(errc::invalid_option, detail::label_of(id) + " is named twice");
+      return fail(errc::invalid_option, label_of(base, id) + " is named twice");
   }
   UNDERSTUDY_ASSERT(false, "each voter is in the roster and named once");
   return next;
@@ -325,18 +327,18 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
     if (!m.id)
       found.push_back("a member has no id");
     if (std::ranges::count(in.members, m.id, &member::id) > 1)
-      found.push_back(detail::label_of(m.id) + " is in the roster twice");
+      found.push_back(label_of(in, m.id) + " is in the roster twice");
   }
   for (const auto& gone : in.departed)
     if (find(in, gone.who))
-      found.push_back(detail::label_of(gone.who)
+      found.push_back(label_of(in, gone.who)
                       + " is in the roster, but is also recorded as departed");
   if (in.departed.size() > departed_limit)
     found.push_back("more than " + std::to_string(departed_limit) + " departures are recorded");
   if (in.members.size() > members_limit)
     found.push_back("the roster has more than " + std::to_string(members_limit) + " members");
   if (const auto* who = first_without(in, in.machine_version))
-    found.push_back(detail::label_of(who->id) + " does not know version "
+    found.push_back(label_of(in, who->id) + " does not know version "
                     + std::to_string(in.machine_version)
                     + " of the state machine, which is in use");
   if (in.machine_version == 0)
@@ -350,7 +352,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
       if (!find(in, id))
         found.push_back("voter " + std::to_string(id.value) + " is not in the roster");
       if (detail::times_in(*half, id) > 1)
-        found.push_back("voter " + std::to_string(id.value) + " is named twice");
+        found.push_back("voter " + name_among(in.members, id) + " is named twice");
     }
   }
   return found;

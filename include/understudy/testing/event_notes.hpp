@@ -35,7 +35,7 @@ public:
     default:
       break;
     }
-    return e.what == node_event::kind::decided && e.detail.starts_with("eviction");
+    return e.decision == decision::eviction;
   }
 
   /// Another process, if any, begins with another source.

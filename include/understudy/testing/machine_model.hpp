@@ -178,7 +178,7 @@ template <state_machine M> struct machine_model {
   }
   /// The answer to a command or query `R`.
   template <asked_and_answered R> [[nodiscard]] static reply answer(const typename R::reply& what) {
-    return wire::encode(what);
+    return wire::encode_layered(what);
   }
 };
 

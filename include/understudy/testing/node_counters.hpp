@@ -43,8 +43,8 @@ struct node_counters {
     disks_full += e.what == kind::storage_full ? 1 : 0;
     sent_away += e.what == kind::evicted ? 1 : 0;
     reconciled += e.what == kind::reconciled ? 1 : 0;
-    evictions += e.what == kind::decided && e.detail.starts_with("eviction") ? 1 : 0;
-    hand_backs += e.what == kind::decided && e.detail.starts_with("hand_back") ? 1 : 0;
+    evictions += e.decision == decision::eviction ? 1 : 0;
+    hand_backs += e.decision == decision::hand_back ? 1 : 0;
   }
 
   void count(leave_outcome how) {

@@ -5,6 +5,7 @@
 /// A cluster on which a script is played, and all that the script has given a name.
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/testing/membership_rules.hpp>
 #include <understudy/testing/network.hpp>
 #include <understudy/testing/rest.hpp>
@@ -101,9 +102,10 @@ public:
   /// A text in which nodes are called by their names instead of their numbers.
   [[nodiscard]] std::string with_names(std::string text) const {
     for (const auto& [name, id] : names_) {
-      const auto number = std::to_string(id.value);
-      for (auto at = text.find(number); at != std::string::npos; at = text.find(number))
-        text.replace(at, number.size(), name);
+      const auto plain = name.substr(0, name.rfind('.')); // the second start of `a` is `a.2`
+      for (const auto& form : {display_name(id, plain, true), display_name(id, {})})
+        for (auto at = text.find(form); at != std::string::npos; at = text.find(form))
+          text.replace(at, form.size(), name);
     }
     return text;
   }

@@ -16,8 +16,10 @@
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/observe/events.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/name_book.hpp>
@@ -277,9 +279,11 @@ private:
       sockets_.change(a.to, a.on ? socket_change::read : socket_change::halt);
     for (const auto id : out.close)
       sockets_.change(id, socket_change::close);
-    for (const auto& text : out.complaints)
+    for (const auto& text : out.complaints) {
+      const auto own = stage_->board.read();
       post_log(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr, parts_.log,
-               "understudy: node " + std::to_string(stage_->self.value) + ": " + text);
+               log_prefix(name_among(own.members, own.id, own.name)) + text);
+    }
     if (out.disowned && sheet_)
       post(origin_of(*self_), sheet_->supervisor, node_control{node_disowned{*out.disowned}});
     set_alarm(out.wake_at);

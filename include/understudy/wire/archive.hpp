@@ -23,6 +23,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <limits>
 #include <memory>
 #include <span>
 #include <string>
@@ -43,7 +44,61 @@ struct malformed : cereal::Exception {
 template <class T>
 concept number = std::is_arithmetic_v<T> && !std::same_as<T, long double>;
 
+/// Selects the fields that `added_in` marks, by the version of the state machine. Default: all.
+struct field_versions {
+  std::uint32_t used = std::numeric_limits<std::uint32_t>::max();  ///< newest version in the data
+  std::uint32_t known = std::numeric_limits<std::uint32_t>::max(); ///< the build's newest version
+
+  /// Returns true if the data has the fields of `version`. Throws if the build lacks that version,
+  /// because such fields would never be stored.
+  [[nodiscard]] bool includes(std::uint32_t version) const {
+    if (version > known)
+      throw malformed{"a field is added_in<" + std::to_string(version)
+                      + ">, but machine_version is " + std::to_string(known) + ": raise it"};
+    return version <= used;
+  }
+};
+
 namespace detail {
+
+/// Holds a separate archive for the added fields of each version.
+template <class Archive> class layers {
+public:
+  /// Returns null if the data lacks the fields of `version`.
+  virtual Archive* archive_for(std::uint32_t version) = 0;
+
+protected:
+  ~layers() = default;
+};
+
+/// The part of both archives that decides where added fields go.
+template <class Archive> class field_selector {
+public:
+  /// Keeps the fields up to `versions.used` in this archive. Later fields go to `later`, if given.
+  void select(field_versions versions, layers<Archive>* later = nullptr) {
+    versions_ = versions;
+    later_ = later;
+  }
+
+  /// Returns the archive for the fields of `version`, or null to skip them.
+  [[nodiscard]] Archive* archive_for(std::uint32_t version) {
+    if (versions_.includes(version))
+      return static_cast<Archive*>(this);
+    skipped_ = true;
+    return later_ ? later_->archive_for(version) : nullptr;
+  }
+
+  /// Returns true if a value had fields that are not in this archive.
+  [[nodiscard]] bool skipped_fields() const { return skipped_; }
+
+protected:
+  ~field_selector() = default;
+
+private:
+  field_versions versions_;
+  layers<Archive>* later_ = nullptr;
+  bool skipped_ = false;
+};
 
 /// Counts how deep the value at hand lies; both archives have one.
 class depth_gauge {
@@ -83,8 +138,8 @@ template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::d
 ///
 /// A short value is put together on the stack and copied once, into an allocation of its exact
 /// size; a long one grows in an allocation that is handed out as it is.
-class output_archive
-    : public cereal::OutputArchive<output_archive, cereal::AllowEmptyClassElision> {
+class output_archive : public cereal::OutputArchive<output_archive, cereal::AllowEmptyClassElision>,
+                       public detail::field_selector<output_archive> {
 public:
   output_archive() : OutputArchive{this} {}
   output_archive(const output_archive&) = delete;
@@ -148,7 +203,8 @@ private:
 };
 
 /// Reads values back. Throws `malformed` instead of reading past the end.
-class input_archive : public cereal::InputArchive<input_archive, cereal::AllowEmptyClassElision> {
+class input_archive : public cereal::InputArchive<input_archive, cereal::AllowEmptyClassElision>,
+                      public detail::field_selector<input_archive> {
 public:
   explicit input_archive(std::span<const std::byte> from) : InputArchive{this}, left_{from} {}
   input_archive(const input_archive&) = delete;

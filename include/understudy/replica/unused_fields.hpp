@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the replicas agree on added fields before a new version of the state machine uses them.
+///
+/// A new build may change an `added_in` field while the cluster still uses the old version. The
+/// value then depends on when the node was updated, and on the snapshot that it started from.
+
+#include <understudy/core/machine_port.hpp>
+#include <understudy/wire/archive.hpp>
+
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+namespace understudy {
+
+/// Gives all fields that are newer than `in_use` their initial values, by reading a snapshot of
+/// `machine` into a copy of `blank`. Throws what the state machine throws.
+inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const machine_port& blank,
+                                std::uint32_t in_use) {
+  wire::output_archive to;
+  machine->save(to);
+  if (!to.skipped_fields())
+    return;
+  const auto image = to.take();
+  wire::input_archive from{image.view()};
+  auto fresh = blank.copy();
+  if (in_use > 1)
+    fresh->use_version(in_use);
+  fresh->load(from);
+  machine = std::move(fresh);
+}
+
+} // namespace understudy

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks that a build of a state machine can run beside its earlier releases.
+///
+/// \code
+///   check_compatibility<inventory>("tests/releases", restock{.sku = "nut", .by = 3});
+/// \endcode
+///
+/// The directory has one file for each `machine_version`. A file records the layouts of all types.
+/// For each sample it records the request, the reply and the snapshot after it. With that version
+/// in use, this build must read those bytes and write the same bytes. See docs/evolving.md.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/replica/thrown_by.hpp>
+#include <understudy/testing/layout.hpp>
+#include <understudy/testing/release_file.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <typeinfo>
+#include <vector>
+
+namespace understudy::testing {
+
+/// The result of a successful `check_compatibility`.
+struct compatibility {
+  std::vector<std::uint32_t> versions = {}; ///< of the files that were compared, ascending
+  bool wrote = false; ///< the file of this build's version is new, or has new lines
+};
+
+namespace releases {
+
+struct sample {
+  std::string type = {}; ///< such as `command restock` or `query in_stock`
+  bytes request = {};
+};
+
+/// A build of a state machine, without its type.
+struct build {
+  std::unique_ptr<machine_port> blank;
+  std::function<release_lines(std::uint32_t version)> layouts;
+  std::vector<sample> samples;
+};
+
+[[nodiscard]] UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
+                                                            const build& current);
+
+/// Returns the name of a type without its namespaces and enclosing classes.
+[[nodiscard]] UNDERSTUDY_SEAM std::string short_name(const std::type_info& type);
+
+template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
+  if constexpr (command_of<R, M>)
+    return {"command " + short_name(typeid(R)), encode_command<M>(what)};
+  else
+    return {"query " + short_name(typeid(R)), encode_query<M>(what)};
+}
+
+/// Adds a line for each command or query that exists in `versions.used`.
+template <template <class...> class List, class... Rs>
+void add_layouts(List<Rs...>, const std::string& kind, wire::field_versions versions,
+                 release_lines& to) {
+  const layout_archive layout{versions};
+  std::size_t place = 0;
+  [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
+    ++place;
+    if (since_of<R> <= versions.used)
+      to.push_back({kind + " " + std::to_string(place),
+                    short_name(typeid(R)) + " " + layout.describe(request) + " -> "
+                        + layout.describe(typename R::reply{})});
+  };
+  (add(Rs{}), ...);
+}
+
+template <class M> [[nodiscard]] release_lines layouts_of(const M& first, std::uint32_t version) {
+  const wire::field_versions versions{version, version_of<M>};
+  typed_machine<M> machine{first};
+  if (version > 1)
+    machine.use_version(version);
+  release_lines lines{{"service", single_spaced(service_name_of<M>())},
+                      {"state", layout_archive{versions}.describe(machine.get())}};
+  add_layouts(typename M::commands{}, "command", versions, lines);
+  add_layouts(typename understudy::detail::queries_of<M>::type{}, "query", versions, lines);
+  return lines;
+}
+
+/// A command or a query of `M`.
+template <class R, class M>
+concept request_of = command_of<R, M> || query_of<R, M>;
+
+} // namespace releases
+
+/// Compares this build with the files in `directory`. If all agree, writes the file of this build's
+/// version, or adds new queries and samples to it.
+///
+/// `first` is the state machine with which nodes start. `samples` are commands and queries, which
+/// run in their order. A sample is identified by its type and its rank among the samples of that
+/// type, so add new samples at the end.
+///
+/// Fails with `version_unsupported` and one line for each difference. Other codes report a file
+/// that cannot be read or written, or an exception of the state machine.
+template <state_machine M, releases::request_of<M>... Samples>
+[[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
+                                                          const M& first,
+                                                          const Samples&... samples) {
+  expected<compatibility> result;
+  const auto layouts = [&](std::uint32_t version) { return releases::layouts_of(first, version); };
+  const auto thrown = thrown_by([&] {
+    const std::vector<releases::sample> encoded{releases::sample_of<M>(samples)...};
+    result = releases::check(directory, {make_port(first), layouts, encoded});
+  });
+  if (thrown)
+    return fail(errc::machine_stopped, "the state machine threw: " + *thrown);
+  return result;
+}
+
+/// Calls `check_compatibility` with a default-constructed state machine.
+template <state_machine M, releases::request_of<M>... Samples>
+[[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
+                                                          const Samples&... samples) {
+  return check_compatibility(directory, M{}, samples...);
+}
+
+} // namespace understudy::testing
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/testing/compatibility_engine.hpp>
+#endif
