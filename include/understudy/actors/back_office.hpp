@@ -7,7 +7,9 @@
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/membership/monitor.hpp>
+#include <understudy/parts/part_ticket.hpp>
 
+#include <concepts>
 #include <map>
 #include <memory>
 #include <utility>
@@ -18,8 +20,9 @@ namespace understudy {
 
 /// The shell around a node's membership monitor, which takes orders from outside of any actor too.
 /// When the node has left it has the supervisor stop it.
-class back_office : public basic_shell<back_office, monitor> {
-  using super = basic_shell<back_office, understudy::monitor>; // CAF's actors have a `monitor` too
+template <std::derived_from<monitor> Monitor>
+class back_office : public basic_shell<back_office<Monitor>, Monitor> {
+  using super = basic_shell<back_office<Monitor>, Monitor>;
   friend typename super::work;
 
 public:
@@ -57,15 +60,14 @@ private:
   }
 
   void show(look_from_outside& wish) {
-    this->template use<understudy::monitor>(
-        [&](understudy::monitor& it, instant, outbox&) { wish.look(it); });
+    this->template use<Monitor>([&](Monitor& it, instant, outbox&) { wish.look(it); });
   }
 
   bool take(sibling_message& notice) {
     if (auto* carried_out = std::get_if<order_done>(&notice)) {
       if (auto waiting = orders_.extract(carried_out->id))
         waiting.mapped()->answer(std::move(carried_out->result));
-      return true;
+      return !is_part_ticket(carried_out->id);
     }
     const auto* ended = std::get_if<leave_ended>(&notice);
     if (!ended)

@@ -169,13 +169,12 @@ template <class Handle> [[nodiscard]] any_actor forget_type(const Handle& handle
 
 namespace detail {
 
-template <class... Ts> caf::mailbox_element_ptr envelope(any_actor sender, Ts&&... what) {
+template <class... Ts>
+caf::mailbox_element_ptr envelope(caf::message_id id, any_actor sender, Ts&&... what) {
 #if UNDERSTUDY_CAF_1
-  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(),
-                                   std::forward<Ts>(what)...);
+  return caf::make_mailbox_element(std::move(sender), id, std::forward<Ts>(what)...);
 #else
-  return caf::make_mailbox_element(std::move(sender), caf::make_message_id(), {},
-                                   std::forward<Ts>(what)...);
+  return caf::make_mailbox_element(std::move(sender), id, {}, std::forward<Ts>(what)...);
 #endif
 }
 
@@ -207,7 +206,7 @@ template <class Self> [[nodiscard]] origin origin_of(Self& self) {
 /// Sends a one-way message. Sending to nobody does nothing.
 template <class... Ts> void post(const origin& from, const any_actor& to, Ts&&... what) {
   if (to)
-    to->enqueue(detail::envelope(from.sender, std::forward<Ts>(what)...), from.context);
+    to->enqueue(detail::envelope({}, from.sender, std::forward<Ts>(what)...), from.context);
 }
 
 /// Sends a one-way message from outside of any actor.
@@ -224,6 +223,13 @@ template <class Self, class Handle, class Timeout, class... Ts>
 #else
   return self->request(to, limit, std::forward<Ts>(what)...);
 #endif
+}
+
+/// Replies to a request with an error, before any actor has received the request.
+inline void refuse_request(const caf::mailbox_element& request, caf::error why) {
+  if (request.sender)
+    request.sender->enqueue(detail::envelope(request.mid.response_id(), nullptr, std::move(why)),
+                            nullptr);
 }
 
 /// Returns true if messages wait for `self`, which calls this in a handler.
@@ -244,7 +250,7 @@ template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers..
 /// of a broker open when that has ended, and a message in it by the broker would keep it for ever.
 template <class Self, class... Ts> void post_to_self_at(Self& self, instant when, Ts&&... what) {
   self.clock().schedule_message(when, any_actor{self.ctrl()},
-                                detail::envelope(nullptr, std::forward<Ts>(what)...));
+                                detail::envelope({}, nullptr, std::forward<Ts>(what)...));
 }
 
 // -- life and death -------------------------------------------------------------------------------

@@ -12,6 +12,7 @@
 #include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <future>
 #include <memory>
@@ -52,6 +53,14 @@ public:
   template <class... Components> void enlist(const any_actor& actor) {
     sheet_->actors.push_back(actor);
     (subscribe_to(actor, typename Components::notices{}), ...);
+  }
+
+  /// Adds an actor that takes `notices`.
+  void enlist(const any_actor& actor, const notice_set& notices) {
+    sheet_->actors.push_back(actor);
+    for (std::size_t i = 0; i < notices.size(); ++i)
+      if (notices[i])
+        sheet_->notices[i].push_back(actor);
   }
 
   /// Adds the actor with the node's connections.

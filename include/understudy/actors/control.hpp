@@ -43,7 +43,7 @@ struct connect_siblings {
   std::shared_ptr<const call_sheet> sheet;
 };
 
-/// To each actor of a node, when all know each other: wake up.
+/// To each actor of a node, when all know each other: wake up. A part's `nudge` repeats it.
 struct begin_work {};
 
 /// An actor to itself: all that was waiting when this was sent is done.

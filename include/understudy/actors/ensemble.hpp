@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -25,9 +24,6 @@
 #include <vector>
 
 namespace understudy {
-
-/// For each kind of notice a bit, at its place in `sibling_message`.
-using notice_set = std::bitset<std::variant_size_v<sibling_message>>;
 
 /// One or several components, driven as one.
 template <component... Components> class ensemble {

@@ -13,6 +13,7 @@
 #include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/parts/part_ticket.hpp>
 
 #include <cstddef>
 #include <memory>
@@ -148,7 +149,7 @@ private:
     if (std::holds_alternative<calls_drained>(notice))
       set_futures(); // before `leave()` can complete
     auto* answer = std::get_if<local_answer>(&notice);
-    if (!answer)
+    if (!answer || is_part_ticket(answer->id))
       return false;
     auto slot = waiting_.take(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))

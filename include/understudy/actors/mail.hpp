@@ -25,4 +25,7 @@ struct from_sibling {
   sibling_message what = {};
 };
 
+/// Lets an actor count the messages that it has read (actors/bounded_mailbox.hpp).
+struct mailbox_mark {};
+
 } // namespace understudy

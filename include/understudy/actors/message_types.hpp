@@ -18,4 +18,5 @@ inline constexpr std::uint16_t own_message_ids = public_message_ids + 100;
 } // namespace understudy::detail
 
 UNDERSTUDY_MESSAGES_FROM(understudy, ::understudy::detail::own_message_ids, understudy::from_peer,
-                         understudy::from_sibling, understudy::node_control)
+                         understudy::from_sibling, understudy::node_control,
+                         understudy::mailbox_mark)

@@ -3,6 +3,7 @@
 
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/network_opener.hpp>
+#include <understudy/actors/node_parts.hpp>
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/node_event.hpp>
@@ -67,6 +68,9 @@ struct node_options {
   std::function<void(const node_event&)> on_event = {};
   log_sink log = log_to_stderr;  ///< takes warnings; may be empty
   std::uint64_t random_seed = 0; ///< for ids and jitter; 0: from the operating system
+
+  /// Components and actors of the application that run inside the node: see docs/parts.md.
+  node_parts parts = {};
 };
 
 } // namespace understudy

@@ -22,6 +22,7 @@
 #include <understudy/core/starts.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/parts/part_checks.hpp>
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
@@ -68,6 +69,7 @@ namespace understudy::detail {
   add("", complaints(o.puller));
   add("forwarder: ", complaints(o.forwarder));
   add("", complaints(monitor_options_of(o, self, returning)));
+  add("parts: ", complaints(o.parts.all()));
   if (!o.directory.empty() && o.store)
     add("", {"directory and store are both set: use only one of them"});
   if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))

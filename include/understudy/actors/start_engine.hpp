@@ -10,6 +10,7 @@
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/network.hpp>
 #include <understudy/actors/node_start.hpp>
+#include <understudy/actors/part_spawner.hpp>
 #include <understudy/actors/scribe.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/actors/start.hpp>
@@ -20,11 +21,13 @@
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/listener/puller.hpp>
 #include <understudy/membership/monitor.hpp>
+#include <understudy/parts/part_checks.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/log_writer.hpp>
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <utility>
@@ -38,6 +41,54 @@ namespace detail {
 template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor actor) {
   all.enlist<Components...>(actor);
   return actor;
+}
+
+/// Starts the actors that talk to other nodes, and the application's parts.
+[[nodiscard]] inline member_desks start_desks(caf::actor_system& system, cast& all,
+                                              const std::shared_ptr<backstage>& stage,
+                                              const node_options& options, node_start& start,
+                                              const workplaces& places, random_source& random,
+                                              machine_interface machine) {
+  const auto id = start.self.id;
+  const auto membership = monitor_options_of(options, start.self, start.returning);
+  const auto& parts = options.parts.all();
+  const auto start_of = [&](const node_part& own) {
+    return part_start{system,
+                      all,
+                      stage,
+                      own,
+                      {start.self, random.next(), options.puller, membership, options.forwarder}};
+  };
+  const auto start_desk = [&]<class Actor, class C>(type_list<Actor>, part_place place,
+                                                    bool calls_application, C built_in,
+                                                    auto... more) {
+    if (const auto* own = part_at(parts, place))
+      return join<C>(all,
+                     options.parts.spawner().spawn(start_of(*own), std::move(built_in), more...));
+    return join<C>(all, spawn_actor<Actor>(system, places.desk(calls_application), stage,
+                                           std::move(built_in), more...));
+  };
+
+  member_desks desks;
+  desks[0]
+      = join<raft_core>(all, spawn_actor<core_office>(system, places.core(), stage,
+                                                      raft_core{id, options.core, random.next(),
+                                                                std::exchange(start.found, {})}));
+  desks[1] = start_desk(type_list<shell<puller>>{}, part_place::puller,
+                        options.puller.distance != nullptr,
+                        puller{id, options.puller, random.next() >> 1});
+  desks[2] = start_desk(type_list<back_office<monitor>>{}, part_place::monitor,
+                        options.monitor.admission != nullptr,
+                        monitor{membership, random_source{random.next()}});
+  desks[3] = start_desk(type_list<front_door<forwarder>>{}, part_place::forwarder,
+                        machine.kind->calls_check,
+                        forwarder{id, options.forwarder, random_source{random.next()},
+                                  start.returning ? node_life::resumed : node_life::first},
+                        machine);
+  for (std::size_t i = 0; i < parts.size(); ++i)
+    if (parts[i].place == part_place::added)
+      options.parts.spawner().add(start_of(parts[i]), i);
+  return desks;
 }
 
 /// Starts the actors of a node that keep its data: the machine's, and those with a disk.
@@ -90,25 +141,8 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
 
   stage->calls.allow(options.forwarder.calls.calls_max);
   const workplaces places{options.placement, start->network.loop};
-  member_desks desks;
-  desks[0] = detail::join<raft_core>(
-      all, spawn_actor<core_office>(
-               system, places.core(), stage,
-               raft_core{self.id, options.core, random.next(), std::exchange(start->found, {})}));
-  desks[1] = detail::join<puller>(
-      all, spawn_actor<shell<puller>>(system, places.desk(options.puller.distance != nullptr),
-                                      stage, puller{self.id, options.puller, random.next() >> 1}));
-  desks[2] = detail::join<monitor>(
-      all,
-      spawn_actor<back_office>(system, places.desk(options.monitor.admission != nullptr), stage,
-                               monitor{detail::monitor_options_of(options, self, start->returning),
-                                       random_source{random.next()}}));
-  desks[3] = detail::join<forwarder>(
-      all, spawn_actor<front_door<forwarder>>(
-               system, places.desk(kind.calls_check), stage,
-               forwarder{self.id, options.forwarder, random_source{random.next()},
-                         start->returning ? node_life::resumed : node_life::first},
-               machine_interface{&kind, what.handlers}));
+  const auto desks = detail::start_desks(system, all, stage, options, *start, places, random,
+                                         {&kind, what.handlers});
   const auto keeper
       = detail::start_keepers(system, all, stage, options, *start, places, std::move(what));
 

@@ -14,6 +14,7 @@
 /// | replica | its own | calls `apply`, `query` and `on_applied` |
 /// | supervisor | CAF's | calls `on_event` and `log` |
 /// | log writer, snapshot writer | one each | wait for the disk |
+/// | parts, each with its built-in component | one each | may block |
 ///
 /// Some options make the puller, the monitor or the forwarder call a function of the application.
 /// Then this actor runs in CAF's threads.

@@ -43,6 +43,16 @@ public:
       wake_at = when;
   }
 
+  /// Adds the content of `other` after its own.
+  void append(outbox&& other) {
+    for (auto& one : other.letters)
+      letters.push_back(std::move(one));
+    for (auto& one : other.notices)
+      notices.push_back(std::move(one));
+    if (other.wake_at)
+      wake(*other.wake_at);
+  }
+
   [[nodiscard]] bool empty() const { return letters.empty() && notices.empty() && !wake_at; }
 
   void clear() {

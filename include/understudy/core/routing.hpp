@@ -12,12 +12,16 @@
 #include <understudy/core/outbox.hpp>
 
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <type_traits>
 #include <variant>
 
 namespace understudy {
+
+/// For each kind of notice a bit, at its place in `sibling_message`.
+using notice_set = std::bitset<std::variant_size_v<sibling_message>>;
 
 namespace detail {
 

@@ -12,16 +12,22 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/routing.hpp>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace understudy::testing {
+
+/// A component that chooses its notices at run time, and receives copies of them.
+template <class C>
+concept overhearing = requires(const C& c) { c.overheard(); };
 
 /// A node of the given components, in the order in which they are settled.
 ///
@@ -37,8 +43,9 @@ public:
 
   explicit host(Components... parts) : parts_{std::move(parts)...} {}
 
-  template <class C> [[nodiscard]] C& get() { return std::get<C>(parts_); }
-  template <class C> [[nodiscard]] const C& get() const { return std::get<C>(parts_); }
+  /// Returns the component that is a `C` or derives from it.
+  template <class C> [[nodiscard]] C& get() { return std::get<index_of<C>()>(parts_); }
+  template <class C> [[nodiscard]] const C& get() const { return std::get<index_of<C>()>(parts_); }
 
   /// Wakes every component for the first time.
   template <class Driver> void start(instant now, Driver& driver) {
@@ -125,6 +132,11 @@ private:
   static constexpr int rounds_max = 1'000'000;
   static constexpr std::size_t notices_max = 1'000'000;
 
+  template <class C> [[nodiscard]] static constexpr std::size_t index_of() {
+    constexpr std::array matches{std::is_base_of_v<C, Components>...};
+    return static_cast<std::size_t>(std::ranges::find(matches, true) - matches.begin());
+  }
+
   template <class F> static void each(F&& f) {
     [&]<std::size_t... I>(std::index_sequence<I...>) {
       (f(index<I>{}), ...);
@@ -152,6 +164,7 @@ private:
   }
 
   template <class Driver> void route(sibling_message what, Driver& driver) {
+    (copy_to<Components>(what, driver), ...);
     auto mask = notice_routes<Components...>[what.index()];
     if (mask == 0)
       return driver.observed(std::move(what));
@@ -159,10 +172,26 @@ private:
       const auto which = static_cast<std::size_t>(std::countr_zero(mask));
       mask &= mask - 1;
       // Who takes a notice may move from it: all but the last get a copy.
-      auto mine = mask == 0 ? std::move(what) : sibling_message{what};
-      if (!driver.postponed(which, mine))
-        pending_.push_back({which, std::move(mine)});
+      queue(which, mask == 0 ? std::move(what) : sibling_message{what}, driver);
     }
+  }
+
+  template <class C, class Driver> void copy_to(const sibling_message& what, Driver& driver) {
+    if constexpr (overhearing<C>)
+      if (get<C>().overheard()[what.index()])
+        queue(index_of<C>(), what, driver);
+  }
+
+  template <class Driver> void queue(std::size_t which, sibling_message what, Driver& driver) {
+    if (!driver.postponed(which, what))
+      pending_.push_back({which, std::move(what)});
+  }
+
+  /// Returns true if `to` takes the notice.
+  template <class C> bool hand_over(C& to, sibling_message& what, instant now) {
+    if constexpr (overhearing<C>)
+      to.overhear(what, now, out_);
+    return overhearing<C> || deliver(to, what, now, out_);
   }
 
   template <class Driver> void go_round(instant now, Driver& driver) {
@@ -173,7 +202,7 @@ private:
       UNDERSTUDY_ASSERT(next < notices_max, "a node has a limited number of pending notices");
       auto notice = std::move(pending_[next]);
       each([&]<std::size_t I>(index<I> i) {
-        if (notice.component == I && deliver(std::get<I>(parts_), notice.what, now, out_))
+        if (notice.component == I && hand_over(std::get<I>(parts_), notice.what, now))
           carry_out(i, driver);
       });
     }

@@ -6,6 +6,15 @@
 namespace understudy::testing {
 
 /// The parts of a simulated node, in the order of `pace_options::mailboxes`.
-enum class place_of : std::uint8_t { core, writer, replica, puller, monitor, forwarder, snapshots };
+enum class place_of : std::uint8_t {
+  core,
+  writer,
+  replica,
+  puller,
+  monitor,
+  forwarder,
+  snapshots,
+  added_parts
+};
 
 } // namespace understudy::testing

@@ -6,6 +6,7 @@
 /// of them over after some time.
 
 #include <understudy/core/time.hpp>
+#include <understudy/parts/part_checks.hpp>
 #include <understudy/testing/fault_dice.hpp>
 #include <understudy/testing/fault_kinds.hpp>
 #include <understudy/testing/hand_counters.hpp>
@@ -313,7 +314,9 @@ private:
 
   /// Nothing ends a stall but its time, so that has to be up when the trouble is over.
   bool stall_part_of(member_id node) {
-    const auto part = static_cast<place_of>(dice_.random().below(node_host::size));
+    const bool has_added = part_at(plan_.options.parts, part_place::added) != nullptr;
+    const auto places = static_cast<std::size_t>(place_of::added_parts) + (has_added ? 1 : 0);
+    const auto part = static_cast<place_of>(dice_.random().below(places));
     const auto how_long = std::min(dice_.some_time(), trouble_left());
     if (how_long > interval{0})
       run_.stall(node, part, how_long);

@@ -55,7 +55,10 @@ public:
   simulated_cluster(simulation_options options, std::uint64_t seed, machine_maker make_machine)
       : base{options.links, seed, options.events_kept}, options_{std::move(options)},
         make_machine_{std::move(make_machine)}, seed_{seed},
-        random_{random_stream{seed}.fork("simulation")} {}
+        random_{random_stream{seed}.fork("simulation")} {
+    if (const auto wrong = complaints(options_.parts); !wrong.empty())
+      throw run_failed{"part", "parts: " + wrong.front()};
+  }
 
   using base::forge;
   using base::net;
@@ -277,13 +280,14 @@ private:
   }
 
   /// A writer that is busy takes a write later; the disk may have begun with it even so.
-  void postponed(party& p, const sibling_message& what) {
-    if (const auto* write = std::get_if<store_write>(&what))
+  void postponed(party& p, std::size_t component, const sibling_message& what) {
+    const auto* write = std::get_if<store_write>(&what);
+    if (write && component == static_cast<std::size_t>(place_of::writer))
       lives_.at(p.id).disk->begin(*write);
   }
 
   void observed(party& p, sibling_message&& what) {
-    if (auto* a = std::get_if<local_answer>(&what))
+    if (auto* a = std::get_if<local_answer>(&what); a && !is_part_ticket(a->id))
       calls_.close(a->id, std::move(a->result));
     else if (auto* e = std::get_if<node_event>(&what))
       note(p, *e);
@@ -337,6 +341,8 @@ private:
       fail_run(broken.id(), std::string{broken.what()} + " (" + name_of(broken.who()) + ")");
     } catch (const invariant_broken& broken) {
       fail_run("assertion", broken.what());
+    } catch (const part_failed& broken) {
+      fail_run("part", broken.what());
     }
   }
 

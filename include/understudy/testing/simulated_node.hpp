@@ -10,10 +10,13 @@
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/listener/puller.hpp>
 #include <understudy/membership/monitor.hpp>
+#include <understudy/parts/part_checks.hpp>
+#include <understudy/parts/with_part.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/storage/log_writer.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/testing/added_parts.hpp>
 #include <understudy/testing/host.hpp>
 #include <understudy/testing/incarnation.hpp>
 #include <understudy/testing/node_disk.hpp>
@@ -24,6 +27,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -34,8 +38,8 @@
 namespace understudy::testing {
 
 /// All components of a node, the raft core first.
-using node_host
-    = host<raft_core, log_writer<disk_store>, replica, puller, monitor, forwarder, snapshot_writer>;
+using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<puller>,
+                       with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
 
 /// A node that has just been started, for the first time or again.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
@@ -58,13 +62,28 @@ using node_host
     if (m.id != id && membership.contacts.size() < contacts_limit
         && std::ranges::find(membership.contacts, m.id) == membership.contacts.end())
       membership.contacts.push_back(m.id);
-  return node_host{raft_core{id, options.core, random.next(), std::move(found)},
-                   log_writer<disk_store>{disk_store{own.disk}},
-                   replica{std::move(machine), {}, own.self.machine_version},
-                   puller{id, options.puller, random.next() >> 1},
-                   monitor{std::move(membership), random_source{random.next()}},
-                   forwarder{id, options.forwarder, random_source{random.next()}, life},
-                   snapshot_writer{own.disk->stager()}};
+  const auto instance_of = [&](const node_part& recipe) {
+    return running_part{recipe,
+                        {own.self, random.next(), options.puller, membership, options.forwarder}};
+  };
+  const auto instance_at = [&](part_place place) {
+    const auto* recipe = part_at(options.parts, place);
+    return recipe ? std::make_unique<running_part>(instance_of(*recipe)) : nullptr;
+  };
+  added_parts additions;
+  for (std::size_t i = 0; i < options.parts.size(); ++i)
+    if (options.parts[i].place == part_place::added)
+      additions.add({instance_of(options.parts[i]), i});
+  return node_host{
+      raft_core{id, options.core, random.next(), std::move(found)},
+      log_writer<disk_store>{disk_store{own.disk}},
+      replica{std::move(machine), {}, own.self.machine_version},
+      {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
+      {monitor{membership, random_source{random.next()}}, instance_at(part_place::monitor)},
+      {forwarder{id, options.forwarder, random_source{random.next()}, life},
+       instance_at(part_place::forwarder)},
+      snapshot_writer{own.disk->stager()},
+      std::move(additions)};
 }
 
 /// A caller outside the cluster.

@@ -5,6 +5,7 @@
 #include <understudy/forwarding/options.hpp>
 #include <understudy/listener/options.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/parts/node_part.hpp>
 #include <understudy/raft/options.hpp>
 #include <understudy/testing/network.hpp>
 #include <understudy/testing/pace.hpp>
@@ -13,6 +14,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace understudy::testing {
 
@@ -32,9 +34,10 @@ struct simulation_options {
   /// The segments of the `durable_store` that such a node has, 4 KiB or more; 0: its disk is a
   /// model of what any store promises.
   std::uint64_t segment_bytes = 0;
-  double crash_noticed = 1;        ///< probability that the others are told when a node crashes
-  std::uint64_t digest_every = 16; ///< states are compared at every so many-th index; > 0
-  std::size_t events_kept = 200;   ///< the last ones, for the report of a run that failed
+  double crash_noticed = 1;          ///< probability that the others are told when a node crashes
+  std::uint64_t digest_every = 16;   ///< states are compared at every so many-th index; > 0
+  std::size_t events_kept = 200;     ///< the last ones, for the report of a run that failed
+  std::vector<node_part> parts = {}; ///< of every node: see docs/parts.md
 };
 
 /// How one node of the run goes: each has a clock of its own.

@@ -5,6 +5,7 @@
 /// Many random runs, on all cores: what a test run and the simulator's program do.
 
 #include <understudy/core/seam.hpp>
+#include <understudy/parts/node_part.hpp>
 #include <understudy/testing/plan_cuts.hpp>
 #include <understudy/testing/run_plan.hpp>
 #include <understudy/testing/run_summary.hpp>
@@ -34,6 +35,7 @@ struct sweep_options {
   std::chrono::seconds time_limit{0}; ///< after which no run is begun any more; 0: none
   /// Called after each run that kept the rules, one at a time.
   std::function<void(const run_plan&, random_run&, const run_summary&)> done = {};
+  std::vector<node_part> parts = {}; ///< of every node: see docs/parts.md
 };
 
 /// A run that broke a rule.

@@ -43,6 +43,7 @@ public:
     for (auto seed = next_++; goes_on(seed); seed = next_++) {
       auto plan = how_.cuts.applied_to(draw_plan(seed));
       plan.options.events_kept = how_.events_kept;
+      plan.options.parts = how_.parts;
       try {
         random_run run{plan};
         const auto one = run.execute();

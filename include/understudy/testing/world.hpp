@@ -36,7 +36,8 @@ namespace understudy::testing {
 /// Timeline, network and hosts of the kinds `Hosts`. `Self` derives from it and has
 /// - `stepped(party&, std::size_t component, std::span<const letter>)`: called after every call of
 ///   a component, with what it sent; throws to end the run;
-/// - `postponed(party&, const sibling_message&)`: called when a component gets a notice later;
+/// - `postponed(party&, std::size_t component, const sibling_message&)`: called when a component
+///   gets a notice later;
 /// - `observed(party&, sibling_message&&)`: called with each notice that no component takes.
 template <class Self, class... Hosts> class world {
 public:
@@ -311,7 +312,7 @@ private:
     if (busy_until < now() && delay == interval{0})
       return false;
     busy_until = std::max(busy_until, now() + delay);
-    static_cast<Self&>(*this).postponed(p, what);
+    static_cast<Self&>(*this).postponed(p, component, what);
     timeline_.add(busy_until, late_notice{&p, component, std::move(what)});
     return true;
   }

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts the actors that run parts. Each has its own thread, because a part may block.
+
+#include <understudy/actors/back_office.hpp>
+#include <understudy/actors/bounded_mailbox.hpp>
+#include <understudy/actors/front_door.hpp>
+#include <understudy/actors/part_spawner.hpp>
+#include <understudy/actors/parts.hpp>
+#include <understudy/actors/report.hpp>
+#include <understudy/actors/shell.hpp>
+#include <understudy/actors/workplace.hpp>
+#include <understudy/parts/added_part.hpp>
+#include <understudy/parts/with_part.hpp>
+
+#include <cstddef>
+#include <memory>
+#include <utility>
+
+namespace understudy {
+
+template <class C> void report(const with_part<C>& from, status_board& board) {
+  report(static_cast<const C&>(from), board);
+}
+
+namespace detail {
+
+/// The actor around an added part.
+class added_part_shell : public basic_shell<added_part_shell, added_part> {
+  using super = basic_shell<added_part_shell, added_part>;
+  friend typename super::work;
+
+public:
+  using super::super;
+
+private:
+  bool overhear(sibling_message& notice) {
+    use_in_batch<added_part>([&](added_part& own, instant at, outbox& out) {
+      own.overhear(std::move(notice), at, out);
+    });
+    return true;
+  }
+
+  /// Like every component, the part receives its own notices if it lists them.
+  bool take(sibling_message& notice) {
+    if (part<added_part>().overheard()[notice.index()])
+      post(origin_of(*this), any_actor{ctrl()}, from_sibling{notice});
+    return false;
+  }
+};
+
+/// Starts the actor of one part, and connects the part's `nudge` to it.
+class part_launch {
+public:
+  explicit part_launch(part_start start) : start_{std::move(start)} {
+    start_.context.nudge
+        = [actor = actor_] { post_from_outside(actor->lock(), node_control{begin_work{}}); };
+  }
+
+  [[nodiscard]] running_part instance() const { return {start_.recipe, start_.context}; }
+
+  template <class Actor, class... Args> [[nodiscard]] any_actor spawn(Args&&... args) {
+    auto actor = spawn_actor<bounded_mailbox<Actor>>(
+        start_.system, true,
+        mailbox_limit{start_.recipe.name, start_.recipe.backlog_max, start_.all.supervisor_actor()},
+        start_.stage, std::forward<Args>(args)...);
+    actor_->reset(actor.get());
+    return actor;
+  }
+
+  template <class Actor, class C, class... Args>
+  [[nodiscard]] any_actor spawn_with(C built_in, Args... args) {
+    return spawn<Actor>(
+        with_part<C>{std::move(built_in), std::make_unique<running_part>(instance())}, args...);
+  }
+
+private:
+  part_start start_;
+  std::shared_ptr<caf::weak_actor_ptr> actor_ = std::make_shared<caf::weak_actor_ptr>();
+};
+
+class detached_part_spawner final : public part_spawner {
+public:
+  any_actor spawn(part_start start, puller&& built_in) const override {
+    return part_launch{std::move(start)}.spawn_with<shell<with_part<puller>>>(std::move(built_in));
+  }
+
+  any_actor spawn(part_start start, monitor&& built_in) const override {
+    return part_launch{std::move(start)}.spawn_with<back_office<with_part<monitor>>>(
+        std::move(built_in));
+  }
+
+  any_actor spawn(part_start start, forwarder&& built_in,
+                  machine_interface machine) const override {
+    return part_launch{std::move(start)}.spawn_with<front_door<with_part<forwarder>>>(
+        std::move(built_in), machine);
+  }
+
+  void add(part_start start, std::size_t position) const override {
+    auto& all = start.all;
+    part_launch launch{std::move(start)};
+    added_part own{launch.instance(), position};
+    const auto notices = own.overheard();
+    all.enlist(launch.spawn<added_part_shell>(std::move(own)), notices);
+  }
+};
+
+} // namespace detail
+
+UNDERSTUDY_SEAM const part_spawner& spawner_of(const node_part&) {
+  static const detail::detached_part_spawner spawner;
+  return spawner;
+}
+
+} // namespace understudy

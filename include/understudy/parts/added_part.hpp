@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs an added part as a component, and routes the replies to its requests.
+
+#include <understudy/parts/part_ticket.hpp>
+#include <understudy/parts/running_part.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <variant>
+
+namespace understudy {
+
+/// Its notices are known only at run time. So its lists are empty, and its driver calls `overhear`.
+class added_part {
+public:
+  using peer_messages = type_list<>;
+  using notices = type_list<>;
+
+  /// `position` is the index of the part in the node's list.
+  added_part(running_part own, std::size_t position)
+      : part_{std::move(own)}, position_{static_cast<std::uint8_t>(position)},
+        overheard_{part_.lists().in.notices} {
+    overheard_.set(sibling_message{local_answer{}}.index());
+    overheard_.set(sibling_message{order_done{}}.index());
+  }
+
+  /// Returns the notices that the driver has to deliver.
+  [[nodiscard]] const notice_set& overheard() const { return overheard_; }
+
+  void overhear(sibling_message what, instant now, outbox& out) {
+    if (auto* id = ticket_in<local_answer, order_done>(what)) {
+      const auto own = tickets_.extract(*id);
+      if (!own)
+        return;
+      *id = own.mapped();
+    }
+    if (part_.lists().in.has(what))
+      carry_out(part_.on(now, what), out);
+  }
+
+  void wake(instant now, outbox& out) { carry_out(part_.wake(now), out); }
+  void settle(instant now, outbox& out) { carry_out(part_.settle(now), out); }
+
+private:
+  template <class Call, class Order> [[nodiscard]] static ticket* ticket_in(sibling_message& what) {
+    if (auto* asked = std::get_if<Call>(&what))
+      return &asked->id;
+    auto* ordered = std::get_if<Order>(&what);
+    return ordered ? &ordered->id : nullptr;
+  }
+
+  void carry_out(part_outbox output, outbox& out) {
+    for (auto& notice : output.notices) {
+      if (std::holds_alternative<order_snapshot>(notice)) // its ticket could be that of a handle
+        part_.fail("it cannot send order_snapshot: use node.snapshot_now()");
+      if (auto* id = ticket_in<local_call, local_order>(notice)) {
+        const auto unique = part_ticket(position_, ++requests_);
+        tickets_[unique] = std::exchange(*id, unique);
+      }
+    }
+    out.append(std::move(output));
+  }
+
+  running_part part_;
+  std::uint8_t position_;
+  notice_set overheard_;
+  std::map<ticket, ticket> tickets_; ///< for each open request, the ticket that the part chose
+  std::uint32_t requests_ = 0;
+};
+
+} // namespace understudy

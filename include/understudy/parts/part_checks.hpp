@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks the parts of one node, and finds the part of a built-in component.
+
+#include <understudy/parts/node_part.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace understudy {
+
+inline constexpr std::size_t parts_max = 64;
+inline constexpr std::size_t part_backlog_min = 256;
+
+/// Returns the first part at `place`, or null.
+[[nodiscard]] inline const node_part* part_at(const std::vector<node_part>& all, part_place place) {
+  const auto found = std::ranges::find(all, place, &node_part::place);
+  return found == all.end() ? nullptr : &*found;
+}
+
+/// Returns all errors in the parts of one node.
+[[nodiscard]] inline std::vector<std::string> complaints(const std::vector<node_part>& all) {
+  if (all.size() > parts_max)
+    return {"a node can have " + std::to_string(parts_max) + " parts, and this node has "
+            + std::to_string(all.size())};
+  std::vector<std::string> found;
+  for (const auto& one : all) {
+    const auto name = '"' + one.name + '"';
+    if (one.name.empty())
+      found.emplace_back("every part needs a name");
+    else if (&*std::ranges::find(all, one.name, &node_part::name) != &one)
+      found.push_back("two parts have the name " + name);
+    if (!one.make || !one.lists)
+      found.push_back(name + " is empty: make it with in_front_of, in_place_of or added");
+    if (one.backlog_max < part_backlog_min)
+      found.push_back("backlog_max of " + name + " must be at least "
+                      + std::to_string(part_backlog_min) + ", and is "
+                      + std::to_string(one.backlog_max));
+    if (const auto* first = part_at(all, one.place);
+        one.place != part_place::added && first != &one)
+      found.push_back('"' + first->name + "\" and " + name
+                      + " belong to the same component: combine them into one part");
+  }
+  return found;
+}
+
+} // namespace understudy

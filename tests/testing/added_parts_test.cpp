@@ -1,0 +1,78 @@
+#include <understudy/parts/call_gate.hpp>
+#include <understudy/testing/added_parts.hpp>
+#include <understudy/testing/simulation.hpp>
+#include <understudy/testing/sweep.hpp>
+#include <understudy/testing/workload.hpp>
+
+#include <doctest/doctest.h>
+
+#include <support/parts.hpp>
+
+#include <chrono>
+#include <stdexcept>
+
+namespace added_parts_test {
+
+using namespace std::chrono_literals;
+using namespace understudy;
+using namespace understudy::testing;
+using test_support::on_notice;
+
+TEST_CASE("a stalled part receives its notices late, and the cluster continues meanwhile") {
+  int views = 0;
+  simulation<tally> run{
+      {.parts = {added("count", on_notice<core_view>{[&](auto&, auto&) { ++views; }})}}, 1};
+  const auto a = run.found("a");
+  run.run_for(1s);
+  views = 0;
+  run.stall(a, place_of::added_parts, 2s);
+  const auto asked = run.call(a, open_session{});
+  run.run_for(1s);
+  CHECK(run.encoded_result(asked));
+  CHECK(views == 0);
+  run.run_for(1001ms);
+  CHECK(views > 10);
+}
+
+TEST_CASE("a part that throws ends the run with its name") {
+  const on_notice<node_event> broken{[](auto&, auto&) { throw std::runtime_error{"oops"}; }};
+  simulation<tally> run{{.parts = {added("audit", broken)}}, 1};
+  CHECK_THROWS_WITH_AS((run.found("a"), run.run_for(1s)),
+                       doctest::Contains("the part \"audit\" failed: oops"), run_failed);
+}
+
+TEST_CASE("the simulator refuses an invalid part") {
+  const simulation_options options{.parts = {added("", basic_part{})}};
+  CHECK_THROWS_WITH((simulation<tally>{options, 1}), "parts: every part needs a name");
+}
+
+struct relay : basic_part {
+  using peer_messages = monitor::peer_messages;
+  using notices = monitor::notices;
+  using outbound_messages = type_list<change_roster, presence>;
+
+  void on(auto& what, instant, part_outbox& out) { out.pass_on(what); }
+  void on(member_id from, auto& what, instant, part_outbox& out) { out.pass_on(from, what); }
+  void on(outbound, change_roster& what, instant, outbox& out) { out.tell(what); }
+  void on(outbound, member_id to, presence& what, instant, outbox& out) { out.send(to, what); }
+};
+
+TEST_CASE("random runs with parts of every kind keep all rules, and repeat exactly") {
+  int writes = 0;
+  int checks = 0;
+  const auto check = [&](const auto&, instant) { return ++checks, expected<void>{}; };
+  const auto own_puller = [](const part_context& c) {
+    return puller{c.self.id, c.puller, c.seed / 2};
+  };
+  sweep_options how{.seeds = 2, .threads = 1, .twice = true};
+  how.parts
+      = {added("count", on_notice<store_write>{[&](auto&, auto&) { ++writes; }}),
+         in_place_of<puller>("own puller", own_puller), in_front_of<monitor>("relay", relay{}),
+         in_front_of<forwarder>("gate", call_gate<tally, decltype(check)>{check})};
+  const auto result = sweep(how);
+  CHECK(result.failure.value_or(broken_run{}).report == "");
+  CHECK(writes > 0);
+  CHECK(checks > 0);
+}
+
+} // namespace added_parts_test
