@@ -137,6 +137,11 @@ understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.
 
 # The node program from its start to its end, by signals; and three of them with an operator.
 if(UNDERSTUDY_TESTS AND TARGET node)
+  foreach(case IN ITEMS reloads restores)
+    add_test(NAME example.node.${case} COMMAND
+      "${PROJECT_SOURCE_DIR}/tests/node_program/protected" $<TARGET_FILE:node> ${case})
+    set_tests_properties(example.node.${case} PROPERTIES LABELS example TIMEOUT 60)
+  endforeach()
   foreach(case IN ITEMS leaves comes_back loads stops_at_once)
     add_test(NAME example.node.${case} COMMAND
       "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})

@@ -15,7 +15,10 @@
 #include "node/node_admin.hpp"
 #include "node/node_options.hpp"
 #include "node/node_service.hpp"
+#include "node/port_guard.hpp"
+#include "node/port_secrets.hpp"
 #include "node/pulse.hpp"
+#include "node/restore.hpp"
 #include "node/service_manager.hpp"
 #include "node/wake_up.hpp"
 #include <sys/resource.h>
@@ -100,17 +103,23 @@ public:
     if (!trusted)
       return refuse(exit_code::bad_options, "can_not_start", trusted.error());
     trusted_ = std::move(*trusted);
-    auto server
-        = bind(options_.http, static_cast<std::size_t>(options_.http_connections), counters_);
+    for (auto* secrets : {&http_secrets_, &admin_secrets_})
+      if (const auto read = secrets->load(); !read)
+        return refuse(exit_code::bad_options, "can_not_start", read.error());
+    auto server = bind(options_.http, static_cast<std::size_t>(options_.http_connections),
+                       http_secrets_, counters_);
     if (!server)
       return refuse(exit_code::cannot_start, "can_not_start", server.error());
     http_counters admin_counters; // admin requests are not counted in /metrics
-    auto admin_server = bind(options_.admin, admin_connections, admin_counters);
+    auto admin_server = bind(options_.admin, admin_connections, admin_secrets_, admin_counters);
     if (!admin_server && !options_.admin.empty())
       return refuse(exit_code::cannot_start, "can_not_start", admin_server.error());
-    serve(*server, api_);
+    const auto host = advertised_host(options_);
+    http_url_ = url_of(options_.http_port, server->address(), host);
+    admin_url_ = admin_server ? url_of(options_.admin_port, admin_server->address(), host) : "";
+    serve(*server, port_guard{http_secrets_}, api_, counters_);
     if (admin_server)
-      serve(*admin_server, admin_api_);
+      serve(*admin_server, port_guard{admin_secrets_, admin_url_}, admin_api_, admin_counters);
     http_place_ = host_and_port(server->address());
     admin_place_ = admin_server ? host_and_port(admin_server->address()) : "none";
 
@@ -142,18 +151,31 @@ private:
   static constexpr understudy::interval ready_interval = std::chrono::milliseconds{100};
 
   static understudy::expected<http_server> bind(const std::string& place, std::size_t connections,
+                                                const port_secrets& secrets,
                                                 http_counters& counters) {
     return understudy::protocol::parse_host_and_port(place).and_then([&](const endpoint& at) {
       const auto waiting = std::min(http_limits{}.waiting_max, file_limit() / 8 + 1);
       const auto streams = std::min(http_limits{}.streams_max, file_limit() / 8 + 1);
-      return http_server::bind(
+      auto bound = http_server::bind(
           at, {.connections_max = connections, .waiting_max = waiting, .streams_max = streams},
           counters);
+      if (bound && secrets.demands_tls())
+        bound->demand_tls([&secrets] { return secrets.certificate(); });
+      return bound;
     });
   }
 
-  template <class Api> void serve(http_server& at, const current_api<Api>& api) {
-    at.start([&api](const http_request& asked) { return api.answer(asked); },
+  template <class Api>
+  void serve(http_server& at, const port_guard& guard, const current_api<Api>& api,
+             http_counters& counters) {
+    const auto answer = [guard, &api, &counters](const http_request& asked) {
+      auto refused = guard.refusal(asked);
+      if (!refused)
+        return guard.revocable(asked, api.answer(asked));
+      ++counters.answers[4];
+      return std::move(*refused);
+    };
+    at.start(answer,
              [this, place = host_and_port(at.address())](const std::string& why, bool for_good) {
                log_.line(for_good ? level::error : level::warning, "http_trouble",
                          {{"at", place}, {"detail", why}});
@@ -215,21 +237,14 @@ private:
     std::promise<understudy::expected<table_node>> promise;
     auto loaded = promise.get_future();
     const std::jthread loader{[&] {
-      auto wished = options_;
-      if (!first_life_)
-        wished.recover.clear(); // that cluster has been founded
-      auto made = make_node_options(wished, trusted_);
-      if (made) {
-        listen_to(*made);
-        promise.set_value(understudy::spawn_node<key_value>(system, std::move(*made)));
-      } else {
-        status = exit_code::bad_options;
-        promise.set_value(tl::unexpected{std::move(made.error())});
-      }
+      promise.set_value(start_node(system, status));
       wake_.notify();
     }};
     while (loaded.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
-      if (wait(clock::now() + std::chrono::seconds{1}) == woken_by::signal) {
+      const auto why = wait(clock::now() + std::chrono::seconds{1});
+      if (why == woken_by::reload)
+        reload();
+      if (why == woken_by::signal) {
         if (!leaves_at_signal() || told_)
           stop_at_once("received a signal while loading the data",
                        told_ ? exit_code::undone : exit_code::left);
@@ -239,6 +254,36 @@ private:
       manager_.extend(std::chrono::seconds{30});
     }
     return loaded.get();
+  }
+
+  understudy::expected<table_node> start_node(caf::actor_system& system, exit_code& status) {
+    const auto source = recovery_source();
+    if (!source)
+      return tl::unexpected{source.error()};
+    auto wished = options_;
+    wished.recover = *source;
+    auto made = make_node_options(wished, trusted_);
+    if (!made) {
+      status = exit_code::bad_options;
+      return tl::unexpected{std::move(made.error())};
+    }
+    listen_to(*made);
+    return understudy::spawn_node<key_value>(system, std::move(*made));
+  }
+
+  /// Returns the path of the data with which this start founds a cluster; empty if there is none.
+  [[nodiscard]] understudy::expected<std::string> recovery_source() const {
+    if (!first_life_)
+      return std::string{}; // that cluster has been founded
+    if (options_.restore.empty())
+      return options_.recover;
+    return is_restored(options_.data).map([this](bool resumes) {
+      if (resumes)
+        log_.line(level::warning, "restore_skipped",
+                  {{"detail", "the node resumes the restored cluster in " + options_.data
+                                  + "; to restore again, set --data to an empty directory"}});
+      return resumes ? std::string{} : options_.restore;
+    });
   }
 
   void listen_to(understudy::node_options& made) {
@@ -302,7 +347,7 @@ private:
       told_ = why == woken_by::signal;
       if (why == woken_by::reload) {
         manager_.tell_reloading();
-        read_certificates_again();
+        reload();
         manager_.tell("READY=1");
       }
     }
@@ -332,14 +377,25 @@ private:
     return text.str();
   }
 
-  /// Reads the certificate files again, for new connections.
-  void read_certificates_again() const {
-    if (!trusted_.certificates)
-      return log_.line(level::warning, "nothing_to_reload",
-                       {{"detail", "--certificate is not set, so there is nothing to read again"}});
-    if (const auto done = trusted_.certificates->reload(); !done)
-      return log_.line(level::error, "not_reloaded", {{"detail", done.error().detail}});
-    log_.line(level::info, "certificates_reloaded");
+  /// Reads all certificate and token files again.
+  void reload() {
+    if (!trusted_.certificates && !http_secrets_.has_files() && !admin_secrets_.has_files())
+      log_.line(level::warning, "nothing_to_reload",
+                {{"detail", "the node has no certificate or token file to read again"}});
+    if (trusted_.certificates)
+      log_reload("certificates_reloaded", "", trusted_.certificates->reload());
+    if (http_secrets_.has_files())
+      log_reload("port_reloaded", "http", http_secrets_.load());
+    if (admin_secrets_.has_files())
+      log_reload("port_reloaded", "admin", admin_secrets_.load());
+  }
+
+  void log_reload(std::string_view event, const std::string& port,
+                  const understudy::expected<void>& done) const {
+    if (done)
+      log_.line(level::info, event, {{"port", port}});
+    else
+      log_.line(level::error, "not_reloaded", {{"port", port}, {"detail", done.error().detail}});
   }
 
   // -- stopping -----------------------------------------------------------------------------------
@@ -434,6 +490,8 @@ private:
 
   const program_options& options_;
   trust trusted_;
+  port_secrets http_secrets_{options_.http_port};
+  port_secrets admin_secrets_{options_.admin_port};
   const wake_up wake_;      ///< must be created before the first thread
   service_manager manager_; ///< must be created before the first thread
   leave_wish wish_{wake_};
@@ -444,6 +502,8 @@ private:
   current_api<admin_api> admin_api_{loading_};
   std::string http_place_;
   std::string admin_place_;
+  std::string http_url_;           ///< for browsers, such as https://a.example:8080
+  std::string admin_url_;          ///< for browsers; empty without an admin port
   std::shared_ptr<fate> fate_;     ///< of the node that runs
   std::optional<pulse> pulse_;     ///< empty while a node starts or stops
   std::atomic<bool> deaf_ = false; ///< a port no longer accepts connections

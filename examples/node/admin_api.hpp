@@ -32,12 +32,8 @@ class admin_api {
 public:
   explicit admin_api(admin_service& of) : service_{of} {}
 
-  /// The admin API has no authentication, and any web page in a local browser can connect to it.
-  /// Browsers add the header `Origin` to such requests, so requests with this header are rejected.
+  /// Executes any request. `port_guard` checks its token and origin first.
   [[nodiscard]] http_answer answer(const http_request& asked) {
-    if (asked.header("Origin"))
-      return error_answer("invalid_option", "the header Origin is not allowed, because it "
-                                            "shows that a web page sent the request");
     return answer_by(routes, *this, asked);
   }
 

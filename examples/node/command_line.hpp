@@ -78,6 +78,10 @@ EXAMPLES
     node --name a --found --admin 127.0.0.1:9080
     nodectl --admin 127.0.0.1:9080 status
 
+  An admin API that other hosts can reach (docs/access.md):
+    node --name a --found --admin 0.0.0.0:9080 --admin-token-file admin.token \
+         --admin-certificate a.pem --admin-key a-key.pem
+
 SIGNALS
   SIGTERM, SIGINT   Stop the node. For --drain seconds /readyz returns 503, and each connection
                     closes after its next response. Then the node closes the HTTP port, completes
@@ -85,7 +89,7 @@ SIGNALS
                     resumes at the next start. Without --data, or with --leave-on-stop, it leaves
                     the cluster within --leave-limit seconds.
   a second signal   Stop the node at once.
-  SIGHUP            Read --certificate, --key and --authority again, for new connections.
+  SIGHUP            Read all certificates with their keys, --authority and the token files again.
 
 EXIT STATUS
   0   The node stopped or left the cluster, or the program only printed text.
@@ -117,6 +121,11 @@ inline void add_cluster_options(CLI::App& app, program_options& o) {
                  "found a new cluster with the data of a lost one: a file from\n"
                  "nodectl save, or a node's directory; see nodectl recover")
       ->type_name("PATH")
+      ->group(group);
+  app.add_option("--restore", o.restore,
+                 "found a new cluster with a file from nodectl backup, if\n"
+                 "--data is empty; later starts resume from --data")
+      ->type_name("FILE")
       ->group(group);
   app.add_option("--seed", o.seeds, "a node to enter the cluster through; can be repeated")
       ->type_name("HOST:PORT")
@@ -159,6 +168,21 @@ inline void add_link_options(CLI::App& app, program_options& o) {
   app.add_flag("--insecure", o.insecure, "admit all peers")->group(group);
 }
 
+/// Adds the options of a port, whose names begin with `prefix`.
+inline void add_port_options(CLI::App& app, const std::string& prefix, port_options& port) {
+  const auto add = [&](const char* name, const char* type, std::string& to, const char* help) {
+    // An unset variable in a script must not turn the protection off.
+    app.add_option(prefix + name, to, help)
+        ->check([](const std::string& value) { return value.empty() ? "must not be empty" : ""; })
+        ->type_name(type)
+        ->group("HTTP");
+  };
+  add("-certificate", "FILE", port.certificate, "demand TLS, with this certificate (PEM)");
+  add("-key", "FILE", port.key, "private key of that certificate (PEM)");
+  add("-token-file", "FILE", port.token_file, "demand the bearer token in this file");
+  add("-url", "URL", port.url, "URL at which browsers reach the port, if not its address");
+}
+
 inline void add_service_options(CLI::App& app, program_options& o) {
   app.add_option("--http", o.http, "address of the HTTP API; port 0 selects a free port")
       ->type_name("HOST:PORT")
@@ -169,10 +193,12 @@ inline void add_service_options(CLI::App& app, program_options& o) {
       ->type_name("N")
       ->capture_default_str()
       ->group("HTTP");
+  add_port_options(app, "--http", o.http_port);
   app.add_option("--admin", o.admin,
                  "address of the admin API for nodectl; by default there is none")
       ->type_name("HOST:PORT")
       ->group("HTTP");
+  add_port_options(app, "--admin", o.admin_port);
   app.add_option("--drain", o.drain, "time from the signal until the HTTP port closes")
       ->type_name("SECONDS")
       ->capture_default_str()
@@ -211,6 +237,13 @@ inline void add_service_options(CLI::App& app, program_options& o) {
 }
 
 } // namespace detail
+
+/// Returns the host at which other nodes reach this node, or the host name if they cannot.
+[[nodiscard]] inline std::string advertised_host(const program_options& o) {
+  const auto at
+      = understudy::protocol::parse_host_and_port(o.advertise.empty() ? o.listen : o.advertise);
+  return at ? at->host : detail::host_name();
+}
 
 /// Reads the command line, and the configuration file if `--config` is set.
 [[nodiscard]] inline command_line read_command_line(int argc, const char* const* argv) {

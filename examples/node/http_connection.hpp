@@ -7,13 +7,12 @@
 /// The time limit applies to a whole request. So a caller that sends single bytes slowly cannot
 /// keep a thread.
 
+#include "http_channel.hpp"
 #include "http_server.hpp"
 #include <poll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
@@ -25,18 +24,19 @@ namespace node_program {
 
 class http_connection {
 public:
-  /// Takes over the socket.
-  http_connection(int socket, const http_limits& limits) : socket_{socket}, limits_{limits} {}
+  http_connection(http_channel& over, const http_limits& limits)
+      : channel_{over}, limits_{limits} {}
 
-  /// Waits for the first byte of the next request. Returns false if the connection has been idle
-  /// for `idle_max`, or if `enough(idle time)` returns true.
+  /// Waits for the first byte of the next request. Returns false if the connection has ended or has
+  /// been idle for `idle_max`, or if `enough(idle time)` returns true. A TLS handshake counts as
+  /// idle time.
   template <class Enough> bool next_request(Enough enough) {
     const auto begun = clock::now();
     while (unread().empty()) {
-      if (ready(POLLIN, clock::now() + std::chrono::milliseconds{20}))
-        return true;
+      if (can_receive(clock::now() + std::chrono::milliseconds{20}) && !channel_.receive())
+        return false;
       const auto idle = clock::now() - begun;
-      if (idle >= limits_.idle_max || enough(idle))
+      if (unread().empty() && (idle >= limits_.idle_max || enough(idle)))
         return false;
     }
     return true;
@@ -58,7 +58,7 @@ public:
   /// Appends the next line, including its LF. Returns false if `to` would exceed `size_max`, or if
   /// the line does not arrive.
   [[nodiscard]] bool read_line(std::string& to, std::size_t size_max) {
-    while (!unread().empty() || fill()) {
+    while (fill()) {
       const auto end = unread().find('\n');
       const auto size = end == std::string_view::npos ? unread().size() : end + 1;
       if (size > size_max - to.size())
@@ -72,7 +72,7 @@ public:
 
   /// Appends the next `size` bytes. Returns false if they do not arrive.
   [[nodiscard]] bool read(std::string& to, std::size_t size) {
-    while (size > 0 && (!unread().empty() || fill())) {
+    while (size > 0 && fill()) {
       const auto part = std::min(size, unread().size());
       take(to, part);
       size -= part;
@@ -80,40 +80,28 @@ public:
     return size == 0;
   }
 
-  /// Sends some of the bytes. Returns their number, or -1 if the connection has failed.
-  ssize_t write(const char* from, std::size_t size) {
+  /// Sends a part of a response. Returns false if the connection has failed or the time is up.
+  bool write(std::string_view text) {
     if (write_until_ == clock::time_point{})
       write_until_ = clock::now() + limits_.answer_max;
-    while (ready(POLLOUT, write_until_)) {
-      const auto sent = ::send(socket_, from, size, MSG_NOSIGNAL | MSG_DONTWAIT);
-      if (sent >= 0)
-        return sent;
-      if (errno != EINTR && errno != EAGAIN)
-        break;
-    }
-    must_close_ = true;
-    return -1;
-  }
-
-  void write_all(std::string_view text) {
-    for (ssize_t sent = 0; sent >= 0 && !text.empty();) {
-      sent = write(text.data(), text.size());
-      text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
-    }
+    while (!text.empty() || channel_.has_output())
+      if (!ready(POLLOUT, write_until_) || !channel_.send(text)) {
+        must_close_ = true;
+        return false;
+      }
+    return true;
   }
 
   /// Sends a part of a stream. Returns false if the connection fails, if the caller takes nothing
   /// for `answer_max`, or if it is not reading when `give_up()` becomes true.
   template <class GiveUp> [[nodiscard]] bool write_part(std::string_view text, GiveUp give_up) {
-    while (!text.empty()) {
-      write_until_ = clock::now() + limits_.answer_max;
+    while (!text.empty() || channel_.has_output()) {
+      const auto until = clock::now() + limits_.answer_max;
       while (!ready(POLLOUT, clock::now() + std::chrono::milliseconds{100}))
-        if (give_up() || clock::now() >= write_until_)
+        if (give_up() || clock::now() >= until)
           return false;
-      const auto sent = write(text.data(), text.size());
-      if (sent < 0)
+      if (!channel_.send(text))
         return false;
-      text.remove_prefix(static_cast<std::size_t>(sent));
     }
     return true;
   }
@@ -121,20 +109,15 @@ public:
   /// Closes the connection. Reads remaining input for up to a second first. Otherwise the kernel
   /// would reset the connection, and the caller could lose the response.
   void end() {
-    ::shutdown(socket_, SHUT_WR);
+    channel_.end_session();
+    ::shutdown(socket(), SHUT_WR);
     const auto until = clock::now() + std::chrono::seconds{1};
-    while (must_close_ && readable(until) && read_what_is_there(socket_))
+    while (must_close_ && clock::now() < until && ready(POLLIN, until) && channel_.discard_input())
       ;
-    ::close(socket_);
+    channel_.close();
   }
 
-  /// Discards received input. Returns false if the caller has closed the connection.
-  static bool read_what_is_there(int socket) {
-    std::array<char, 16'384> ignored{};
-    return ::recv(socket, ignored.data(), ignored.size(), MSG_DONTWAIT) > 0;
-  }
-
-  [[nodiscard]] int socket() const { return socket_; }
+  [[nodiscard]] int socket() const { return channel_.socket(); }
 
 private:
   using clock = std::chrono::steady_clock;
@@ -147,7 +130,7 @@ private:
 
   [[nodiscard]] bool ready(short what, clock::time_point until) const {
     while (true) {
-      ::pollfd one{socket_, what, 0};
+      ::pollfd one{socket(), what, 0};
       const auto found = ::poll(&one, 1, left_ms(until));
       if (found > 0)
         return true;
@@ -158,40 +141,29 @@ private:
     }
   }
 
-  /// Waits for input. Returns false once the time is up, even if the caller is still sending.
-  [[nodiscard]] bool readable(clock::time_point until) const {
-    return clock::now() < until && ready(POLLIN, until);
+  /// Waits for input, or for space for the output of a TLS handshake.
+  [[nodiscard]] bool can_receive(clock::time_point until) const {
+    return ready(channel_.has_output() ? POLLIN | POLLOUT : POLLIN, until);
   }
 
-  /// Returns the received input that was not read yet.
-  [[nodiscard]] std::string_view unread() const {
-    return std::string_view{buffered_}.substr(taken_);
-  }
+  [[nodiscard]] std::string_view unread() const { return channel_.unread(); }
 
   void take(std::string& to, std::size_t size) {
     to += unread().substr(0, size);
-    taken_ += size;
+    channel_.consume(size);
   }
 
-  /// Receives more input. Returns false if the caller has closed the connection or the time is up.
+  /// Waits until there is unread input. Returns false if the caller has closed the connection. Also
+  /// returns false once the time is up, even if the caller is still sending.
   [[nodiscard]] bool fill() {
-    while (readable(read_until_)) {
-      buffered_.resize(std::size_t{16} << 10);
-      const auto got = ::recv(socket_, buffered_.data(), buffered_.size(), MSG_DONTWAIT);
-      buffered_.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
-      taken_ = 0;
-      if (got > 0)
-        return true;
-      if (got == 0 || (errno != EINTR && errno != EAGAIN))
+    while (unread().empty())
+      if (clock::now() >= read_until_ || !can_receive(read_until_) || !channel_.receive())
         return false;
-    }
-    return false;
+    return true;
   }
 
-  int socket_;
+  http_channel& channel_;
   const http_limits& limits_;
-  std::string buffered_;
-  std::size_t taken_ = 0; ///< bytes of `buffered_` that were read
   clock::time_point read_until_ = {};
   clock::time_point write_until_ = {};
   bool must_close_ = false;

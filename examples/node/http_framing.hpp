@@ -190,7 +190,7 @@ read_body(http_connection& from, const std::vector<name_value>& headers, std::st
     return same_header(header.first, "Expect") && same_header(header.second, "100-continue");
   });
   if (waits && *length != 0 && version == "HTTP/1.1")
-    from.write_all("HTTP/1.1 100 Continue\r\n\r\n");
+    from.write("HTTP/1.1 100 Continue\r\n\r\n");
   if (!*length)
     return detail::read_chunks(from, size_max);
   std::string body;

@@ -5,12 +5,14 @@
 /// Accepts connections for the HTTP server, and chooses which connection is served next.
 ///
 /// Each served connection has a thread. When all threads are busy, further connections wait in
-/// order of arrival. The gate peeks at their requests. Health checks such as /livez immediately get
-/// a reserved thread. So a supervisor gets a response even while all callers wait for a leader.
+/// order of arrival. The gate runs their TLS handshakes and reads the start of their requests.
+/// Health checks such as /livez immediately get a reserved thread. So a supervisor gets a response
+/// even while all callers wait for a leader.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/descriptor.hpp>
 
+#include "http_channel.hpp"
 #include "http_framing.hpp"
 #include "http_server.hpp"
 #include <netinet/in.h>
@@ -30,6 +32,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -115,10 +118,11 @@ private:
 
 class http_gate {
 public:
-  /// Functions that the server provides. `serve` and `refuse` take over the socket.
+  /// Functions that the server provides.
   struct handlers {
-    std::function<void(int socket, bool urgent)> serve; ///< runs in its own thread
-    std::function<void(int socket)> refuse; ///< called if too many connections wait; must not block
+    std::function<void(const http_channel_ptr&, bool urgent)> serve; ///< runs in its own thread
+    std::function<void(http_channel&)> refuse; ///< too many connections wait; must not block
+    http_server::certificate_source certificate;
     http_server::trouble_listener trouble;
   };
 
@@ -132,10 +136,6 @@ public:
   }
   http_gate(const http_gate&) = delete;
   http_gate& operator=(const http_gate&) = delete;
-  ~http_gate() {
-    for (const auto& one : waiting_)
-      ::close(one.socket);
-  }
 
   /// Accepts connections until `close`. Returns after each waiting connection has a thread.
   void run(handlers how) {
@@ -186,11 +186,14 @@ private:
   static constexpr int tick_ms = 100;
   static constexpr std::chrono::milliseconds pause_length{100};
   static constexpr std::chrono::seconds complaint_interval{10};
+  static constexpr std::size_t urgent_bytes_max = 4'096; ///< maximum size of an urgent request
 
   struct waiting {
-    int socket = -1;
-    bool has_spoken = false;
+    http_channel_ptr channel;
     bool urgent = false;
+
+    [[nodiscard]] int socket() const { return channel->socket(); }
+    [[nodiscard]] bool has_spoken() const { return !channel->unread().empty(); }
   };
 
   void watch(int which, std::uint32_t what, int how = EPOLL_CTL_ADD) const {
@@ -266,42 +269,44 @@ private:
   void enter(int socket) {
     const int yes = 1;
     ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-    if (waiting_.empty() && hand_over(regular_, socket, false))
+    auto channel = std::make_shared<http_channel>(understudy::descriptor{socket});
+    if (how_.certificate && !channel->demand_tls(*how_.certificate()))
+      return;
+    if (waiting_.empty() && hand_over(regular_, channel, false))
       return;
     if (!waiting_.empty() && waiting_.size() >= limits_.waiting_max)
       make_room();
-    waiting_.push_back({.socket = socket});
-    watch(socket, static_cast<std::uint32_t>(EPOLLIN) | EPOLLET);
+    waiting_.push_back({.channel = std::move(channel)});
+    watch(socket, static_cast<std::uint32_t>(EPOLLIN) | EPOLLOUT | EPOLLET);
   }
 
   /// Refuses the newest connection with an ordinary request. Without one, refuses the oldest silent
   /// connection.
   void make_room() {
     const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(), [](const waiting& one) {
-      return one.has_spoken && !one.urgent;
+      return one.has_spoken() && !one.urgent;
     });
     const auto chosen = last == waiting_.rend() ? waiting_.begin() : std::prev(last.base());
-    how_.refuse(chosen->socket);
+    how_.refuse(*chosen->channel);
     waiting_.erase(chosen);
   }
 
   // -- waiting ------------------------------------------------------------------------------------
 
-  /// Peeks at the request of a waiting connection. The data stays in the socket for the thread that
-  /// serves it.
   void look_at(int socket) {
     const auto found = std::ranges::find(waiting_, socket, &waiting::socket);
-    if (found == waiting_.end())
-      return;
-    std::array<char, 4'096> head{};
-    const auto got = ::recv(socket, head.data(), head.size(), MSG_PEEK | MSG_DONTWAIT);
-    if (got > 0) {
-      found->has_spoken = true;
-      found->urgent = is_urgent({head.data(), static_cast<std::size_t>(got)});
-    } else if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
-      ::close(socket);
+    if (found != waiting_.end() && !read_ahead(*found))
       waiting_.erase(found);
-    }
+  }
+
+  /// Reads the start of a request, which stays in the channel for the thread that serves it.
+  /// Returns false if the connection has ended without a request.
+  bool read_ahead(waiting& one) const {
+    if (one.channel->unread().size() >= urgent_bytes_max)
+      return true;
+    const bool is_open = one.channel->receive();
+    one.urgent = is_urgent(one.channel->unread().substr(0, urgent_bytes_max));
+    return is_open || one.has_spoken();
   }
 
   /// Returns true if `text` begins with a GET or HEAD request for one of the urgent paths. A
@@ -317,34 +322,27 @@ private:
   }
 
   void let_go_of_silent() {
-    std::vector<int> all;
-    for (const auto& one : waiting_)
-      all.push_back(one.socket);
-    for (const auto socket : all)
-      look_at(socket); // its request may have just arrived
-    std::erase_if(waiting_, [](const waiting& one) {
-      if (!one.has_spoken)
-        ::close(one.socket);
-      return !one.has_spoken;
-    });
+    for (auto& one : waiting_)
+      read_ahead(one); // its request may have just arrived
+    std::erase_if(waiting_, [](const waiting& one) { return !one.has_spoken(); });
   }
 
   /// Assigns free threads to waiting connections, in order of arrival.
   void admit() {
     bool has_room = true;
     std::erase_if(waiting_, [&](const waiting& one) {
-      if (one.urgent && hand_over(reserve_, one.socket, true))
+      if (one.urgent && hand_over(reserve_, one.channel, true))
         return true;
-      has_room = has_room && hand_over(regular_, one.socket, one.urgent);
+      has_room = has_room && hand_over(regular_, one.channel, one.urgent);
       return has_room;
     });
     crowded_ = !waiting_.empty();
   }
 
-  bool hand_over(http_crew& to, int socket, bool urgent) {
-    return to.start([this, socket, urgent] {
-      watch(socket, 0, EPOLL_CTL_DEL); // `serve` may close the socket
-      how_.serve(socket, urgent);
+  bool hand_over(http_crew& to, const http_channel_ptr& channel, bool urgent) {
+    return to.start([this, channel, urgent] {
+      watch(channel->socket(), 0, EPOLL_CTL_DEL); // `serve` may close the socket
+      how_.serve(channel, urgent);
     });
   }
 

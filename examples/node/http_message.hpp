@@ -59,4 +59,14 @@ struct http_answer {
   }
 };
 
+/// Returns the text of a response after which the connection closes. `status` is like "200 OK".
+[[nodiscard]] inline std::string last_response(const std::string& status, const http_answer& what) {
+  std::string text = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: " + what.type;
+  if (!what.more)
+    text += "\r\nContent-Length: " + std::to_string(what.body.size());
+  for (const auto& [name, value] : what.headers)
+    text += "\r\n" + name + ": " + value;
+  return text + "\r\n\r\n" + what.body;
+}
+
 } // namespace node_program

@@ -42,7 +42,7 @@ public:
     return count > 0 ? static_cast<ssize_t>(count) : -1;
   }
   ssize_t write(const char* from, std::size_t size) override {
-    return stream ? static_cast<ssize_t>(size) : connection.write(from, size);
+    return stream || connection.write({from, size}) ? static_cast<ssize_t>(size) : -1;
   }
   void get_remote_ip_and_port(std::string&, int&) const override {}
   void get_local_ip_and_port(std::string&, int&) const override {}
@@ -100,9 +100,10 @@ public:
 
   /// Serves a connection until it closes. An urgent connection closes after its first response,
   /// because it uses a reserved thread. `is_crowded()` returns true if other connections wait.
-  template <class Crowded> void serve(int socket, bool urgent, Crowded is_crowded) {
+  template <class Crowded>
+  void serve(const http_channel_ptr& channel, bool urgent, Crowded is_crowded) {
     ++counters_.connections;
-    http_connection connection{socket, limits_};
+    http_connection connection{*channel, limits_};
     for (std::size_t i = 1;; ++i) {
       // If others wait, a new connection has a second to send its request. A served connection
       // closes immediately.
@@ -121,7 +122,7 @@ public:
       });
       current = nullptr;
       if (active.stream)
-        return begin_stream(socket, std::move(*active.stream));
+        return begin_stream(channel, std::move(*active.stream));
       // If draining began during the request, the response did not announce the close.
       if (!good || last || caller_closes || connection.must_close())
         break;
@@ -131,13 +132,14 @@ public:
   }
 
   /// Sends 503 without reading the request, and closes the connection. Does not block.
-  void refuse(int socket, const std::string& reason) const {
-    auto why = error_answer("overloaded", reason + "; try again later");
-    why.headers.emplace_back("Content-Length", std::to_string(why.body.size()));
-    const auto text = last_response("503 Service Unavailable", why);
-    http_connection::read_what_is_there(socket);
-    static_cast<void>(!::send(socket, text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT));
-    ::close(socket);
+  /// A connection with an incomplete TLS handshake closes without a response.
+  void refuse(http_channel& channel, const std::string& reason) const {
+    const auto text = last_response("503 Service Unavailable",
+                                    error_answer("overloaded", reason + "; try again later"));
+    channel.discard_input();
+    if (std::string_view left = text; channel.send(left))
+      channel.end_session();
+    channel.close();
     ++counters_.answers[5];
   }
 
@@ -147,19 +149,10 @@ public:
   std::atomic<bool> draining = false;
 
 private:
-  /// Returns a response after which the connection closes.
-  [[nodiscard]] static std::string last_response(const std::string& status,
-                                                 const http_answer& what) {
-    std::string text = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: " + what.type;
-    for (const auto& [name, value] : what.headers)
-      text += "\r\n" + name + ": " + value;
-    return text + "\r\n\r\n" + what.body;
-  }
-
   /// Moves a connection to the threads for streams, so that streams delay no other request.
-  void begin_stream(int socket, http_answer what) {
-    auto send = [this, socket, what = std::move(what)] {
-      http_connection connection{socket, limits_};
+  void begin_stream(const http_channel_ptr& channel, http_answer what) {
+    auto send = [this, channel, what = std::move(what)] {
+      http_connection connection{*channel, limits_};
       const auto drains = [this] { return draining.load(); };
       std::optional part = last_response("200 OK", what);
       ++streaming_;
@@ -173,7 +166,7 @@ private:
     };
     if (streams_.start(std::move(send)))
       return;
-    refuse(socket, "the node already serves " + std::to_string(limits_.streams_max) + " streams");
+    refuse(*channel, "the node already serves " + std::to_string(limits_.streams_max) + " streams");
     --counters_.connections;
   }
 
@@ -296,6 +289,7 @@ struct http_server::parts {
   const understudy::protocol::endpoint at;
   limited_server server;
   http_gate gate;
+  certificate_source certificate;
   std::thread thread;
 };
 
@@ -318,17 +312,24 @@ understudy::protocol::endpoint http_server::address() const {
   return parts_->at;
 }
 
+void http_server::demand_tls(certificate_source from) {
+  parts_->certificate = std::move(from);
+}
+
 void http_server::start(answerer answer, trouble_listener trouble) {
   parts_->server.answer_with(std::move(answer));
   parts_->thread = std::thread{[all = parts_.get(), trouble = std::move(trouble)]() mutable {
-    all->gate.run(
-        {.serve =
-             [all](int socket, bool urgent) {
-               all->server.serve(socket, urgent, [all] { return all->gate.is_crowded(); });
-             },
-         .refuse
-         = [all](int socket) { all->server.refuse(socket, "too many connections are waiting"); },
-         .trouble = std::move(trouble)});
+    all->gate.run({.serve =
+                       [all](const http_channel_ptr& channel, bool urgent) {
+                         all->server.serve(channel, urgent,
+                                           [all] { return all->gate.is_crowded(); });
+                       },
+                   .refuse =
+                       [all](http_channel& channel) {
+                         all->server.refuse(channel, "too many connections are waiting");
+                       },
+                   .certificate = all->certificate,
+                   .trouble = std::move(trouble)});
   }};
 }
 

@@ -21,6 +21,10 @@
 #include <string_view>
 #include <vector>
 
+namespace understudy::security {
+class tls_context;
+} // namespace understudy::security
+
 namespace node_program {
 
 struct http_limits {
@@ -48,6 +52,10 @@ public:
   /// `for_good` is set.
   using trouble_listener = std::function<void(const std::string& why, bool for_good)>;
 
+  /// Returns the certificate for a new connection, never null.
+  using certificate_source
+      = std::function<std::shared_ptr<const understudy::security::tls_context>()>;
+
   /// Listens on the port. Connections wait until `start`.
   [[nodiscard]] static understudy::expected<http_server>
   bind(const understudy::protocol::endpoint& at, const http_limits& limits,
@@ -59,6 +67,9 @@ public:
 
   /// Returns the address with the actual port, even if port 0 was requested.
   [[nodiscard]] understudy::protocol::endpoint address() const;
+
+  /// Makes all connections use TLS. Call it before `start`.
+  void demand_tls(certificate_source from);
 
   void start(answerer answer, trouble_listener trouble = {});
 

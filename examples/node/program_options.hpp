@@ -10,6 +10,7 @@
 #include <understudy/roster/settings.hpp>
 
 #include "log.hpp"
+#include "port_options.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -33,6 +34,7 @@ struct program_options {
   bool found = false;
   std::int64_t expect = 0; ///< 0: not set
   std::string recover = {};
+  std::string restore = {};
   std::vector<std::string> seeds = {};
   std::int64_t max_voters = 5;
 
@@ -50,6 +52,8 @@ struct program_options {
   std::string http = "127.0.0.1:8080";
   std::int64_t http_connections = 64;
   std::string admin = {};
+  port_options http_port = {};
+  port_options admin_port = {};
 
   bool leave_on_stop = false;
   double leave_limit = 10;
@@ -106,7 +110,7 @@ inline void check_file(std::string_view option, const std::string& path, complai
 
 /// Checks the options that found, enter or recover a cluster.
 inline void check_beginning(const program_options& o, complaint_list& found) {
-  if (!o.found && o.expect != 1 && o.seeds.empty() && o.recover.empty())
+  if (!o.found && o.expect != 1 && o.seeds.empty() && o.recover.empty() && o.restore.empty())
     found.emplace_back("set --found for the first node of a cluster, or --seed HOST:PORT for all "
                        "other nodes");
   if (!o.recover.empty() && (o.found || o.expect != 0 || !o.seeds.empty()))
@@ -123,6 +127,18 @@ inline void check_beginning(const program_options& o, complaint_list& found) {
   if (!o.recover.empty() && std::filesystem::equivalent(o.recover, o.data, why))
     found.emplace_back(
         "--recover and --data are the same directory; set --data to an empty directory");
+}
+
+/// Checks `--restore`. The file may be missing, because only the first start reads it.
+inline void check_restore(const program_options& o, complaint_list& found) {
+  if (o.restore.empty())
+    return;
+  if (o.found || o.expect != 0 || !o.seeds.empty() || !o.recover.empty())
+    found.emplace_back(
+        "--restore founds a new cluster, so remove --found, --expect, --seed and --recover");
+  if (o.data.empty())
+    found.emplace_back("--restore needs --data, or each restart would return to the backup; "
+                       "--recover works without a directory");
 }
 
 /// Checks the options for connections between nodes.
@@ -163,14 +179,31 @@ inline void check_links(const program_options& o, complaint_list& found) {
   check_file("--cluster-key", o.cluster_key, found);
 }
 
-/// Checks that the admin API, which has no authentication, is only reachable from this host.
+/// Checks the options of a port, whose names begin with `prefix`.
+inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
+  if (port.certificate.empty() != port.key.empty())
+    found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
+  check_file(prefix + "-certificate", port.certificate, found);
+  check_file(prefix + "-key", port.key, found);
+  check_file(prefix + "-token-file", port.token_file, found);
+  if (!port.url.empty() && !origin_of(port.url))
+    found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
+                    + in_quotes(port.url));
+}
+
+/// Checks that other hosts can only reach the admin API with TLS and a token.
 inline void check_admin(const program_options& o, complaint_list& found) {
   const auto admin = address_of("--admin", o.admin, found);
-  if (admin && !understudy::protocol::is_loopback(admin->host) && !o.insecure)
-    found.push_back(
-        "--admin " + in_quotes(o.admin)
-        + " is reachable from other hosts, but the admin API has no authentication; use "
-          "an address such as 127.0.0.1:9080 (--insecure admits all peers)");
+  check_port("--admin", o.admin_port, found);
+  if (o.admin.empty() && o.admin_port != port_options{})
+    found.emplace_back(
+        "--admin-certificate, --admin-key, --admin-token-file and --admin-url need --admin");
+  const bool is_protected = !o.admin_port.certificate.empty() && !o.admin_port.token_file.empty();
+  if (admin && !understudy::protocol::is_loopback(admin->host) && !is_protected && !o.insecure)
+    found.push_back("--admin " + in_quotes(o.admin)
+                    + " is reachable from other hosts; set --admin-certificate, --admin-key and "
+                      "--admin-token-file, or use an address such as 127.0.0.1:9080 "
+                      "(--insecure admits all peers)");
 }
 
 } // namespace detail
@@ -189,11 +222,13 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   if (o.name.size() > name_max)
     found.push_back("--name has " + std::to_string(o.name.size()) + " bytes; the maximum is 255");
   detail::check_beginning(o, found);
+  detail::check_restore(o, found);
   within("--max-voters", o.max_voters, understudy::voters_limit);
   detail::check_links(o, found);
   if (o.http.empty())
     found.emplace_back("--http must not be empty");
   static_cast<void>(detail::address_of("--http", o.http, found));
+  detail::check_port("--http", o.http_port, found);
   detail::check_admin(o, found);
   within("--http-connections", o.http_connections, http_connections_limit);
   detail::check_seconds("--leave-limit", o.leave_limit, found);

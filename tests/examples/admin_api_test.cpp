@@ -324,13 +324,6 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(error_of(ask("POST", "/admin/snapshot")) == "507 storage_full not_applied");
 }
 
-TEST_CASE_FIXTURE(fixture, "a page in a browser gives no orders") {
-  const auto refused
-      = ask("POST", "/admin/leave", {}, {}, {{"origin", "http://elsewhere.example"}});
-  CHECK(error_of(refused) == "400 invalid_option not_applied");
-  CHECK(node.told.empty());
-}
-
 TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes are not here") {
   const auto status = json_of(ask("GET", "/admin/status"));
   CHECK(status.at("name") == "ann");

@@ -216,4 +216,35 @@ TEST_CASE("the help names every option, and teaches with examples") {
   CHECK(read({"--metrics-help"}).metrics_help);
 }
 
+TEST_CASE("the admin port listens beyond localhost with both TLS and a token") {
+  const test_support::scratch place;
+  const auto path = place.path("file");
+  std::ofstream{path} << "content";
+  const auto* file = path.c_str();
+  const auto* wide = "--admin=0.0.0.0:9080";
+  CHECK_FALSE(read({"--found", wide, "--admin-certificate", file, "--admin-key", file,
+                    "--admin-token-file", file})
+                  .over);
+  CHECK(says(refused({"--found", wide, "--admin-certificate", file, "--admin-key", file}),
+             "reachable from other hosts"));
+  CHECK(says(refused({"--found", wide, "--admin-token-file", file}), "reachable from other hosts"));
+}
+
+TEST_CASE("invalid options of a port are refused by name") {
+  CHECK(says(refused({"--found", "--http-key", "k"}), "--http-certificate and --http-key must"));
+  CHECK(says(refused({"--found", "--http-token-file", "/no/such"}), "'/no/such' does not exist"));
+  CHECK(
+      says(refused({"--found", "--http-token-file", ""}), "--http-token-file: must not be empty"));
+  CHECK(says(refused_file({}, "http-token-file = ''"), "must not be empty"));
+  CHECK(says(refused({"--found", "--http-url", "a:80"}), "--http-url must be http://HOST"));
+  CHECK(says(refused({"--found", "--admin-url", "http://a"}), "need --admin"));
+}
+
+TEST_CASE("a restore needs a directory, and excludes other ways to found a cluster") {
+  CHECK_FALSE(read({"--restore", "deleted", "--data", "d"}).over);
+  CHECK(says(refused({"--restore", "f"}), "--restore needs --data"));
+  for (const auto* other : {"--found", "--expect=3", "--seed=a:1", "--recover=/"})
+    CHECK(says(refused({"--restore", "f", "--data", "d", other}), "--restore founds a new"));
+}
+
 } // namespace command_line_test

@@ -3,7 +3,10 @@
 
 #include <httplib.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <node/http_server.hpp>
+#include <support/certificates.hpp>
+#include <support/scratch.hpp>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -14,6 +17,7 @@
 #include <filesystem>
 #include <iterator>
 #include <list>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -75,21 +79,68 @@ public:
     }
   }
 
+  [[nodiscard]] int socket() const { return socket_; }
+
 private:
   int socket_;
 };
+
+/// A connection that has completed its TLS handshake and sent a request.
+class tls_wire {
+public:
+  tls_wire(std::uint16_t port, std::string_view request) : under_{port} {
+    const int yes = 1; // the request must arrive before later connections do
+    ::setsockopt(under_.socket(), IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+    SSL_set_fd(session_.get(), under_.socket());
+    REQUIRE(SSL_connect(session_.get()) == 1);
+    REQUIRE(SSL_write(session_.get(), request.data(), static_cast<int>(request.size())) > 0);
+  }
+
+  /// Returns the next record; empty if the server has closed the session properly.
+  std::string next() {
+    std::string part(1 << 14, ' ');
+    std::size_t size = 0;
+    if (SSL_read_ex(session_.get(), part.data(), part.size(), &size) != 1)
+      CHECK(SSL_get_error(session_.get(), 0) == SSL_ERROR_ZERO_RETURN);
+    return part.substr(0, size);
+  }
+
+  /// Returns all data up to the end of the session.
+  std::string rest() {
+    std::string all;
+    for (auto part = next(); !part.empty(); part = next())
+      all += part;
+    return all;
+  }
+
+private:
+  wire under_;
+  test_support::openssl::ssl_context_ptr context_{SSL_CTX_new(TLS_client_method())};
+  test_support::openssl::ssl_ptr session_{SSL_new(context_.get())};
+};
+
+http_server::certificate_source new_certificate() {
+  using understudy::security::tls_context;
+  const test_support::scratch place;
+  const test_support::authority signer;
+  const auto files = test_support::write_tls_files(place.path(), signer.issue({}), signer);
+  const auto context = tls_context::load_for_server(files.certificate, files.key).value();
+  return [context] { return std::make_shared<const tls_context>(context); };
+}
 
 /// A server that answers with what it was asked.
 struct fixture {
   http_limits limits{
       .connections_max = 2, .streams_max = 3, .body_bytes_max = 1'000, .idle_max = 5s};
-  http_counters counters;
+  http_server::certificate_source certificate = {};
+  http_counters counters = {};
   http_server server = serve();
   httplib::Client client{"127.0.0.1", server.address().port};
 
   http_server serve() {
     auto bound = http_server::bind({"127.0.0.1", 0}, limits, counters);
     REQUIRE(bound);
+    bound->demand_tls(certificate);
     bound->start([](const http_request& asked) {
       std::string text = asked.method + ' ' + asked.path + ' ' + asked.body;
       for (const auto& [name, value] : asked.query)
@@ -201,8 +252,10 @@ namespace {
 
 /// A server whose requests to /slow wait until the test lets them go on.
 struct busy_server {
-  explicit busy_server(const http_limits& limits)
+  explicit busy_server(const http_limits& limits,
+                       const http_server::certificate_source& certificate = {})
       : server{http_server::bind({"127.0.0.1", 0}, limits, counters).value()} {
+    server.demand_tls(certificate);
     server.start(
         [this](const http_request& asked) {
           if (asked.path == "/slow") {
@@ -412,6 +465,57 @@ TEST_CASE_FIXTURE(fixture, "stuck streams are limited, delay no request and end 
   server.close();
   server.join();
   CHECK(counters.connections == 0);
+}
+
+TEST_CASE("with TLS, large and pipelined requests and their responses arrive complete") {
+  const fixture tls{.limits = {.body_bytes_max = 8'000'000}, .certificate = new_certificate()};
+  std::string body;
+  for (int i = 1'000'000; i < 1'500'000; ++i)
+    body += std::to_string(i) + " of many ";
+  tls_wire caller{tls.server.address().port, "PUT /a HTTP/1.1\r\nContent-Length: 8000000\r\n\r\n"
+                                                 + body + "GET /count HTTP/1.1\r\n\r\n"};
+  const auto got = caller.rest();
+  CHECK(says(got, "PUT /a " + body + "HTTP/1.1 200"));
+  CHECK(got.ends_with("\r\n\r\n0123"));
+}
+
+TEST_CASE("with TLS, plain HTTP is refused and an incomplete handshake times out") {
+  fixture tls{.limits = {.idle_max = 1s}, .certificate = new_certificate()};
+  const auto refused = tls.raw("GET /a HTTP/1.1\r\n\r\n");
+  CHECK(refused.starts_with("HTTP/1.1 400 "));
+  CHECK(says(refused, "use https://"));
+  CHECK(tls.raw("\x16\x03\x01").empty());
+}
+
+TEST_CASE("with TLS, stuck streams are limited and end with the server") {
+  fixture tls{.limits = {.streams_max = 1}, .certificate = new_certificate()};
+  const auto port = tls.server.address().port;
+  tls_wire stuck{port, "GET /endless HTTP/1.1\r\n\r\n"};
+  CHECK(stuck.next().starts_with("HTTP/1.1 200"));
+  CHECK(says(tls_wire{port, "GET /count HTTP/1.1\r\n\r\n"}.rest(), "already serves 1 streams"));
+  tls.server.close();
+  tls.server.join();
+  CHECK(tls.counters.connections == 0);
+}
+
+TEST_CASE("with TLS, a full server answers health checks and refuses the newest caller with 503") {
+  busy_server busy{{.connections_max = 1, .waiting_max = 4, .reserve = 1}, new_certificate()};
+  const auto port = busy.server.address().port;
+  const auto* slow = "GET /slow HTTP/1.1\r\nConnection: close\r\n\r\n";
+  const auto* health = "GET /livez HTTP/1.1\r\n\r\n";
+  tls_wire served{port, slow};
+  busy.wait_for_open(1);
+  tls_wire waiting{port, slow};
+  tls_wire newest{port, slow};
+  wire stalled{port};
+  stalled.say("\x16\x03\x01");
+  CHECK(tls_wire{port, health}.rest().ends_with("/livez"));
+  const wire silent{port}; // fills the queue
+  CHECK(tls_wire{port, health}.rest().ends_with("/livez"));
+  CHECK(newest.rest().starts_with("HTTP/1.1 503 "));
+  busy.release();
+  CHECK(served.rest().ends_with("/slow"));
+  CHECK(waiting.rest().ends_with("/slow"));
 }
 
 } // namespace http_server_test

@@ -4,8 +4,8 @@
 /// \file
 /// Loads a process's certificate and key, and the authorities that it trusts.
 ///
-/// All connections use TLS 1.3, and both peers send a certificate. Sessions are not resumed, so
-/// each connection proves that the peer has its key.
+/// All connections use TLS 1.3. Between nodes and clients, both peers send a certificate. Sessions
+/// are not resumed, so each connection proves that the peer has its key.
 
 #include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/errors.hpp>
@@ -147,28 +147,29 @@ public:
   /// Dates are checked only by the peer, when a session begins. A node can thus start without a
   /// correct clock.
   [[nodiscard]] static expected<tls_context> load(const tls_files& files) {
-    auto chain = detail::read_certificates("certificate", files.certificate);
-    if (!chain)
-      return tl::unexpected<failure>{std::move(chain.error())};
-    const auto key = detail::read_private_key(files.key);
-    if (!key)
-      return tl::unexpected<failure>{key.error()};
+    auto made = load_own(files, side::opener);
+    if (!made)
+      return made;
     auto authorities = detail::read_certificates("authority", files.authority);
     if (!authorities)
       return tl::unexpected<failure>{authorities.error()};
-
     const detail::clean_errors scope;
-    auto made = detail::bare_context();
-    if (!made)
-      return fail(errc::invalid_option,
-                  "OpenSSL cannot set up TLS 1.3: " + detail::error_text("unknown reason"));
     std::erase_if(*authorities, [](const auto& one) { return !detail::is_authority(one); });
-    if (!detail::trust(*SSL_CTX_get_cert_store(made.get()), *authorities))
+    if (!detail::trust(*SSL_CTX_get_cert_store(made->native()), *authorities))
       return detail::file_failure("authority", files.authority,
                                   "does not contain the certificate of an authority");
-    if (auto shown = show(*made, files, *chain, **key); !shown)
-      return tl::unexpected<failure>{std::move(shown.error())};
-    return tls_context{std::move(made), *chain, *authorities};
+    made->add_dates("authority", *authorities);
+    return made;
+  }
+
+  /// Reads the files of a server that accepts peers without a certificate, as in HTTPS. Use the
+  /// result only with `side::acceptor`. Fails as `load` does, but needs a certificate for servers.
+  [[nodiscard]] static expected<tls_context> load_for_server(const std::string& certificate,
+                                                             const std::string& key) {
+    auto made = load_own({.certificate = certificate, .key = key}, side::acceptor);
+    if (made)
+      SSL_CTX_set_verify(made->native(), SSL_VERIFY_NONE, nullptr);
+    return made;
   }
 
   /// Returns why the process cannot accept connections with its certificate; empty if it can.
@@ -192,14 +193,33 @@ public:
   [[nodiscard]] SSL_CTX* native() const { return context_.get(); }
 
 private:
-  tls_context(detail::ssl_context_ptr made, std::span<const detail::certificate_ptr> chain,
-              std::span<const detail::certificate_ptr> authorities)
+  tls_context(detail::ssl_context_ptr made, std::span<const detail::certificate_ptr> chain)
       : context_{std::move(made)} {
-    for (const auto& first : {detail::first_to_expire("node", chain.first(1)),
-                              detail::first_to_expire("chain", chain.subspan(1)),
-                              detail::first_to_expire("authority", authorities)})
-      if (first)
-        dates_.push_back(*first);
+    add_dates("node", chain.first(1));
+    add_dates("chain", chain.subspan(1));
+  }
+
+  /// Reads the certificate, which must be valid for the side `used_as`, and its key.
+  [[nodiscard]] static expected<tls_context> load_own(const tls_files& files, side used_as) {
+    auto chain = detail::read_certificates("certificate", files.certificate);
+    if (!chain)
+      return tl::unexpected<failure>{std::move(chain.error())};
+    const auto key = detail::read_private_key(files.key);
+    if (!key)
+      return tl::unexpected<failure>{key.error()};
+    const detail::clean_errors scope;
+    auto made = detail::bare_context();
+    if (!made)
+      return fail(errc::invalid_option,
+                  "OpenSSL cannot set up TLS 1.3: " + detail::error_text("unknown reason"));
+    if (auto shown = show(*made, files, *chain, **key, used_as); !shown)
+      return tl::unexpected<failure>{std::move(shown.error())};
+    return tls_context{std::move(made), *chain};
+  }
+
+  void add_dates(std::string_view use, std::span<const detail::certificate_ptr> among) {
+    if (const auto first = detail::first_to_expire(use, among))
+      dates_.push_back(*first);
   }
 
   [[nodiscard]] X509& own() const { return *SSL_CTX_get0_certificate(context_.get()); }
@@ -207,7 +227,7 @@ private:
   /// Adds this process's certificate, its chain and its key to `into`.
   [[nodiscard]] static expected<void> show(SSL_CTX& into, const tls_files& files,
                                            std::vector<detail::certificate_ptr>& chain,
-                                           EVP_PKEY& key) {
+                                           EVP_PKEY& key, side used_as) {
     auto& own = *chain.front();
     const auto fits = [&](const auto& one) { return X509_check_private_key(one.get(), &key) == 1; };
     if (const auto found = std::ranges::find_if(chain, fits); found == chain.end())
@@ -217,7 +237,7 @@ private:
       return detail::file_failure("certificate", files.certificate,
                                   "must begin with the certificate of the key, which is number "
                                       + std::to_string(found - chain.begin() + 1));
-    if (const auto why = detail::complaint_about_use(own, side::opener); !why.empty())
+    if (const auto why = detail::complaint_about_use(own, used_as); !why.empty())
       return detail::file_failure("certificate", files.certificate, why);
     if (SSL_CTX_use_certificate(&into, &own) != 1)
       return detail::file_failure("certificate", files.certificate, detail::error_text("refused"));

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The options that both the HTTP port and the admin port have, and the URL of a port.
+
+#include <understudy/protocol/endpoint.hpp>
+
+#include <cctype>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace node_program {
+
+struct port_options {
+  std::string certificate = {}; ///< empty: plain HTTP
+  std::string key = {};
+  std::string token_file = {}; ///< empty: requests need no token
+  std::string url = {};        ///< empty: derived from the address of the port
+
+  friend bool operator==(const port_options&, const port_options&) = default;
+};
+
+/// Returns a URL as browsers write it in `Origin`: in lower case, without a default port or a final
+/// slash. Returns none unless the URL has the form `http[s]://HOST[:PORT][/]`.
+[[nodiscard]] inline std::optional<std::string> origin_of(std::string url) {
+  for (auto& c : url)
+    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (url.ends_with('/'))
+    url.pop_back();
+  const bool is_tls = url.starts_with("https://");
+  const std::string scheme = is_tls ? "https://" : "http://";
+  const std::string default_port = is_tls ? ":443" : ":80";
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789-._:[]";
+  if (!url.starts_with(scheme) || url.find_first_not_of(allowed, scheme.size()) != url.npos)
+    return std::nullopt;
+  auto place = url.substr(scheme.size());
+  if (place.ends_with(']') || place.find(':') == place.npos)
+    place += default_port;
+  const auto at = understudy::protocol::parse_host_and_port(place);
+  if (!at || at->port == 0)
+    return std::nullopt;
+  place = host_and_port(*at);
+  if (place.ends_with(default_port))
+    place.resize(place.size() - default_port.size());
+  return scheme + place;
+}
+
+/// Returns the URL at which browsers reach a port, in the form of `origin_of`. `own_host` replaces
+/// an address such as 0.0.0.0.
+[[nodiscard]] inline std::string url_of(const port_options& port,
+                                        understudy::protocol::endpoint bound,
+                                        const std::string& own_host) {
+  if (understudy::protocol::is_any_address(bound.host))
+    bound.host = own_host;
+  const auto derived = (port.certificate.empty() ? "http://" : "https://") + host_and_port(bound);
+  return origin_of(port.url.empty() ? derived : port.url).value_or(derived);
+}
+
+} // namespace node_program
