@@ -147,16 +147,12 @@ if(UNDERSTUDY_TESTS AND TARGET node)
       "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})
     set_tests_properties(example.node.${case} PROPERTIES LABELS example TIMEOUT 60)
   endforeach()
-  add_test(NAME example.node.operate COMMAND
-    "${PROJECT_SOURCE_DIR}/tests/node_program/operate" $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
-  set_tests_properties(example.node.operate PROPERTIES LABELS example TIMEOUT 120)
-  add_test(NAME example.node.stays_away COMMAND
-    "${PROJECT_SOURCE_DIR}/tests/node_program/stays_away" $<TARGET_FILE:node>
-    $<TARGET_FILE:nodectl>)
-  set_tests_properties(example.node.stays_away PROPERTIES LABELS example TIMEOUT 120)
-  add_test(NAME example.node.recover COMMAND
-    "${PROJECT_SOURCE_DIR}/tests/node_program/recover" $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
-  set_tests_properties(example.node.recover PROPERTIES LABELS example TIMEOUT 120)
+  foreach(script IN ITEMS operate stays_away recover backup remote_admin)
+    add_test(NAME example.node.${script} COMMAND
+      "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" $<TARGET_FILE:node>
+      $<TARGET_FILE:nodectl>)
+    set_tests_properties(example.node.${script} PROPERTIES LABELS example TIMEOUT 120)
+  endforeach()
   add_test(NAME example.node.update COMMAND
     "${PROJECT_SOURCE_DIR}/tests/node_program/update" $<TARGET_FILE:node_1> $<TARGET_FILE:node>
     $<TARGET_FILE:nodectl>)

@@ -81,8 +81,9 @@ struct fate {
 
 /// Serves the callers of one node.
 struct served_node {
-  served_node(const understudy::node<key_value>& node, http_counters& counters, leave_wish& wish)
-      : table{node}, api{table, counters}, admin{node, api, wish}, admin_routes{admin} {}
+  served_node(const understudy::node<key_value>& node, http_counters& counters, leave_wish& wish,
+              const event_history& events)
+      : table{node}, api{table, counters}, admin{node, api, wish, events}, admin_routes{admin} {}
 
   node_service table;
   http_api api;
@@ -207,7 +208,7 @@ private:
       fate->over = true;
       wake_.notify();
     }};
-    const auto served = std::make_shared<served_node>(node, counters_, wish_);
+    const auto served = std::make_shared<served_node>(node, counters_, wish_, events_);
     api_.set({served, &served->api});
     admin_api_.set({served, &served->admin_routes});
     log_.line(level::info, "serving",
@@ -310,6 +311,7 @@ private:
 
   /// Called by the node, for each of its events.
   void hear(const node_event& what) {
+    events_.add(what);
     const auto text
         = [](std::uint64_t number) { return number ? std::to_string(number) : std::string{}; };
     log_.line(
@@ -496,6 +498,7 @@ private:
   service_manager manager_; ///< must be created before the first thread
   leave_wish wish_{wake_};
   const event_log log_;
+  event_history events_;
   http_counters counters_;
   load_state loading_;
   current_api<http_api> api_{loading_};

@@ -3,73 +3,41 @@
 // Sends admin requests to nodes of the program `node`, for operators and scripts. docs/operating.md
 // is the manual.
 
-#include <understudy/protocol/endpoint.hpp>
-
+#include "node/token_file.hpp"
 #include "nodectl/commands.hpp"
-#include "nodectl/door.hpp"
+#include "nodectl/http_door.hpp"
 #include "nodectl/options.hpp"
-#include <httplib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
-#include <chrono>
+#include <csignal>
+#include <cstddef>
 #include <iostream>
 #include <string>
-#include <utility>
 
 namespace nodectl {
 
 namespace {
 
-/// Sends requests to nodes over HTTP.
-class http_door final : public door {
-public:
-  explicit http_door(double timeout)
-      : limit_{std::chrono::duration_cast<std::chrono::milliseconds>(
-          std::chrono::duration<double>{timeout})} {}
+std::size_t terminal_rows() {
+  constexpr std::size_t usual = 24;
+  ::winsize size{};
+  return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : usual;
+}
 
-  reply ask(const std::string& address, const request& what) override {
-    const auto at = understudy::protocol::parse_host_and_port(address);
-    if (!at)
-      return {.how = contact::unreachable, .why = at.error().detail};
-    httplib::Client client{at->host, at->port};
-    client.set_connection_timeout(limit_);
-    // Longer than the node's own timeout, so that the node can report the timeout.
-    client.set_read_timeout(limit_ + std::chrono::seconds{5});
-    client.set_write_timeout(limit_);
-    httplib::Request sent;
-    sent.method = what.method;
-    sent.path = httplib::append_query_params(what.path, {what.query.begin(), what.query.end()});
-    sent.body = what.body;
-    sent.set_header("Content-Type", "application/json");
-    auto got = client.send(sent);
-    if (!got)
-      return {.how = is_unsent(got.error()) ? contact::unreachable : contact::silent,
-              .why = reason_for(got.error())};
-    if (got->status == 200 && got->get_header_value("Content-Type") == "application/octet-stream")
-      return {.status = got->status, .body = nlohmann::json::object(), .raw = std::move(got->body)};
-    auto body = nlohmann::json::parse(got->body, nullptr, false);
-    if (!body.is_object())
-      return {.how = contact::silent,
-              .why = "the response is not from a node's admin API; check --admin"};
-    return {.status = got->status, .body = std::move(body)};
+exit_code run(const options& told) {
+  const auto token
+      = told.token_file.empty() ? std::string{} : node_program::read_token_file(told.token_file);
+  if (!token) {
+    std::cerr << "nodectl: " << token.error().detail << '\n';
+    return exit_code::bad_options;
   }
-
-private:
-  static bool is_unsent(httplib::Error why) {
-    return why == httplib::Error::Connection || why == httplib::Error::ConnectionTimeout;
-  }
-
-  static std::string reason_for(httplib::Error why) {
-    if (why == httplib::Error::Connection)
-      return "the connection failed";
-    if (why == httplib::Error::ConnectionTimeout)
-      return "the connection timed out";
-    if (why == httplib::Error::Read)
-      return "the connection closed or timed out";
-    return httplib::to_string(why);
-  }
-
-  std::chrono::milliseconds limit_;
-};
+  http_door nodes{
+      {.timeout = as_duration(told.timeout), .authority = told.authority, .token = *token}};
+  return commands{told, nodes, std::cout, std::cerr,
+                  ::isatty(STDOUT_FILENO) ? terminal_rows : nullptr}
+      .run();
+}
 
 } // namespace
 
@@ -82,7 +50,6 @@ int main(int argc, char** argv) {
     (line.status == exit_code::done ? std::cout : std::cerr) << line.text << std::flush;
     return static_cast<int>(line.status);
   }
-  http_door nodes{line.options.timeout};
-  commands all{line.options, nodes, std::cout, std::cerr};
-  return static_cast<int>(all.run());
+  std::signal(SIGPIPE, SIG_IGN); // a node may close its connection during a write
+  return static_cast<int>(run(line.options));
 }

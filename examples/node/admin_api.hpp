@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/membership/whatif.hpp>
 
+#include "admin_events.hpp"
 #include "admin_json.hpp"
 #include "admin_service.hpp"
 #include "error_answer.hpp"
@@ -48,7 +49,7 @@ private:
   using outcome = expected<understudy::log_index>;
   using order = outcome (admin_service::*)(member_id, interval);
 
-  static const std::array<route, 15> routes;
+  static const std::array<route, 17> routes;
 
   // -- state
   // ----------------------------------------------------------------------------
@@ -65,6 +66,18 @@ private:
     if (!lines)
       return refusal(lines.error());
     return {.body = dump({{"lines", journal_as_json(*lines, service_.status())}})};
+  }
+
+  http_answer get_events(const http_request& asked, const std::string&) {
+    if (const auto good = only_parameters(asked, {"follow"}); !good)
+      return refusal(good.error());
+    const auto follow = asked.parameter("follow").value_or("false");
+    if (follow == "true")
+      return event_stream(service_.events());
+    if (follow != "false")
+      return error_answer("invalid_option",
+                          "follow must be true or false, but is '" + follow.substr(0, 80) + "'");
+    return {.body = dump({{"events", service_.events().after(0)}})};
   }
 
   http_answer get_settings(const http_request& asked, const std::string&) {
@@ -101,11 +114,19 @@ private:
   }
 
   http_answer get_remains(const http_request& asked, const std::string&) {
-    const auto left
-        = only_limit(asked).and_then([&](interval most) { return service_.remains(most); });
-    if (!left)
-      return refusal(left.error());
-    return {.type = "application/octet-stream", .body = std::string{left->text()}};
+    return as_file(
+        only_limit(asked).and_then([&](interval most) { return service_.remains(most); }));
+  }
+
+  http_answer get_backup(const http_request& asked, const std::string&) {
+    return as_file(
+        only_limit(asked).and_then([&](interval most) { return service_.backup(most); }));
+  }
+
+  [[nodiscard]] http_answer as_file(const expected<understudy::bytes>& image) const {
+    if (!image)
+      return refusal(image.error());
+    return {.type = "application/octet-stream", .body = std::string{image->text()}};
   }
 
   // -- admin requests
@@ -289,16 +310,21 @@ private:
   admin_service& service_;
 };
 
-inline const std::array<admin_api::route, 15> admin_api::routes{{
+inline const std::array<admin_api::route, 17> admin_api::routes{{
     {"GET", "/admin/status", false, "", &admin_api::get_status, "",
      "returns the state of this node and its view of the cluster, as `/status` does"},
     {"GET", "/admin/journal", false, "", &admin_api::get_journal, "`timeout`",
      "returns this node's newest decisions about seats with their reasons, oldest first"},
+    {"GET", "/admin/events", false, "", &admin_api::get_events, "`follow`",
+     "returns this node's newest events, oldest first; `follow=true` streams them and all later "
+     "ones"},
     {"POST", "/admin/leave", false, "", &admin_api::leave, "",
      "drains this node, removes it from the cluster for good and stops it; replies when it has "
      "left"},
     {"POST", "/admin/snapshot", false, "", &admin_api::take_snapshot, "`timeout`",
      "stores a snapshot of this node's table; replies when it is stored"},
+    {"GET", "/admin/backup", false, "", &admin_api::get_backup, "`timeout`",
+     "returns a backup with all writes that were acknowledged before the request"},
     {"GET", "/admin/remains", false, "", &admin_api::get_remains, "`timeout`",
      "returns all data of this node as a file for `nodectl recover` and `node --recover`"},
     {"POST", "/admin/evict", false, "", &admin_api::evict, "`member`, `timeout`",

@@ -12,6 +12,8 @@
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/whatif.hpp>
 
+#include "admin_events.hpp"
+
 #include <cstdint>
 #include <vector>
 
@@ -34,12 +36,17 @@ public:
   /// Returns true if the node is about to stop, so that load balancers should skip it.
   [[nodiscard]] virtual bool draining() const = 0;
   [[nodiscard]] virtual expected<std::vector<understudy::journal_line>> journal(interval limit) = 0;
+  /// Returns the events of this process. The history outlives the service and the HTTP server.
+  [[nodiscard]] virtual const event_history& events() const = 0;
 
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.
   [[nodiscard]] virtual expected<understudy::leave_ended> leave() = 0;
   [[nodiscard]] virtual expected<understudy::log_index> snapshot(interval limit) = 0;
   /// Returns all data of this node, encoded by `understudy::encode_remains`.
   [[nodiscard]] virtual expected<understudy::bytes> remains(interval limit) = 0;
+  /// Returns committed data with every write that was acknowledged before the call, encoded by
+  /// `understudy::encode_remains`.
+  [[nodiscard]] virtual expected<understudy::bytes> backup(interval limit) = 0;
 
   // Admin requests, which the leader executes. They return the index of the resulting entry.
   [[nodiscard]] virtual expected<understudy::log_index> evict(member_id who, interval limit) = 0;

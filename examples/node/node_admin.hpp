@@ -5,6 +5,7 @@
 /// Connects the admin API to a node.
 
 #include <understudy/node.hpp>
+#include <understudy/recovery/backup.hpp>
 #include <understudy/recovery/remains_image.hpp>
 
 #include "admin_service.hpp"
@@ -27,11 +28,12 @@ public:
   using node = understudy::node<key_value>;
   using log_index = understudy::log_index;
 
-  node_admin(node of, const http_api& api, leave_wish& leaving)
-      : node_{std::move(of)}, api_{api}, leaving_{leaving} {}
+  node_admin(node of, const http_api& api, leave_wish& leaving, const event_history& events)
+      : node_{std::move(of)}, api_{api}, leaving_{leaving}, events_{events} {}
 
   understudy::node_status status() const override { return node_.status(); }
   bool draining() const override { return api_.draining(); }
+  const event_history& events() const override { return events_; }
 
   expected<std::vector<understudy::journal_line>> journal(interval limit) override {
     return answer_to(node_.journal(), limit);
@@ -48,6 +50,26 @@ public:
     return answer_to(node_.look_at_remains(), limit).map([](const understudy::remains& left) {
       return understudy::encode_remains(left);
     });
+  }
+
+  expected<understudy::bytes> backup(interval limit) override {
+    const auto end = std::chrono::steady_clock::now() + limit;
+    const auto left = [&] { return end - std::chrono::steady_clock::now(); };
+    // The index of a linearizable read covers every acknowledged write.
+    const auto read = answer_to(node_.query_with_receipt(key_value::size{}, {}, limit), limit);
+    if (!read)
+      return understudy::fail(read.error().code,
+                              "a backup needs a leader that confirms the newest write ("
+                                  + read.error().detail
+                                  + "); nodectl save copies this node's data without a leader");
+    const auto newest = read->receipt.index;
+    if (!node_.wait_until([&](const auto& now) { return now.applied >= newest; }, left()))
+      return understudy::fail(understudy::errc::stale,
+                              "this node has not applied entry " + std::to_string(newest.value)
+                                  + " yet; take the backup from another node");
+    return answer_to(node_.look_at_remains(), left())
+        .and_then([&](understudy::remains all) { return backup_of(std::move(all), newest); })
+        .map(understudy::encode_remains);
   }
 
   expected<log_index> evict(member_id who, interval limit) override {
@@ -104,6 +126,7 @@ private:
   node node_;
   const http_api& api_;
   leave_wish& leaving_;
+  const event_history& events_;
 };
 
 } // namespace node_program

@@ -11,10 +11,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "backup_contents.hpp"
 #include "door.hpp"
+#include "events.hpp"
 #include "json_text.hpp"
 #include "options.hpp"
+#include "restore.hpp"
 #include "tables.hpp"
+#include "top.hpp"
 
 #include <ostream>
 #include <span>
@@ -26,17 +30,28 @@ namespace nodectl {
 
 class commands {
 public:
-  commands(const options& told, door& nodes, std::ostream& out, std::ostream& err)
-      : told_{told}, nodes_{nodes}, out_{out}, err_{err} {}
+  commands(const options& told, door& nodes, std::ostream& out, std::ostream& err,
+           terminal_height height = {})
+      : told_{told}, nodes_{nodes}, out_{out}, err_{err}, height_{std::move(height)} {}
 
   [[nodiscard]] exit_code run() {
     const auto& c = told_.command;
     if (c == "status")
       return status();
+    if (c == "top")
+      return show_top(told_, nodes_, out_, height_);
+    if (c == "events")
+      return events();
     if (c == "journal")
       return journal();
     if (c == "leave" || c == "snapshot" || c == "save")
       return at_one_node();
+    if (c == "backup")
+      return download(told_.addresses, "/admin/backup");
+    if (c == "verify")
+      return verify();
+    if (c == "restore")
+      return restore();
     if (c == "recover")
       return recover();
     if (c == "settings")
@@ -59,7 +74,7 @@ private:
     std::vector<std::pair<std::string, nlohmann::json>> all;
     for (const auto& at : told_.addresses) {
       auto got = nodes_.ask(at, what);
-      if (got.how == contact::answered && got.status < 400)
+      if (got.succeeded())
         all.emplace_back(at, std::move(got.body));
       else
         complain(at, got);
@@ -81,7 +96,7 @@ private:
     bool any = false;
     for (const auto& [at, said] : nodes) {
       const auto got = nodes_.ask(at, {"GET", "/admin/journal", {wait()}});
-      if (got.how != contact::answered || got.status >= 400) {
+      if (!got.succeeded()) {
         complain(at, got);
         continue;
       }
@@ -94,6 +109,16 @@ private:
     if (any)
       out_ << journal_table(std::move(lines));
     return show_complaints(any ? exit_code::done : exit_code::unknown);
+  }
+
+  exit_code events() {
+    const auto histories = ask_all({"GET", "/admin/events"});
+    event_printer printer{out_, err_};
+    printer.print(histories);
+    if (histories.empty() || !told_.follow)
+      return show_complaints(histories.empty() ? exit_code::unknown : exit_code::done);
+    printer.follow(told_.addresses, nodes_);
+    return exit_code::done;
   }
 
   // -- one node
@@ -123,7 +148,7 @@ private:
       complaints_.clear();
     }
     if (told_.command == "save")
-      return save(place);
+      return download({place}, "/admin/remains");
     const bool leaves = told_.command == "leave";
     return ask_until_answered(
         {place},
@@ -144,27 +169,47 @@ private:
         });
   }
 
-  exit_code save(const std::string& place) {
-    const auto got = nodes_.ask(place, {"GET", "/admin/remains", {wait()}});
-    if (got.how != contact::answered || got.status >= 400) {
-      complain(place, got);
-      return show_complaints(exit_code::unknown);
+  /// Writes the data of the first node that sends it intact to the file.
+  exit_code download(const std::vector<std::string>& places, const char* route) {
+    for (const auto& at : places) {
+      const auto got = nodes_.ask(at, {"GET", route, {wait()}});
+      if (!got.succeeded()) {
+        complain(at, got);
+        continue;
+      }
+      const auto image = std::as_bytes(std::span{got.raw});
+      const auto data = understudy::decode_remains(image);
+      if (!data) {
+        complain(at, {.how = contact::silent, .why = data.error().detail});
+        continue;
+      }
+      const auto then
+          = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
+      if (const auto done = understudy::keep_remains(image, told_.file, then); !done)
+        return refuse(done.error());
+      out_ << "saved " << image.size() << " bytes, up to " << last_entry_of(*data) << '\n';
+      return exit_code::done;
     }
-    const auto image = std::as_bytes(std::span{got.raw});
-    const auto left = understudy::decode_remains(image);
-    if (!left) {
-      err_ << "nodectl: " << place << ": " << left.error().detail << '\n';
-      return exit_code::unknown;
-    }
-    if (const auto done = understudy::keep_remains(image, told_.file); !done)
-      return refuse(done.error());
-    out_ << "saved " << image.size() << " bytes, up to entry " << left->last().index.value
-         << " of term " << left->last().term.value << '\n';
-    return exit_code::done;
+    return show_complaints(exit_code::unknown);
   }
 
   // -- no node, only files
   // ------------------------------------------------------------------------
+
+  exit_code verify() {
+    const auto contents = backup_contents(told_.file);
+    if (!contents)
+      return refuse(contents.error());
+    out_ << printable(told_.file) << " is intact\n" << *contents;
+    return exit_code::done;
+  }
+
+  exit_code restore() {
+    if (const auto status = verify(); status != exit_code::done)
+      return status;
+    out_.flush();
+    return refuse(become_founder(told_));
+  }
 
   exit_code recover() {
     std::vector<understudy::remains> all;
@@ -177,7 +222,9 @@ private:
     const auto best = understudy::inherit(all);
     if (!best)
       return refuse(best.error());
-    out_ << *best << "To restore the cluster:\n"
+    for (const auto& line : best->losses)
+      out_ << printable(line) << '\n';
+    out_ << "To restore the cluster:\n"
          << "1. Stop all nodes of the old cluster.\n"
          << "2. Run node --recover " << told_.paths[best->from]
          << " --data DIR with an empty directory.\n"
@@ -186,7 +233,7 @@ private:
   }
 
   exit_code refuse(const understudy::failure& why) {
-    err_ << "nodectl: " << to_string(why.code) << ": " << why.detail << '\n';
+    err_ << "nodectl: " << to_string(why.code) << ": " << printable(why.detail) << '\n';
     return exit_code::no;
   }
 
@@ -265,7 +312,7 @@ private:
                                Use use) {
     for (const auto& at : places) {
       const auto got = nodes_.ask(at, what);
-      if (got.how == contact::answered && got.status < 400)
+      if (got.succeeded())
         return use(got.body);
       complain(at, got);
       if (is_for_others(got, what.method == "GET"))
@@ -300,14 +347,7 @@ private:
   }
 
   void complain(const std::string& at, const reply& got) {
-    complaints_ += "nodectl: " + at + ": ";
-    if (got.how == contact::unreachable)
-      complaints_ += "cannot be reached: " + got.why;
-    else if (got.how == contact::silent)
-      complaints_ += "sent no valid reply: " + got.why;
-    else
-      complaints_ += text_in(got.body, "error") + ": " + text_in(got.body, "detail");
-    complaints_ += '\n';
+    complaints_ += complaint_about(at, got);
   }
 
   exit_code show_complaints(exit_code status) {
@@ -319,6 +359,7 @@ private:
   door& nodes_;
   std::ostream& out_;
   std::ostream& err_;
+  terminal_height height_;
   std::string complaints_; ///< printed if no node replied, or if all nodes were asked
 };
 

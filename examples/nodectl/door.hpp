@@ -6,8 +6,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "json_text.hpp"
+
+#include <chrono>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -18,6 +24,9 @@ struct request {
   std::string path = {};
   std::vector<std::pair<std::string, std::string>> query = {};
   std::string body = {};
+  std::optional<std::chrono::milliseconds> timeout = {}; ///< replaces `--timeout`
+  /// Receives the parts of a response that is a stream. Returns false to end the stream.
+  std::function<bool(std::string_view)> on_stream = {};
 };
 
 enum class contact : std::uint8_t {
@@ -32,7 +41,24 @@ struct reply {
   nlohmann::json body = {}; ///< an object, if the node replied
   std::string raw = {};     ///< the body if it is not JSON, as of `GET /admin/remains`
   std::string why = {};     ///< reason, if the node did not reply
+
+  [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }
 };
+
+/// Returns the line that reports a failed request.
+[[nodiscard]] inline std::string complaint_about(const std::string& address, const reply& got) {
+  const auto prefix = "nodectl: " + address + ": ";
+  if (got.how == contact::unreachable)
+    return prefix + "cannot be reached: " + got.why + '\n';
+  if (got.how == contact::silent)
+    return prefix + "sent no valid reply: " + got.why + '\n';
+  const auto error = text_in(got.body, "error");
+  const auto* fix = error == "unauthorized" ? "; check --token-file"
+                    : error == "no_such_route"
+                        ? "; the node is of an older release, or this is not its admin port"
+                        : "";
+  return prefix + error + ": " + text_in(got.body, "detail") + fix + '\n';
+}
 
 class door {
 public:
@@ -41,6 +67,7 @@ public:
   door& operator=(const door&) = delete;
   virtual ~door() = default;
 
+  /// Blocks until the response has ended. Safe from any thread.
   [[nodiscard]] virtual reply ask(const std::string& address, const request& what) = 0;
 };
 

@@ -5,26 +5,38 @@
 /// Reads fields of JSON replies as text. Missing fields and unexpected types give an empty result,
 /// because a node of another release may send other fields.
 
+#include <understudy/core/text_file.hpp>
+
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace nodectl {
 
-/// Returns a string, number or bool as text, or an empty text for any other value. Replaces control
-/// characters, which could disturb a terminal.
+/// Returns `text` with `?` for control characters and invalid UTF-8, which could disturb a
+/// terminal.
+[[nodiscard]] inline std::string printable(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const auto length = understudy::utf8_length(text);
+    const auto letter = text.substr(0, std::max<std::size_t>(length, 1));
+    const bool is_control = letter < " " || (letter > "~" && letter < "\u00a0");
+    result += length == 0 || is_control ? "?" : letter;
+    text.remove_prefix(letter.size());
+  }
+  return result;
+}
+
+/// Returns a string, number or bool as printable text, or an empty text for any other value.
 [[nodiscard]] inline std::string text_in(const nlohmann::json& from, const char* name) {
   const auto found = from.is_object() ? from.find(name) : from.end();
   if (!from.is_object() || found == from.end() || found->is_structured() || found->is_null())
     return {};
-  if (!found->is_string())
-    return found->dump();
-  auto text = found->get<std::string>();
-  for (auto& c : text)
-    if (static_cast<unsigned char>(c) < ' ' || c == 0x7f)
-      c = '?';
-  return text;
+  return found->is_string() ? printable(found->get<std::string>()) : found->dump();
 }
 
 /// Returns the elements of an array, or nothing if the field is not an array.

@@ -12,8 +12,10 @@
 
 #include "../node/command_line.hpp"
 #include "../node/program_options.hpp"
+#include "admin_address.hpp"
 
 #include <charconv>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -34,15 +36,27 @@ enum class exit_code : int {
 struct options {
   std::vector<std::string> addresses = {}; ///< of the nodes' admin APIs
   double timeout = 30;
+  std::string authority = {}; ///< path of the certificates that are trusted for https
+  std::string token_file = {};
   std::string command = {};
   std::string member = {};             ///< a name or an id; may be empty with some commands
   std::uint32_t version = 0;           ///< of the table
-  std::string file = {};               ///< the new file of `save`
+  std::string file = {};               ///< of `save`, `backup`, `verify` and `restore`
   std::vector<std::string> paths = {}; ///< files and directories for `recover`
   std::vector<std::string> dies = {};
   std::vector<std::string> leaves = {};
-  nlohmann::ordered_json settings = {}; ///< the settings to change; null: none
+  nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
+  bool replace = false;                       ///< `backup` may replace its file
+  std::string program = {};                   ///< for `restore`; empty: the one beside nodectl
+  std::vector<std::string> node_options = {}; ///< for `restore`
+  bool follow = false;                        ///< `events` waits for new events
+  double interval = 1;                        ///< seconds between two tables of `top`
+  std::uint32_t count = 0;                    ///< tables after which `top` ends; 0: no limit
 };
+
+[[nodiscard]] inline std::chrono::milliseconds as_duration(double seconds) {
+  return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>{seconds});
+}
 
 /// The parsed command line: options to run with, or a text to print before the program ends.
 struct command_line {
@@ -68,12 +82,17 @@ EXAMPLES
   nodectl --admin 127.0.0.1:9081 settings max_voters=7 evict_after_ms=20000
   nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 safe-to-stop a && systemctl stop node@a
   nodectl --admin 127.0.0.1:9081 use-version 2
+  nodectl --admin https://a.example:9080 --authority ca.pem --token-file admin.token top
+  nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 events --follow
+  nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 backup monday.backup
+  nodectl verify monday.backup
+  nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
   nodectl recover d.left /var/lib/a /var/lib/b
 
 EXIT STATUS
   0   Done. For safe-to-stop: yes.
-  1   Rejected, and nothing changed. For safe-to-stop: no.
+  1   Rejected, and nothing changed. For safe-to-stop: no. For verify: the file is unusable.
   2   The options are invalid. No request was sent.
   3   No node replied, or the outcome is unknown. Requests can be repeated safely.
 
@@ -117,15 +136,32 @@ inline void read_setting(const std::string& text, nlohmann::ordered_json& to,
     to[key] = value;
 }
 
+/// Checks one address. A forgotten `https://` must not skip TLS or expose the token.
+inline void check_address(const std::string& text, const options& o,
+                          std::vector<std::string>& found) {
+  const auto complain
+      = [&](const std::string& why) { found.push_back("--admin " + in_quotes(text) + ": " + why); };
+  const auto address = parse_admin_address(text);
+  if (!address)
+    return complain(address.error().detail);
+  const bool exposes_token
+      = !o.token_file.empty() && !understudy::protocol::is_loopback(address->at.host);
+  if (address->scheme.empty() && (exposes_token || !o.authority.empty()))
+    complain("begin the address with https://, or with http:// for an unencrypted connection");
+}
+
 /// Returns one text for each invalid option.
 [[nodiscard]] inline std::vector<std::string> complaints(const options& o) {
   std::vector<std::string> found;
-  if (o.addresses.empty() && o.command != "recover")
+  const bool offline = o.command == "recover" || o.command == "verify" || o.command == "restore";
+  if (o.addresses.empty() && !offline)
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
   for (const auto& at : o.addresses)
-    if (const auto place = node_program::detail::address_of("--admin", at, found);
-        place && place->port == 0)
-      found.push_back("--admin " + in_quotes(at) + ": the port must not be 0");
+    check_address(at, o, found);
+  node_program::detail::check_file("--authority", o.authority, found);
+  if (!(o.interval >= 0.1 && o.interval <= 3'600))
+    found.push_back("--interval must be from 0.1 to 3600 seconds, but is "
+                    + std::to_string(o.interval));
   if (!(o.timeout > 0 && o.timeout <= timeout_max))
     found.push_back("--timeout must be above 0 and at most 60 seconds, but is "
                     + std::to_string(o.timeout));
@@ -165,6 +201,41 @@ inline void read_setting(const std::string& text, nlohmann::ordered_json& to,
   return e.what();
 }
 
+inline void add_live_commands(CLI::App& app, options& o) {
+  auto* top = app.add_subcommand("top", "show the members and refresh the table until Ctrl-C");
+  top->add_option("--interval", o.interval, "time between two tables, from 0.1 to 3600")
+      ->type_name("SECONDS")
+      ->capture_default_str();
+  top->add_option("--count", o.count, "end after this many tables; 0 is no limit")->type_name("N");
+  app.add_subcommand("events", "show the newest events of the nodes, oldest first")
+      ->add_flag("--follow", o.follow, "also show new events until Ctrl-C");
+}
+
+inline void add_backup_commands(CLI::App& app, options& o) {
+  const auto add = [&](const char* name, const char* what, const char* file) {
+    auto* sub = app.add_subcommand(name, what);
+    sub->add_option("FILE", o.file, file)->required()->check([](const std::string& path) {
+      return path.empty() ? "must not be empty" : "";
+    });
+    return sub;
+  };
+  add("backup", "write a backup with all acknowledged writes, from any node", "the new file")
+      ->add_flag("--replace", o.replace,
+                 "replace an existing FILE when the new backup is complete");
+  add("verify", "check a backup completely and show its contents", "a file from backup or save");
+  auto* restore = add("restore", "verify a backup and run the first node of a new cluster with it",
+                      "a file from backup or save");
+  restore
+      ->add_option("--program", o.program,
+                   "the node program; default: the one in nodectl's directory")
+      ->type_name("FILE");
+  restore->add_option("NODE_OPTION", o.node_options,
+                      "options of the node program, such as --data DIR");
+  restore->positionals_at_end()->footer(
+      "Runs node --recover FILE with all arguments after FILE, in place of nodectl.\n"
+      "Leave out --found, --expect and --seed. Stop the old cluster first.");
+}
+
 inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& settings) {
   const auto add
       = [&](const char* name, const char* what) { return app.add_subcommand(name, what); };
@@ -172,6 +243,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
     sub->add_option("NAME", o.member, "name or id of the member")->required(needed);
   };
   add("status", "show the members of the cluster");
+  add_live_commands(app, o);
   add("journal", "show why the voters changed, oldest decision first");
   with_name(add("leave", "make a node leave the cluster for good and stop"), false);
   with_name(add("evict", "evict a member for good"), true);
@@ -198,6 +270,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   with_name(add("safe-to-stop", "check that the other members keep a majority and fill all seats"),
             true);
   with_name(add("snapshot", "make a node store a snapshot of its table"), false);
+  add_backup_commands(app, o);
   auto* save = add("save", "write all data of a node to a new file, for recover");
   save->add_option("FILE", o.file, "the new file, which must not exist")->required();
   with_name(save, false);
@@ -221,10 +294,17 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   app.require_subcommand(0, 1); // `explain` tells a missing command from a misspelt one
   app.add_option("--admin", o.addresses,
                  "admin APIs of one or more nodes, separated by commas;\n"
-                 "if a node does not reply, nodectl asks the next one")
+                 "if a node does not reply, nodectl asks the next one;\n"
+                 "use https://HOST:PORT for a port with TLS")
       ->type_name("HOST:PORT")
       ->delimiter(',')
       ->allow_extra_args(false);
+  app.add_option("--authority", o.authority,
+                 "PEM certificates of the authorities to trust for https;\n"
+                 "default: those of the system")
+      ->type_name("FILE");
+  app.add_option("--token-file", o.token_file, "file with the token of the admin APIs")
+      ->type_name("FILE");
   app.add_option("--timeout", o.timeout, "maximum time to wait for each node")
       ->type_name("SECONDS")
       ->capture_default_str();
@@ -250,6 +330,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   if (result.over)
     return result;
   o.command = app.get_subcommands().front()->get_name();
+  std::erase(o.node_options, "--"); // a customary separator, which CLI11 keeps after FILE
   auto found = detail::complaints(o);
   for (const auto& one : settings)
     detail::read_setting(one, o.settings, found);

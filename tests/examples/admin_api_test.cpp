@@ -41,6 +41,10 @@ public:
   expected<understudy::bytes> remains(interval limit) override {
     return note("remains", {}, limit).map([](log_index) { return understudy::bytes{"all"}; });
   }
+  expected<understudy::bytes> backup(interval limit) override {
+    return note("backup", {}, limit).map([](log_index) { return understudy::bytes{"committed"}; });
+  }
+  const event_history& events() const override { return history; }
   expected<log_index> evict(member_id who, interval limit) override {
     return note("evict", who, limit);
   }
@@ -77,6 +81,7 @@ public:
       .leader = ann,
       .members = {{.id = ann, .name = "ann", .address = "tcp:h:1/2"}, {.id = bob, .name = "bob"}}};
   understudy::failure wanted;
+  event_history history;
   std::vector<understudy::journal_line> lines;
   understudy::leave_ended end;
   understudy::settings rules;
@@ -333,6 +338,37 @@ TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes 
   CHECK(error_of(refused) == "405 method_not_allowed not_applied");
   CHECK(refused.header("Allow") == "POST");
   CHECK(says(ask("GET", "/").body, "PUT /admin/settings"));
+}
+
+TEST_CASE_FIXTURE(fixture, "a backup is a file, or an error with the reason") {
+  const auto got = ask("GET", "/admin/backup", {{"timeout", "3"}});
+  CHECK(got.type == "application/octet-stream");
+  CHECK(got.body == "committed");
+  CHECK(node.asked_limit == 3s);
+  node.wanted = {errc::stale, ""};
+  CHECK(error_of(ask("GET", "/admin/backup")) == "503 stale not_applied");
+}
+
+TEST_CASE_FIXTURE(fixture, "the history limits the number and the size of events") {
+  CHECK(json_of(ask("GET", "/admin/events")).at("events") == nlohmann::json::array());
+  for (std::size_t i = 0; i < event_history::events_max; ++i)
+    node.history.add({});
+  node.history.add({.detail = std::string(5'000, 'x')});
+  const auto events = json_of(ask("GET", "/admin/events")).at("events");
+  REQUIRE(events.size() == event_history::events_max);
+  CHECK(events.front().at("number") == 2);
+  CHECK(events.back().at("detail") == std::string(event_history::detail_bytes_max, 'x') + "...");
+}
+
+TEST_CASE_FIXTURE(fixture, "a stream sends each event once, on one line") {
+  node.history.add({.node_name = "ann"});
+  const auto stream = ask("GET", "/admin/events", {{"follow", "true"}});
+  CHECK(says(stream.more().value(), R"("node":"ann")"));
+  node.history.add({.who_name = "b\n\n\xff"});
+  const auto part = stream.more().value();
+  CHECK(says(part, R"("number":2)"));
+  CHECK(part.find('\n') == part.size() - 2);
+  CHECK(says(detail_of(ask("GET", "/admin/events", {{"follow", "ja"}})), "but is 'ja'"));
 }
 
 TEST_CASE("the documentation has the admin routes and the settings of this build") {

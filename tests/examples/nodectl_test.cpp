@@ -12,6 +12,7 @@
 #include <initializer_list>
 #include <ios>
 #include <map>
+#include <mutex>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -46,6 +47,7 @@ bool says(const std::string& text, std::string_view part) {
 class set_doors final : public door {
 public:
   reply ask(const std::string& address, const request& what) override {
+    const std::lock_guard lock{mutex};
     asked.push_back(address + ' ' + what.method + ' ' + what.path);
     last = what;
     const auto found = answers.find(asked.back());
@@ -65,6 +67,7 @@ public:
   std::map<std::string, reply> answers;
   std::vector<std::string> asked;
   request last;
+  std::mutex mutex;
 };
 
 /// What node `id` has of four, of which the first three vote.
@@ -115,6 +118,44 @@ json status_of(const char* id, const char* name, const char* role) {
           {"voters", {"11", "12"}},
           {"members", {member("11", "ann", "leader", 1), member("12", "bob", "follower", 2)}}};
 }
+
+/// Returns the data of a table with the key `k`.
+understudy::remains one_key() {
+  using node_program::key_value;
+  auto roster = support::made_of({4}, {4});
+  roster.members.front().name = "ann";
+  understudy::remains all{.node = {4}, .kept = {.entries = {support::entry_of(1, 1, roster)}}};
+  const auto body = understudy::encode_command<key_value>(key_value::put{"k", "value"});
+  all.kept.entries.push_back({{2}, {1}, {}, share(understudy::command{{1}, {1}, {1}, body})});
+  all.committed = {2};
+  return all;
+}
+
+std::string image_of(const understudy::remains& data) {
+  return std::string{understudy::encode_remains(data).text()};
+}
+
+json event(int number, const char* when, const char* process = "7") {
+  return {{"process", process}, {"number", number},  {"when", when}, {"node", "ann"},
+          {"role", "leader"},   {"what", "decided"}, {"index", 0}};
+}
+
+/// Sends one of `streams` for each request, byte by byte. Then it closes `out`.
+struct streaming_door final : door {
+  reply ask(const std::string&, const request& what) override {
+    if (next == streams.size())
+      out.setstate(std::ios::badbit);
+    else
+      for (const char c : streams[next++])
+        if (!what.on_stream({&c, 1}))
+          break;
+    return {.status = 200};
+  }
+
+  std::vector<std::string> streams;
+  std::size_t next = 0;
+  std::ostringstream out;
+};
 
 } // namespace
 
@@ -175,8 +216,9 @@ TEST_CASE("the help has every command and what the exit status means") {
   const auto help = read({"--help"});
   CHECK(help.status == exit_code::done);
   for (const auto* part :
-       {"status", "journal", "leave", "evict", "pin", "unpin", "transfer", "use-version",
-        "settings", "plan", "safe-to-stop", "snapshot", "save", "recover", "EXIT STATUS"})
+       {"status",      "journal",  "leave",   "evict",        "pin",      "unpin",      "transfer",
+        "use-version", "settings", "plan",    "safe-to-stop", "snapshot", "save",       "recover",
+        "backup",      "verify",   "restore", "top",          "events",   "EXIT STATUS"})
     CHECK(says(help.text, part));
   CHECK(says(read({"plan", "--help"}).text, "--dies"));
 }
@@ -395,6 +437,123 @@ TEST_CASE_FIXTURE(fixture, "the journals of all nodes are one, in the order of t
         == "when  node  term  what  reason\nT1    ann   1     plan  one\n"
            "T2    bob   1     plan  two??[2J\nT3    ann   1     plan  three\n");
   CHECK(says(err, "c:3: cannot be reached"));
+}
+
+TEST_CASE("an address may be a URL, and a token leaves the host unencrypted only on request") {
+  const auto address = parse_admin_address("https://[::1]:9/").value();
+  CHECK(address.uses_tls());
+  CHECK(address.at.host == "::1");
+  CHECK(says(refused({"--admin", "ftp://a:1", "status"}), "'ftp://a:1': a URL must begin"));
+  CHECK(says(refused({"--admin", "a:1", "--token-file", "t", "status"}), "with https://"));
+  for (const auto* at : {"127.0.0.1:1", "http://a:1", "https://a:1"})
+    CHECK_FALSE(read({"--admin", at, "--token-file", "t", "status"}).over);
+}
+
+TEST_CASE_FIXTURE(fixture, "a backup comes from the first node that sends it intact") {
+  const test_support::scratch disk;
+  const auto file = disk.path("backup");
+  nodes.fail("a:1 GET /admin/backup", 404, "no_such_route");
+  nodes.answers["b:2 GET /admin/backup"] = {.status = 200, .raw = image_of(one_key()) + 'x'};
+  CHECK(run({"backup", file.c_str()}) == exit_code::unknown);
+  CHECK(says(err, "older release"));
+  CHECK(std::filesystem::is_empty(disk.path()));
+  nodes.answers["c:3 GET /admin/backup"] = {.status = 200, .raw = image_of(one_key())};
+  CHECK(run({"backup", file.c_str()}) == exit_code::done);
+  CHECK(run({"backup", file.c_str()}) == exit_code::no);
+  CHECK(run({"backup", file.c_str(), "--replace"}) == exit_code::done);
+  CHECK(run({"verify", file.c_str()}) == exit_code::done);
+  CHECK(out == file + R"( is intact
+cluster        77
+taken from     ann
+voters         ann
+listeners      none
+ends with      entry 2 of term 1
+table version  1
+keys           1
+bytes          6
+)");
+}
+
+TEST_CASE_FIXTURE(fixture, "verify and restore name an unusable file and its fault") {
+  const test_support::scratch disk;
+  const auto file = disk.path("backup");
+  const auto check_refused = [&](const std::string& content, const char* fault) {
+    std::ofstream{file, std::ios::binary} << content;
+    CHECK(run({"verify", file.c_str()}) == exit_code::no);
+    CHECK(says(err, file));
+    CHECK(run({"restore", "--program", disk.path("none").c_str(), file.c_str()}) == exit_code::no);
+    CHECK(says(err, fault));
+  };
+  check_refused("", "not a remains file or a backup");
+  check_refused(image_of(one_key()).substr(0, 99), "damaged or incomplete");
+  check_refused(image_of({}), "had not entered a cluster");
+  auto roster = support::made_of({1}, {1});
+  roster.machine_version = 99;
+  check_refused(image_of({.kept = {.entries = {support::entry_of(1, 1, roster)}}}), "version 99");
+  auto disordered = one_key();
+  disordered.kept.entries.front().term = {2};
+  check_refused(image_of(disordered), "cannot rebuild the table");
+}
+
+TEST_CASE_FIXTURE(fixture, "verify reports entries that may be uncommitted") {
+  const test_support::scratch disk;
+  auto saved = one_key();
+  saved.committed = {1};
+  std::ofstream{disk.path("saved"), std::ios::binary} << image_of(saved);
+  CHECK(run({"verify", disk.path("saved").c_str()}) == exit_code::done);
+  CHECK(says(out, "entries after 1 may be uncommitted"));
+}
+
+TEST_CASE("restore passes all arguments after the file to the node program") {
+  const std::vector<std::string> passed{"--admin", "[::1]:0", "--name", "top"};
+  CHECK(read({"restore", "f", "--admin", "[::1]:0", "--name", "top"}).options.node_options
+        == passed);
+  CHECK(read({"restore", "f", "--", "--admin", "[::1]:0", "--name", "top"}).options.node_options
+        == passed);
+  CHECK(says(become_founder({.program = "no/such"}).detail, "cannot run 'no/such'"));
+}
+
+TEST_CASE_FIXTURE(fixture, "top repeats the table with the unreachable nodes, as plain text") {
+  CHECK(run({"top", "--count", "1"}) == exit_code::unknown);
+  nodes.answer("b:2 GET /admin/status", status_of("12", "bob", "follower"));
+  CHECK(run({"top", "--count", "2", "--interval", "0.1"}) == exit_code::done);
+  CHECK(out.find("ann leads") < out.rfind("ann leads"));
+  CHECK(says(out, "a:1: cannot be reached"));
+  CHECK_FALSE(says(out, "\033"));
+  CHECK(says(refused({"--admin", "a:1", "top", "--interval", "0"}), "--interval must be"));
+  CHECK(says(refused({"--admin", "a:1", "top", "--count", "-1"}), "--count"));
+}
+
+TEST_CASE("a frame of top fits the terminal") {
+  CHECK(terminal_frame("a\nb\n", 3) == "\033[H\033[?7l\033[Ka\n\033[Kb\n\033[J\033[?7h");
+  CHECK(says(terminal_frame("a\nb\nc\n", 3), "a\n\033[K... 2 more lines\n\033[J"));
+}
+
+TEST_CASE_FIXTURE(fixture, "events of all nodes are sorted, and have no control characters") {
+  CHECK(run({"events", "--follow"}) == exit_code::unknown);
+  auto odd = event(1, "T2");
+  odd.update({{"who", "zoë\033[2J\xc2\x9b\x9b\x7f"}, {"index", 4}, {"detail", "a\nb"}});
+  nodes.answer("a:1 GET /admin/events", {{"events", {event(1, "T1"), event(2, "T3")}}});
+  nodes.answer("b:2 GET /admin/events", {{"events", json::array({odd})}});
+  CHECK(run({"events"}) == exit_code::done);
+  CHECK(out
+        == "T1  ann (leader)  decided\n"
+           "T2  ann (leader)  decided zoë?[2J??? at entry 4: a?b\n"
+           "T3  ann (leader)  decided\n");
+}
+
+TEST_CASE("following prints each event once across reconnections and restarts, and reports gaps") {
+  const auto sent = [](const json& what) { return "data: " + what.dump() + "\n\n"; };
+  streaming_door node;
+  node.streams = {sent(event(1, "T1")) + ":\n\ndata: nonsense\n\ndata: {\"cut",
+                  sent(event(1, "T1")) + sent(event(5, "T2")),
+                  std::string(70'000, 'x') + '\n' + sent(event(6, "after an overlong line")),
+                  sent(event(1, "T3", "restarted"))};
+  std::ostringstream err;
+  event_printer{node.out, err}.follow({"a:1"}, node, {});
+  CHECK(node.out.str()
+        == "T1  ann (leader)  decided\nT2  ann (leader)  decided\nT3  ann (leader)  decided\n");
+  CHECK(says(err.str(), "a:1: the node has dropped events 2 to 4"));
 }
 
 } // namespace nodectl_test

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/recovery/remains_image.hpp>
+#include <understudy/storage/posix_directory.hpp>
 
 #include <doctest/doctest.h>
 
@@ -107,7 +108,7 @@ TEST_CASE("a path is that of a file, or of a node's directory, and errors name i
   REQUIRE_MESSAGE(read, read.error().detail);
   check_same(some_remains(), *read);
   write(file, std::as_bytes(std::span{std::string_view{"something else entirely, and long"}}));
-  CHECK(remains_at(file).error().detail == file + ": this is not a remains file");
+  CHECK(remains_at(file).error().detail == file + ": this is not a remains file or a backup");
   CHECK(remains_at(disk.make("empty")).error().code == errc::storage_missing);
   REQUIRE(::mkfifo(disk.path("pipe").c_str(), 0600) == 0);
   CHECK(remains_at(disk.path("pipe")).error().code == errc::storage_failed);
@@ -124,6 +125,30 @@ TEST_CASE("what is left is kept in a new file, whole, and takes nobody's place")
   CHECK(keep_remains(image.view(), disk.path("no/where")).error().code == errc::storage_missing);
   CHECK(std::filesystem::status(file).permissions()
         == (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
+}
+
+TEST_CASE("only a regular file is replaced, privately and without leftovers") {
+  namespace fs = std::filesystem;
+  const test_support::scratch disk;
+  const auto image = encode_remains(some_remains());
+  const auto file = disk.path("old");
+  write(file, {});
+  fs::permissions(file, fs::perms::all);
+  REQUIRE(keep_remains(image.view(), file, if_exists::replace));
+  check_same(some_remains(), remains_at(file).value());
+  CHECK(fs::status(file).permissions() == (fs::perms::owner_read | fs::perms::owner_write));
+  fs::create_symlink(file, disk.path("link"));
+  for (const auto& other : {disk.path("link"), disk.make("directory")})
+    CHECK(keep_remains(image.view(), other, if_exists::replace).error().code
+          == errc::storage_foreign);
+  CHECK(std::distance(fs::directory_iterator{disk.path()}, {}) == 3);
+}
+
+TEST_CASE("remains are never written to the directory of a running node") {
+  const test_support::scratch disk;
+  const auto held = storage::posix_directory::open(disk.path(), storage::access::hold);
+  CHECK(keep_remains({}, disk.path("left")).error().code == errc::storage_in_use);
+  CHECK(std::filesystem::is_empty(disk.path()));
 }
 
 } // namespace remains_image_test

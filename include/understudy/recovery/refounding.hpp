@@ -26,6 +26,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/recovery/replay.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
@@ -86,16 +87,11 @@ namespace detail {
   if (auto good = detail::knows_enough(*old, founder.id, machine->kind().version); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   replica state{std::move(machine)};
-  outbox out;
-  if (from.kept.base) {
-    restore_snapshot all{from.kept.base};
-    state.on(all, {}, out);
-  }
-  apply_entries log{.entries = from.kept.entries};
-  state.on(log, {}, out);
+  replay(from, state);
 
   const auto term = std::max(from.kept.vote.term, from.last().term).next();
-  const auto stamp = log.entries.empty() ? from.kept.base->stamp : from.kept.entries.back().stamp;
+  const auto stamp
+      = from.kept.entries.empty() ? from.kept.base->stamp : from.kept.entries.back().stamp;
   auto at = begin_of_history(from.last().index, cluster);
   if (!state.stopped())
     state.skip_to({at, from.last().term});
@@ -115,6 +111,7 @@ namespace detail {
                     .voters = {founder.id},
                     .machine_version = old->machine_version});
   add(configuration_ptr{first});
+  outbox out;
   state.on(end, {}, out);
 
   auto taken = detail::written_down(state);

@@ -19,6 +19,7 @@
 #include <understudy/recovery/remains.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 
@@ -34,11 +35,17 @@ namespace understudy {
 /// what `encode_remains` wrote. `storage_missing` if nothing is there.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path);
 
-/// Writes an `image` of `encode_remains` into a new file, which only its owner may read. It is on
-/// the disk when this returns; after an error it is not there. `storage_foreign` if something is
-/// there already.
+/// The action of `keep_remains` if the path already names a regular file.
+enum class if_exists : std::uint8_t { refuse, replace };
+
+/// Writes an `image` of `encode_remains` to a file that only its owner can read. The file gets its
+/// name when it is complete, and is durable when this returns.
+///
+/// Fails with `storage_foreign` if the path exists and may not be replaced. Fails with
+/// `storage_in_use` in the directory of a running node.
 [[nodiscard]] UNDERSTUDY_SEAM expected<void> keep_remains(std::span<const std::byte> image,
-                                                          const std::string& path);
+                                                          const std::string& path,
+                                                          if_exists then = if_exists::refuse);
 
 } // namespace understudy
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/descriptor.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/remains_image.hpp>
@@ -10,12 +11,18 @@
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/wire/codec.hpp>
 
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <new>
+#include <random>
 #include <span>
 #include <string>
 #include <string_view>
@@ -95,10 +102,11 @@ UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from
   const auto magic = std::as_bytes(std::span{detail::remains_magic});
   if (from.size() < detail::remains_head_bytes
       || !std::ranges::equal(from.first(magic.size()), magic))
-    return fail(errc::undecodable, "this is not a remains file");
+    return fail(errc::undecodable, "this is not a remains file or a backup");
   const auto body = from.subspan(detail::remains_head_bytes);
   if (storage::get<std::uint64_t>(from.data() + magic.size()) != digest_of(body))
-    return fail(errc::undecodable, "remains: the content does not match its checksum");
+    return fail(errc::undecodable,
+                "remains: the content does not match its checksum, so it is damaged or incomplete");
   return detail::remains_from(body);
 }
 
@@ -128,6 +136,29 @@ namespace detail {
   return all;
 }
 
+/// Returns true if a running node holds the directory. A foreign file would prevent its next start.
+[[nodiscard]] inline bool is_held(const std::string& directory) {
+  const descriptor opened{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  return opened && ::flock(opened.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+}
+
+/// Gives the file `draft` in `in` the name of `path`. The caller removes the old name.
+[[nodiscard]] inline expected<void> name_draft(storage::directory& in, const std::string& draft,
+                                               const std::filesystem::path& path, if_exists then) {
+  // `link` never replaces the file of a concurrent writer, but some file systems only have
+  // `rename`.
+  if (::link((path.parent_path() / draft).c_str(), path.c_str()) == 0)
+    return {};
+  std::error_code unknown;
+  const auto found = std::filesystem::symlink_status(path, unknown);
+  if (exists(found) && !(then == if_exists::replace && is_regular_file(found)))
+    return fail(errc::storage_foreign,
+                path.string() + ": already exists"
+                    + (is_regular_file(found) ? "" : " and is not a regular file")
+                    + "; choose another name");
+  return in.rename(draft, path.filename().string());
+}
+
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path) {
@@ -148,20 +179,25 @@ UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path) {
 }
 
 UNDERSTUDY_SEAM expected<void> keep_remains(std::span<const std::byte> image,
-                                            const std::string& where) {
-  const std::filesystem::path path{where};
-  auto in = storage::posix_directory::open(detail::parent_of(path), storage::access::hold);
-  if (!in)
-    return tl::unexpected<failure>{std::move(in.error())};
-  const auto name = path.filename().string();
-  const auto there = (*in)->list();
-  if (!there)
-    return tl::unexpected<failure>{there.error()};
-  if (std::ranges::find(*there, name) != there->end()
-      || std::ranges::find(*there, name + "/") != there->end())
-    return fail(errc::storage_foreign, path.string() + ": already exists; choose another name");
-  return storage::make_file(**in, name, [&](storage::file& f) { return f.write(0, image); })
-      .map([](const auto&) {});
+                                            const std::string& path, if_exists then) {
+  const auto directory = detail::parent_of(path);
+  const auto opened = storage::posix_directory::open(directory, storage::access::look);
+  if (!opened)
+    return tl::unexpected<failure>{opened.error()};
+  if (detail::is_held(directory))
+    return fail(errc::storage_in_use,
+                directory + ": a node uses the directory; choose another one");
+  auto& in = **opened;
+  // Other writers and other users may share the directory, so the temporary name is random.
+  std::random_device random;
+  const auto name = ".understudy-" + std::to_string(random()) + '-' + std::to_string(random());
+  const auto draft = storage::detail::unfinished_name(name);
+  const auto done
+      = storage::prepare_file(in, name, [&](storage::file& f) {
+          return f.write(0, image);
+        }).and_then([&](const auto&) { return detail::name_draft(in, draft, path, then); });
+  static_cast<void>(in.remove(draft));
+  return done ? in.sync() : done;
 }
 
 } // namespace understudy

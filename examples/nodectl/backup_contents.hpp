@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks a backup and describes its contents.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/member_name.hpp>
+#include <understudy/recovery/remains_image.hpp>
+#include <understudy/recovery/replay.hpp>
+#include <understudy/replica/thrown_by.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include "../node/key_value.hpp"
+#include "json_text.hpp"
+#include "tables.hpp"
+
+#include <string>
+
+namespace nodectl {
+
+/// Returns a text such as `entry 17 of term 2`.
+[[nodiscard]] inline std::string last_entry_of(const understudy::remains& data) {
+  return "entry " + std::to_string(data.last().index.value) + " of term "
+         + std::to_string(data.last().term.value);
+}
+
+namespace detail {
+
+/// Returns the rows that `verify` prints. `data` must name a cluster.
+[[nodiscard]] inline std::string contents_table(const understudy::remains& data,
+                                                const node_program::key_value::totals& size) {
+  const auto roster = data.members().content;
+  std::string source = std::to_string(data.node.value);
+  std::string voters;
+  std::string listeners;
+  for (const auto& m : roster->members) {
+    const auto name = printable(understudy::display_name(m.id, m.name));
+    auto& list = has_vote(*roster, m.id) ? voters : listeners;
+    list += (list.empty() ? "" : ", ") + name;
+    if (m.id == data.node)
+      source = name;
+  }
+  auto end = last_entry_of(data);
+  if (data.committed < data.last().index)
+    end += "; entries after " + std::to_string(data.committed.value) + " may be uncommitted";
+  return table({{"cluster", std::to_string(roster->cluster.value)},
+                {"taken from", source},
+                {"voters", voters},
+                {"listeners", listeners.empty() ? "none" : listeners},
+                {"ends with", end},
+                {"table version", std::to_string(roster->machine_version)},
+                {"keys", std::to_string(size.keys)},
+                {"bytes", std::to_string(size.bytes)}});
+}
+
+} // namespace detail
+
+/// Rebuilds the table from the backup at `path`, as a restore would. Returns a human-readable
+/// description, or the reason why the backup cannot be restored.
+[[nodiscard]] inline understudy::expected<std::string> backup_contents(const std::string& path) {
+  using node_program::key_value;
+  const auto data = understudy::remains_at(path);
+  if (!data)
+    return tl::unexpected{data.error()};
+  if (!data->members().content)
+    return understudy::fail(understudy::errc::invalid_option,
+                            path + ": has no data, because its node had not entered a cluster");
+  understudy::replica state{understudy::make_port<key_value>()};
+  auto why = understudy::thrown_by([&] { replay(*data, state); });
+  if (state.stopped())
+    why = state.stopped()->why;
+  if (why)
+    return understudy::fail(understudy::errc::machine_stopped,
+                            path + ": this release cannot rebuild the table: " + *why);
+  return detail::contents_table(
+      *data, understudy::machine_in<key_value>(state.machine()).query(key_value::size{}));
+}
+
+} // namespace nodectl
