@@ -376,6 +376,20 @@ endif()
 add_test(NAME model COMMAND "${PROJECT_SOURCE_DIR}/docs/model/check")
 set_tests_properties(model PROPERTIES LABELS model TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
+# --- Monitoring -------------------------------------------------------------------------------
+
+# These tests are skipped without Prometheus, which `tools/setup --tests` provides.
+function(understudy_monitoring script)
+  add_test(NAME monitoring.${script}
+    COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/monitoring/${script}" ${ARGN})
+  set_tests_properties(monitoring.${script} PROPERTIES
+    LABELS monitoring TIMEOUT 120 SKIP_RETURN_CODE 77)
+endfunction()
+understudy_monitoring(rules)
+if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES)
+  understudy_monitoring(scrape $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
+endif()
+
 # --- Installation -----------------------------------------------------------------------------
 
 # The package is used from outside, as a stranger would: whole, without CAF, as a subdirectory.
@@ -407,7 +421,13 @@ if(UNDERSTUDY_INSTALL)
       add_test(NAME install.debian_package COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/install/package"
         "${PROJECT_BINARY_DIR}" "${CMAKE_CURRENT_BINARY_DIR}/package" "${CMAKE_CXX_COMPILER}")
       set_tests_properties(install.debian_package PROPERTIES
-        LABELS install TIMEOUT 300 SKIP_RETURN_CODE 77)
+        FIXTURES_SETUP packages LABELS install TIMEOUT 300 SKIP_RETURN_CODE 77)
+      if(UNDERSTUDY_EXAMPLES)
+        add_test(NAME install.programs COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/install/programs"
+          "${CMAKE_CURRENT_BINARY_DIR}/package" "${stage}")
+        set_tests_properties(install.programs PROPERTIES
+          FIXTURES_REQUIRED "packages;stage" LABELS install TIMEOUT 60 SKIP_RETURN_CODE 77)
+      endif()
     endif()
     find_package(Git QUIET)
     if(Git_FOUND)

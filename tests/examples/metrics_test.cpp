@@ -31,6 +31,26 @@ TEST_CASE("the metrics report a draining node as not ready") {
   CHECK(text.find("\nunderstudy_ready 0\n") != text.npos);
 }
 
+TEST_CASE("only the leader counts voters in contact, with itself and without listeners") {
+  node_status s{.id = {1}, .role = role::leader};
+  s.members = {
+      {.id = {1}}, {.id = {2}, .in_contact = true}, {.id = {3}}, {.id = {4}, .in_contact = true}};
+  s.voters = {{1}, {2}, {3}, {5}}; // 5 is missing in the committed roster
+  CHECK(prometheus_text(s).find("\nunderstudy_voters_in_contact 2\n") != std::string::npos);
+  s.role = role::follower;
+  CHECK(prometheus_text(s).find("\nunderstudy_voters_in_contact 0\n") != std::string::npos);
+}
+
+TEST_CASE("a node reports max_voters and the pinned members once it has entered") {
+  node_status s;
+  CHECK(prometheus_text(s).find("\nunderstudy_voters_max 0\n") != std::string::npos);
+  s.cluster = {1};
+  s.rules.max_voters = 7;
+  s.members = {{.id = {1}}, {.id = {2}}, {.id = {3}, .pinned = true}};
+  CHECK(prometheus_text(s).find("\nunderstudy_voters_max 7\n") != std::string::npos);
+  CHECK(prometheus_text(s).find("\nunderstudy_members_pinned 1\n") != std::string::npos);
+}
+
 TEST_CASE("error codes of newer releases add up in one series") {
   metrics_view view;
   view.status.measures.calls.refused.add(errc{200});

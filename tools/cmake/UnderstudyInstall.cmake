@@ -1,5 +1,5 @@
-# What is installed: headers, libraries, a CMake package with the find modules that its targets rely
-# on, and a pkg-config file. `cpack -G DEB` makes a Debian package of it.
+# Installs the library: headers, static libraries, a CMake package with its find modules, and a
+# pkg-config file. tools/package/ adds the programs and the Debian packages.
 
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
@@ -37,13 +37,5 @@ if(UNDERSTUDY_CAF)
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)
-  set(CPACK_GENERATOR DEB)
-  set(CPACK_PACKAGE_NAME libunderstudy-dev)
-  set(CPACK_PACKAGE_CONTACT "The maintainers of understudy <maintainers@understudy.invalid>")
-  set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
-  set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-  set(CPACK_DEBIAN_PACKAGE_SECTION libdevel)
-  set(CPACK_DEBIAN_PACKAGE_DEPENDS
-    "libcaf-dev, libcereal-dev, libexpected-dev, libssl-dev, libxxhash-dev")
-  include(CPack)
+  add_subdirectory(tools/package)
 endif()

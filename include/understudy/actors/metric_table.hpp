@@ -56,6 +56,15 @@ using seconds = std::chrono::duration<double>;
   return all;
 }
 
+[[nodiscard]] inline samples voters_in_contact(status s) {
+  if (s.role != role::leader)
+    return 0;
+  return std::ranges::count_if(s.voters, [&](member_id id) {
+    const auto* voter = s.member(id);
+    return id == s.id || (voter && voter->in_contact);
+  });
+}
+
 /// The `usual` reasons start at 0, because Prometheus's `rate` misses the first value of a series.
 [[nodiscard]] inline samples by_reason(const error_counts& counts,
                                        std::initializer_list<errc> usual) {
@@ -118,6 +127,15 @@ struct table {
        [](status s) -> samples {
          return std::ranges::count_if(s.members, &member_status::in_contact);
        }},
+      {"understudy_members_pinned", gauge, "nodes", "members that are pinned as listeners",
+       [](status s) -> samples {
+         return std::ranges::count_if(s.members, &member_status::pinned);
+       }},
+      {"understudy_voters_max", gauge, "nodes",
+       "the cluster's setting max_voters; 0 until this node has entered",
+       [](status s) -> samples { return s.cluster ? s.rules.max_voters : 0; }},
+      {"understudy_voters_in_contact", gauge, "nodes",
+       "voters that replied recently, including the leader; only on the leader", voters_in_contact},
       {"understudy_voters_changing", gauge, "",
        "1 while a change of the configuration is in progress",
        [](status s) -> samples { return s.changing; }},

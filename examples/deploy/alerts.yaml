@@ -1,0 +1,100 @@
+# Alert rules for Prometheus. Each job is one cluster. docs/metrics.md explains the rules.
+groups:
+  - name: understudy
+    rules:
+      # A job is recognized by its name, or by the metrics that it had during the last day.
+      - record: instance:understudy_up:bool
+        expr: up{job=~"understudy.*"} or (up and on (job) last_over_time(understudy_build_info[1d]))
+
+      - record: job:understudy_targets:count
+        expr: count by (job) (instance:understudy_up:bool)
+
+      - record: job:understudy_leads:sum
+        expr: sum by (job) (understudy_leads) or 0 * job:understudy_targets:count
+
+      - record: job:understudy_voters_in_contact:max
+        expr: max by (job) (understudy_voters_in_contact and understudy_leads == 1)
+
+      # The nodes that could vote. The roster drops evicted nodes, so the targets count too.
+      - record: job:understudy_nodes:eligible
+        expr: |
+          (
+            max by (job) (understudy_members and understudy_leads == 1) > job:understudy_targets:count
+            or job:understudy_targets:count
+          )
+          - max by (job) (understudy_members_pinned and understudy_leads == 1)
+
+      # The smaller of max_voters and the eligible nodes, rounded down to an odd number.
+      - record: job:understudy_voters:wanted
+        expr: |
+          2 * ceil((
+            max by (job) (understudy_voters_max and understudy_leads == 1) < job:understudy_nodes:eligible
+            or job:understudy_nodes:eligible
+          ) / 2) - 1
+
+      # Pinned, leaving and evicted listeners have rank 0.
+      - record: job:understudy_listeners_ready:count
+        expr: |
+          count by (job) (
+            understudy_votes == 0 and understudy_rank > 0 and understudy_ready == 1
+            and understudy_lag_entries <= 10000
+          )
+          or 0 * job:understudy_targets:count
+
+      - alert: UnderstudyNoLeader
+        expr: job:understudy_leads:sum == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has no leader. Check that a majority of the voters runs."
+
+      - alert: UnderstudyMachineStopped
+        expr: understudy_broken == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} or its state machine has stopped. Read its log, then restart it."
+
+      - alert: UnderstudyTooFewVoters
+        expr: job:understudy_voters:wanted - job:understudy_voters_in_contact:max > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} lacks {{ $value }} of its voters. Restart or replace the missing nodes."
+
+      - alert: UnderstudyNoListenerReady
+        expr: |
+          job:understudy_listeners_ready:count == 0
+          and job:understudy_nodes:eligible > job:understudy_voters:wanted
+          and job:understudy_nodes:eligible > job:understudy_voters_in_contact:max
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has no listener that can step in. Restart or add a node."
+
+      - alert: UnderstudyNodeDown
+        expr: instance:understudy_up:bool == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped. Restart it, or remove the target."
+
+      # A voter may not know how far it lags, so the leader's view counts too.
+      - alert: UnderstudyLag
+        expr: understudy_lag_entries > 10000 or max by (job, peer) (understudy_peer_lag_entries) > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.peer $labels.instance }} lags by {{ humanize $value }} entries. Check its load and network."
+
+      - alert: UnderstudySlowDisk
+        expr: histogram_quantile(0.99, rate(understudy_fsync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The slowest 1 % of the syncs on {{ $labels.instance }} take over {{ humanizeDuration $value }}. Check its disk."
+
+      - alert: UnderstudyCertificateExpiring
+        expr: floor(understudy_certificate_days_left) < 14
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} has {{ $value }} days left. Renew and reload it."

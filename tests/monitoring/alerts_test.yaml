@@ -1,0 +1,285 @@
+# Unit tests of the alert rules, for `promtool test rules`. Each series has one value a minute.
+rule_files: [../../examples/deploy/alerts.yaml]
+evaluation_interval: 1m
+
+tests:
+  - name: an election is quiet, and a lost leader fires although another cluster has a leader
+    interval: 1m
+    input_series:
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1 0 0 0 0}
+      - {series: 'understudy_leads{job="understudy",instance="b"}', values: 0 0 1 0 0}
+      - {series: 'understudy_leads{job="shop",instance="x"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: UnderstudyNoLeader, eval_time: 1m, exp_alerts: []}
+      - {alertname: UnderstudyNoLeader, eval_time: 2m, exp_alerts: []}
+      - alertname: UnderstudyNoLeader
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy has no leader. Check that a majority of the voters runs.
+
+  - name: clusters whose nodes are all down have no leader, and unrelated jobs are quiet
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'up{job="shop",instance="x"}', values: 1 0x20}
+      - {series: 'understudy_build_info{job="shop",instance="x"}', values: 1 stale}
+      - {series: 'up{job="mail",instance="y"}', values: 0x20}
+    alert_rule_test:
+      - alertname: UnderstudyNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy has no leader. Check that a majority of the voters runs.
+          - exp_labels: {severity: critical, job: shop}
+            exp_annotations:
+              summary: shop has no leader. Check that a majority of the voters runs.
+
+  - name: a stopped state machine fires at once
+    interval: 1m
+    input_series:
+      - {series: 'understudy_broken{job="understudy",instance="a"}', values: 0 1}
+    alert_rule_test:
+      - {alertname: UnderstudyMachineStopped, eval_time: 0m, exp_alerts: []}
+      - alertname: UnderstudyMachineStopped
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy, instance: a}
+            exp_annotations:
+              summary: a or its state machine has stopped. Read its log, then restart it.
+
+  - name: three nodes below max_voters are quiet until a voter is silent for longer than a restart
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="b"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="c"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x6 2 2 3 2x10}
+    alert_rule_test:
+      - {alertname: UnderstudyTooFewVoters, eval_time: 6m, exp_alerts: []}
+      - {alertname: UnderstudyTooFewVoters, eval_time: 8m, exp_alerts: []}
+      - alertname: UnderstudyTooFewVoters
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy lacks 1 of its voters. Restart or replace the missing nodes.
+      - {alertname: UnderstudyNoListenerReady, eval_time: 6m, exp_alerts: []}
+      - {alertname: UnderstudyNoListenerReady, eval_time: 20m, exp_alerts: []}
+
+  - name: evicted voters are missing while they are targets
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="b"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="c"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="d"}', values: 0x20}
+      - {series: 'up{job="understudy",instance="e"}', values: 0x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x20}
+    alert_rule_test:
+      - alertname: UnderstudyTooFewVoters
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy lacks 2 of its voters. Restart or replace the missing nodes.
+
+  - name: a silent member is missing although service discovery has dropped it
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="b"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 2x20}
+    alert_rule_test:
+      - alertname: UnderstudyTooFewVoters
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy lacks 1 of its voters. Restart or replace the missing nodes.
+
+  - name: an even max_voters leaves a seat empty
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 7x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 4x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: UnderstudyTooFewVoters, eval_time: 10m, exp_alerts: []}
+
+  - name: four nodes that all vote are quiet
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 4x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 4x20}
+    alert_rule_test:
+      - {alertname: UnderstudyTooFewVoters, eval_time: 10m, exp_alerts: []}
+      - {alertname: UnderstudyNoListenerReady, eval_time: 10m, exp_alerts: []}
+
+  - name: pinned members are wanted neither as voters nor as successors
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 2x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 5x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: UnderstudyTooFewVoters, eval_time: 10m, exp_alerts: []}
+      - {alertname: UnderstudyNoListenerReady, eval_time: 10m, exp_alerts: []}
+
+  - name: the last listener steps in, which fills the seats and leaves no successor
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="b"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="d"}', values: 1x20}
+      - {series: 'up{job="understudy",instance="c"}', values: 1x9 0x10}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 4x9 3x10}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_votes{job="understudy",instance="d"}', values: 0x9 1x10}
+      - {series: 'understudy_rank{job="understudy",instance="d"}', values: 4x9 3x10}
+      - {series: 'understudy_ready{job="understudy",instance="d"}', values: 1x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="d"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: UnderstudyNoListenerReady, eval_time: 9m, exp_alerts: []}
+      - {alertname: UnderstudyNoListenerReady, eval_time: 14m, exp_alerts: []}
+      - alertname: UnderstudyNoListenerReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy has no listener that can step in. Restart or add a node.
+      - {alertname: UnderstudyTooFewVoters, eval_time: 15m, exp_alerts: []}
+
+  - name: pinned, unready and lagging listeners cannot step in
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_members{job="understudy",instance="a"}', values: 6x20}
+      - {series: 'understudy_members_pinned{job="understudy",instance="a"}', values: 1x20}
+      - {series: 'understudy_voters_max{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_voters_in_contact{job="understudy",instance="a"}', values: 3x20}
+      - {series: 'understudy_votes{job="understudy",instance="d"}', values: 0x20}
+      - {series: 'understudy_rank{job="understudy",instance="d"}', values: 0x20}
+      - {series: 'understudy_ready{job="understudy",instance="d"}', values: 1x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="d"}', values: 0x20}
+      - {series: 'understudy_votes{job="understudy",instance="e"}', values: 0x20}
+      - {series: 'understudy_rank{job="understudy",instance="e"}', values: 4x20}
+      - {series: 'understudy_ready{job="understudy",instance="e"}', values: 0x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="e"}', values: 0x20}
+      - {series: 'understudy_votes{job="understudy",instance="f"}', values: 0x20}
+      - {series: 'understudy_rank{job="understudy",instance="f"}', values: 5x20}
+      - {series: 'understudy_ready{job="understudy",instance="f"}', values: 1x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="f"}', values: 10001x5 10000}
+    alert_rule_test:
+      - alertname: UnderstudyNoListenerReady
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy has no listener that can step in. Restart or add a node.
+      - {alertname: UnderstudyNoListenerReady, eval_time: 6m, exp_alerts: []}
+
+  - name: a node that stays down fires, and a restart is quiet
+    interval: 1m
+    input_series:
+      - {series: 'up{job="understudy",instance="a"}', values: 0x20}
+      - {series: 'up{job="understudy",instance="b"}', values: 1 1 1 0 0 0}
+      - {series: 'up{job="mail",instance="y"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: UnderstudyNodeDown, eval_time: 4m, exp_alerts: []}
+      - alertname: UnderstudyNodeDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a}
+            exp_annotations:
+              summary: a cannot be scraped. Restart it, or remove the target.
+
+  - name: lasting lag fires in the node's and in the leader's view, and a burst is quiet
+    interval: 1m
+    input_series:
+      - {series: 'understudy_lag_entries{job="understudy",instance="a"}', values: 10000x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="b"}', values: 20000x20}
+      - {series: 'understudy_lag_entries{job="understudy",instance="c"}', values: 0 0 90000x3}
+      - {series: 'understudy_peer_lag_entries{job="understudy",instance="a",peer="d",id="4"}', values: 30000x20}
+      - {series: 'understudy_peer_lag_entries{job="understudy",instance="a",peer="e",id="5"}', values: 10000x20}
+    alert_rule_test:
+      - {alertname: UnderstudyLag, eval_time: 4m, exp_alerts: []}
+      - alertname: UnderstudyLag
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: b}
+            exp_annotations:
+              summary: b lags by 20k entries. Check its load and network.
+          - exp_labels: {severity: warning, job: understudy, peer: d}
+            exp_annotations:
+              summary: d lags by 30k entries. Check its load and network.
+
+  - name: a slow disk fires, and rare slow syncs and an idle disk are quiet
+    interval: 1m
+    input_series:
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="a",le="0.1"}', values: 0+980x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="a",le="0.25"}', values: 0+1000x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="a",le="+Inf"}', values: 0+1000x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="b",le="0.1"}', values: 0+995x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="b",le="0.25"}', values: 0+1000x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="b",le="+Inf"}', values: 0+1000x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="c",le="0.1"}', values: 0+0x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="c",le="0.25"}', values: 0+0x20}
+      - {series: 'understudy_fsync_duration_seconds_bucket{job="understudy",instance="c",le="+Inf"}', values: 0+0x20}
+    alert_rule_test:
+      - {alertname: UnderstudySlowDisk, eval_time: 10m, exp_alerts: []}
+      - alertname: UnderstudySlowDisk
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a}
+            exp_annotations:
+              summary: The slowest 1 % of the syncs on a take over 175ms. Check its disk.
+
+  - name: a certificate fires from 14 days before its end until it is renewed
+    interval: 1m
+    input_series:
+      - {series: 'understudy_certificate_days_left{job="understudy",instance="a",use="node"}', values: 14 13.9 -2 90}
+      - {series: 'understudy_certificate_days_left{job="understudy",instance="a",use="authority"}', values: 900x20}
+    alert_rule_test:
+      - {alertname: UnderstudyCertificateExpiring, eval_time: 0m, exp_alerts: []}
+      - alertname: UnderstudyCertificateExpiring
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, use: node}
+            exp_annotations:
+              summary: The node certificate of a has 13 days left. Renew and reload it.
+      - alertname: UnderstudyCertificateExpiring
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, use: node}
+            exp_annotations:
+              summary: The node certificate of a has -2 days left. Renew and reload it.
+      - {alertname: UnderstudyCertificateExpiring, eval_time: 3m, exp_alerts: []}
