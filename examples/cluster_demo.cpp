@@ -11,6 +11,7 @@
 
 #include "demo/play.hpp"
 #include "demo/report.hpp"
+#include "demo/window.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -19,6 +20,33 @@
 #include <memory>
 
 namespace demo {
+
+/// Opens the page, and waits for a browser. Returns false if the port is not available.
+bool await_viewer(window& page, int wanted) {
+  const auto port = page.open(wanted);
+  if (!port) {
+    std::cerr << "cluster_demo: cannot listen at port " << wanted << "; choose another for --ui\n";
+    return false;
+  }
+  std::cout << "The demo begins when you open http://127.0.0.1:" << *port << "/ui" << std::endl;
+  page.wait_for_viewer();
+  return true;
+}
+
+void print_totals(const demo_report& report) {
+  const auto& r = report.requests;
+  std::cout << "\ninput: " << report.input_requests << " requests, " << report.skipped_lines.size()
+            << " lines skipped, " << report.passes << " passes\nrequests: " << r.submitted
+            << " submitted, " << r.applied << " applied, " << r.failed << " failed, " << r.unknown
+            << " unknown, " << report.retries << " sent again, " << report.difference.lost
+            << " lost, " << report.difference.duplicated
+            << " duplicated\npulls: " << report.pulls_from_leader << " from leaders, "
+            << report.pulls_from_followers
+            << " from followers\nelections won by a listener: " << report.elections_won_by_listener
+            << "; calls reconciled after taking a seat: " << report.reconciled
+            << "\nstates: " << (report.equal ? "equal" : "DIFFERENT") << " on "
+            << report.digests.size() << " nodes\n";
+}
 
 /// Returns the exit code. 0: all checks passed. 1: a check failed. 2: invalid options or input.
 int run(const demo_options& options) {
@@ -55,26 +83,21 @@ int run(const demo_options& options) {
 
   understudy::config config;
   caf::actor_system system{config};
-  auto report = play{system, options, std::make_shared<load_control>(log.requests, options.repeat)}
-                    .perform();
+  window page;
+  if (options.ui && !await_viewer(page, *options.ui))
+    return 2;
+  auto report = play{
+      system, options, std::make_shared<load_control>(log.requests, options.repeat),
+      [&](const stage& now) {
+        page.show(now);
+      }}.perform();
   report.path = options.input.empty() ? "built-in" : options.input;
   report.input_requests = log.requests.size();
   report.skipped_lines = log.skipped_lines;
 
   std::cout << '\n';
   print(std::cout, report);
-  const auto& r = report.requests;
-  std::cout << "\ninput: " << report.input_requests << " requests, " << report.skipped_lines.size()
-            << " lines skipped, " << report.passes << " passes\nrequests: " << r.submitted
-            << " submitted, " << r.applied << " applied, " << r.failed << " failed, " << r.unknown
-            << " unknown, " << report.retries << " sent again, " << report.difference.lost
-            << " lost, " << report.difference.duplicated
-            << " duplicated\npulls: " << report.pulls_from_leader << " from leaders, "
-            << report.pulls_from_followers
-            << " from followers\nelections won by a listener: " << report.elections_won_by_listener
-            << "; calls reconciled after taking a seat: " << report.reconciled
-            << "\nstates: " << (report.equal ? "equal" : "DIFFERENT") << " on "
-            << report.digests.size() << " nodes\n";
+  print_totals(report);
   if (!options.report_path.empty()) {
     std::ofstream file{options.report_path};
     file << as_json(report).dump(2) << '\n';
@@ -118,6 +141,9 @@ int main(int argc, char** argv) {
   app.add_option("--report", options.report_path, "write a JSON report to this file");
   app.add_option("--seed", options.seed,
                  "random seed for the ids and the jitter of nodes and clients");
+  app.add_option("--ui", options.ui,
+                 "show the cluster in a browser at this port, with pauses between the steps")
+      ->check(CLI::Range(0, 65'535).description(""));
   app.add_flag("--plain", options.plain, "print plain lines instead of a live table");
   try {
     app.parse(argc, argv);

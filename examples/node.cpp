@@ -21,6 +21,7 @@
 #include "node/restore.hpp"
 #include "node/service_manager.hpp"
 #include "node/wake_up.hpp"
+#include "node/with_page.hpp"
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -83,12 +84,16 @@ struct fate {
 struct served_node {
   served_node(const understudy::node<key_value>& node, http_counters& counters, leave_wish& wish,
               const event_history& events)
-      : table{node}, api{table, counters}, admin{node, api, wish, events}, admin_routes{admin} {}
+      : table{node}, api{table, counters}, admin{node, api, wish, events}, admin_routes{admin},
+        http_port{api, understudy::page{node}},
+        admin_port{admin_routes, understudy::page{node, understudy::page::access::admin}} {}
 
   node_service table;
   http_api api;
   node_admin admin;
   admin_api admin_routes;
+  with_page<http_api> http_port;
+  with_page<admin_api> admin_port;
 };
 
 /// Runs the process from start to end. The ports stay open if the node restarts as a new member.
@@ -209,8 +214,8 @@ private:
       wake_.notify();
     }};
     const auto served = std::make_shared<served_node>(node, counters_, wish_, events_);
-    api_.set({served, &served->api});
-    admin_api_.set({served, &served->admin_routes});
+    api_.set({served, &served->http_port});
+    admin_api_.set({served, &served->admin_port});
     log_.line(level::info, "serving",
               {{"name", options_.name},
                {"id", std::to_string(node.id().value)},
@@ -269,6 +274,7 @@ private:
       return tl::unexpected{std::move(made.error())};
     }
     listen_to(*made);
+    made->pages = {http_url_ + "/ui", admin_url_.empty() ? "" : admin_url_ + "/ui"};
     return understudy::spawn_node<key_value>(system, std::move(*made));
   }
 
@@ -501,8 +507,8 @@ private:
   event_history events_;
   http_counters counters_;
   load_state loading_;
-  current_api<http_api> api_{loading_};
-  current_api<admin_api> admin_api_{loading_};
+  current_api<with_page<http_api>> api_{loading_};
+  current_api<with_page<admin_api>> admin_api_{loading_};
   std::string http_place_;
   std::string admin_place_;
   std::string http_url_;           ///< for browsers, such as https://a.example:8080

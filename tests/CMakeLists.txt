@@ -181,6 +181,10 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   set_tests_properties(processes.founding processes.identity processes.lives processes.paused_leader
     PROPERTIES RUN_SERIAL ON)
 
+  add_test(NAME ui.browser COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/ui/browser"
+    $<TARGET_FILE:node> $<TARGET_FILE:cluster_demo>)
+  set_tests_properties(ui.browser PROPERTIES LABELS ui TIMEOUT 400 RUN_SERIAL ON)
+
   # Strangers at the ports of one. What they say needs no CAF.
   understudy_room(hostile)
   if(TARGET test_hostile)

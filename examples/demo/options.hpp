@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 
 namespace demo {
@@ -25,6 +26,7 @@ struct demo_options {
   std::string durable; ///< directory for the nodes' data; empty: in memory
   std::uint64_t seed = 1;
   bool plain = false;
+  std::optional<int> ui; ///< port of the page
 };
 
 [[nodiscard]] inline understudy::settings rules_of(const demo_options& options) {

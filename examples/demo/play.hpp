@@ -33,6 +33,8 @@ constexpr auto loss_pause_max = 5s; ///< all nodes load their data again
 /// Pause between two steps. Otherwise a request in flight at the end of a step could be delayed by
 /// the next step's crash, and its wait would count for both steps.
 constexpr auto breath = 50ms;
+/// Pause between two steps for a viewer of the page.
+constexpr auto viewing_time = 4'000ms;
 
 /// Maximum time to recover. Includes `evict_after` (10 s), after which a silent member is evicted.
 constexpr auto heal_limit = 30s;
@@ -40,8 +42,9 @@ constexpr auto heal_limit = 30s;
 class play {
 public:
   play(caf::actor_system& system, const demo_options& options,
-       std::shared_ptr<load_control> control)
-      : options_{options}, screen_{options.plain}, control_{std::move(control)},
+       std::shared_ptr<load_control> control, std::function<void(const stage&)> show)
+      : options_{options}, show_{std::move(show)}, screen_{options.plain},
+        control_{std::move(control)},
         stage_{system, control_, stage_of(options, "nodes", options.seed)}, system_{system} {}
 
   demo_report perform() {
@@ -303,7 +306,7 @@ private:
     step.machine_stall_ms = stalls_.take().count();
     step.pause_max_ms = milliseconds{pause_max}.count() + step.machine_stall_ms;
     control_->scores.end_step(std::chrono::steady_clock::now());
-    let_pass(breath, step.name);
+    let_pass(options_.ui ? viewing_time : breath, step.name);
     screen_.say(step.name + ": leader " + step.roles.leader + ", voters "
                 + joined(step.roles.voters) + ", temporary "
                 + joined(step.roles.temporary_listeners) + ", listeners "
@@ -346,6 +349,7 @@ private:
 
   std::function<void()> drawing(std::string what) {
     return [this, what = std::move(what)] {
+      show_(stage_);
       screen_.draw(what, stage_, control_->feed);
       const auto* leads = stage_.leader();
       const auto copies = leads ? leads->node.status().copies : 0;
@@ -364,6 +368,7 @@ private:
   static constexpr int tries_max = 5;
 
   const demo_options& options_;
+  std::function<void(const stage&)> show_; ///< updates the page
   screen screen_;
   stall_meter stalls_;
   std::shared_ptr<load_control> control_;

@@ -174,6 +174,12 @@ public:
 
   // -- looking ------------------------------------------------------------------------------------
 
+  /// Asks all members for their state, and waits up to half a second for them. If `without` is set,
+  /// the leader's report has a forecast for the failure of that member.
+  [[nodiscard]] std::future<expected<cluster_survey>> survey(member_id without = {}) const {
+    return this->body().survey(without);
+  }
+
   /// Waits until `condition(const node_status&)` holds. Fails with `timed_out` after `limit`, and
   /// with `stopped` as soon as the node stops; the text is the last status.
   template <std::predicate<const node_status&> Condition>

@@ -248,4 +248,10 @@ TEST_CASE("bytes behind a message are refused") {
   CHECK_FALSE(decode({good.kind, bytes{std::string{good.body.text()} + "x"}}));
 }
 
+TEST_CASE("the messages of version 5 keep their bytes") {
+  check_golden("version_5.txt", protocol_samples::of_version_5());
+  for (const auto& m : protocol_samples::of_version_5())
+    CHECK(protocol::version_of(kind_of(m)) == 5);
+}
+
 } // namespace message_codec_test

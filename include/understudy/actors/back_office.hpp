@@ -5,13 +5,16 @@
 /// Where an operator meets a node: orders, and leaving.
 
 #include <understudy/actors/control.hpp>
+#include <understudy/actors/own_report.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/membership/monitor.hpp>
+#include <understudy/observe/surveyor.hpp>
 #include <understudy/parts/part_ticket.hpp>
 
 #include <concepts>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -21,12 +24,14 @@ namespace understudy {
 /// The shell around a node's membership monitor, which takes orders from outside of any actor too.
 /// When the node has left it has the supervisor stop it.
 template <std::derived_from<monitor> Monitor>
-class back_office : public basic_shell<back_office<Monitor>, Monitor> {
-  using super = basic_shell<back_office<Monitor>, Monitor>;
+class back_office : public basic_shell<back_office<Monitor>, Monitor, surveyor> {
+  using super = basic_shell<back_office<Monitor>, Monitor, surveyor>;
   friend typename super::work;
 
 public:
-  using super::super;
+  back_office(caf::actor_config& config, const std::shared_ptr<backstage>& stage, Monitor seats)
+      : super{config, stage, std::move(seats),
+              surveyor{stage->self, [this](member_id without) { return describe(without); }}} {}
 
   [[nodiscard]] const char* name() const override { return "understudy.back_office"; }
 
@@ -38,6 +43,8 @@ private:
       take_leave(*wish);
     else if (auto* look = what.as<look_from_outside>())
       show(*look);
+    else if (const auto* asked = what.as<survey_from_outside>())
+      survey(*asked);
     else
       return false;
     return true;
@@ -61,6 +68,26 @@ private:
 
   void show(look_from_outside& wish) {
     this->template use<Monitor>([&](Monitor& it, instant, outbox&) { wish.look(it); });
+  }
+
+  [[nodiscard]] member_report describe(member_id without) {
+    return own_report(this->shared().board.read(), this->template part<Monitor>(), without,
+                      this->clock().now());
+  }
+
+  void survey(const survey_from_outside& wish) {
+    auto own = this->shared().board.read();
+    std::set<member_id> members;
+    for (const auto& m : own.members)
+      members.insert(m.id);
+    const auto done = [slot = wish.slot, own = std::move(own)](expected<surveyor::reports> all) {
+      slot->answer(std::move(all).map([&](auto got) {
+        return cluster_survey{own, std::move(got)};
+      }));
+    };
+    this->template use<surveyor>([&](surveyor& it, instant now, outbox& out) {
+      it.begin(members, wish.without, done, now, out);
+    });
   }
 
   bool take(sibling_message& notice) {

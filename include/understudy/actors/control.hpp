@@ -8,6 +8,7 @@
 #include <understudy/actors/public_messages.hpp>
 #include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/result_slot.hpp>
+#include <understudy/actors/status.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
@@ -129,6 +130,12 @@ struct look_from_outside {
   std::function<void(const monitor&)> look = {};
 };
 
+/// To a node's back office: ask all members for their reports.
+struct survey_from_outside {
+  member_id without = {};
+  std::shared_ptr<result_slot<cluster_survey>> slot = nullptr;
+};
+
 /// To the actor with a node's connections: from now on, what arrives goes to these actors, of which
 /// there is one for each `desk`.
 struct open_doors {
@@ -142,7 +149,7 @@ struct node_control {
                watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
                log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
                core_look_from_outside, look_from_outside, open_doors, calls_wait, reserve_calls,
-               release_calls>
+               release_calls, survey_from_outside>
       what = {};
 
   /// Returns the message if it is of this type, and null otherwise.

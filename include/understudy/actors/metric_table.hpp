@@ -174,6 +174,11 @@ struct table {
       {"understudy_sessions", gauge, "sessions", "open sessions in the whole cluster",
        [](status s) -> samples { return s.sessions; }},
 
+      {"understudy_calls_total", counter, "calls",
+       "calls of the application and of clients, without watchers",
+       [](status s) -> samples { return s.measures.requests; }},
+      {"understudy_watchers", gauge, "watchers", "watchers that wait for a change at this node",
+       [](status s) -> samples { return s.measures.watchers; }},
       {"understudy_open_calls", gauge, "calls",
        "calls that this node has accepted and not answered yet",
        [](status s) -> samples { return s.open_calls; }},

@@ -77,6 +77,7 @@ struct node_body {
 
   std::future<expected<void>> ping() const;
   std::future<expected<forecast>> plan_if(std::vector<supposed> what) const;
+  std::future<expected<cluster_survey>> survey(member_id without) const;
   std::future<expected<bool>> safe_to_stop(member_id who) const;
   std::future<expected<std::vector<journal_line>>> journal() const;
   std::future<expected<remains>> look_at_remains() const;

@@ -186,6 +186,13 @@ node_body::plan_if(std::vector<supposed> what) const {
       *this, [what = std::move(what)](const monitor& m) { return m.what_if(what); });
 }
 
+UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
+  return detail::ask_inside<cluster_survey>(*this, doors.back,
+                                            {errc::stopped, "the node is stopped"}, [&](auto slot) {
+                                              return survey_from_outside{without, std::move(slot)};
+                                            });
+}
+
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {
   return detail::ask_monitor<bool>(*this, [who](const monitor& m) { return m.safe_to_stop(who); });
 }

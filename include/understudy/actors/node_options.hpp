@@ -6,6 +6,7 @@
 #include <understudy/actors/node_parts.hpp>
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/member_report.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/listener/options.hpp>
@@ -51,6 +52,9 @@ struct node_options {
   /// Connects it with nodes of other processes: see `over_tcp`. None: its cluster is within this
   /// actor system.
   network_opener network = {};
+
+  /// The URLs of this node's `page`. The pages of other nodes continue there when their node ends.
+  page_urls pages = {};
 
   core_options core = {}; ///< of these `volatile_log` is filled in from the rest
   puller_options puller = {};

@@ -70,6 +70,8 @@ namespace understudy::detail {
   add("forwarder: ", complaints(o.forwarder));
   add("", complaints(monitor_options_of(o, self, returning)));
   add("parts: ", complaints(o.parts.all()));
+  if (std::max(o.pages.open.size(), o.pages.admin.size()) > page_urls::bytes_max)
+    add("pages: ", {"a URL must have at most " + std::to_string(page_urls::bytes_max) + " bytes"});
   if (!o.directory.empty() && o.store)
     add("", {"directory and store are both set: use only one of them"});
   if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))

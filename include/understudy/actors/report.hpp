@@ -34,6 +34,7 @@ inline void report(const replica& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.applied = from.applied();
     notes.sessions = from.sessions().open_count();
+    notes.measures.watchers = from.watchers();
   });
 }
 
@@ -72,6 +73,7 @@ inline void report(const forwarder& from, status_board& board) {
     notes.retries = from.retries();
     notes.reconciled = from.reconciled();
     notes.measures.calls = from.counters();
+    notes.measures.requests = from.taken();
   });
 }
 

@@ -136,7 +136,10 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   options.forwarder.since_of = kind.since_in;
   auto stage = std::make_shared<backstage>(self.id, self.address, std::move(start->network.links),
                                            system.clock().now());
-  stage->board.update([&](status_notes& notes) { notes.name = self.name; });
+  stage->board.update([&](status_notes& notes) {
+    notes.name = self.name;
+    notes.pages = options.pages;
+  });
   cast all{system, stage, {.on_event = options.on_event, .log = options.log}};
 
   stage->calls.allow(options.forwarder.calls.calls_max);

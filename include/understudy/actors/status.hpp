@@ -11,6 +11,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
@@ -20,6 +21,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -75,6 +77,8 @@ struct node_measures {
   std::uint64_t snapshots = 0;           ///< taken or received
   std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
   call_counters calls = {};
+  std::uint64_t requests = 0; ///< from the application and from clients, without watchers
+  std::size_t watchers = 0;   ///< waiting for a change
 };
 
 /// Everything about one node at one moment.
@@ -116,11 +120,18 @@ struct node_status {
   failure trouble = {}; ///< why the node or its machine has stopped; `none` if all is well
   node_measures measures = {};
   std::vector<certificate_dates> certificates = {}; ///< for each use, the first to expire
+  page_urls pages = {};
 
   [[nodiscard]] const member_status* member(member_id who) const {
     const auto found = std::ranges::find(members, who, &member_status::id);
     return found == members.end() ? nullptr : &*found;
   }
+};
+
+/// The whole cluster, as one node has found it by asking all members.
+struct cluster_survey {
+  node_status own = {};
+  std::map<member_id, member_report> reports = {}; ///< of the members that have replied
 };
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`

@@ -65,6 +65,7 @@ struct status_notes {
   failure obstacle = {};
   failure trouble = {};
   node_measures measures = {};
+  page_urls pages = {};
   /// A function, because the application reloads certificates without notifying the node.
   std::function<std::vector<certificate_dates>()> certificates = {};
 };
@@ -131,6 +132,7 @@ inline void note_leadership(status_notes& notes) {
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;
   s.measures = notes.measures;
+  s.pages = notes.pages;
   if (notes.certificates)
     s.certificates = notes.certificates();
   if (core.newest.content)

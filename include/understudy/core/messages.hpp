@@ -12,10 +12,12 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/member_report.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -202,6 +204,19 @@ struct order_reply {
   expected<log_index> result = {};
 };
 
+// -- surveyor to surveyor, since protocol version 5 -----------------------------------------------
+
+/// Asks a member for its report.
+struct survey_request {
+  ticket id = {};
+  member_id without = {}; ///< the leader adds a forecast for the failure of this member
+};
+
+struct survey_reply {
+  ticket id = {};
+  std::shared_ptr<const member_report> report = {}; ///< a pointer keeps all messages small
+};
+
 // -- clients and request forwarders --------------------------------------------------------------
 
 /// How fresh a query's answer must be.
@@ -285,6 +300,7 @@ using peer_message
     = std::variant<request_vote, vote_reply, append_entries, append_reply, install_snapshot,
                    snapshot_reply, timeout_now, pull_request, pull_reply, census_request,
                    census_reply, enter_request, enter_reply, seat_request, presence, order_request,
-                   order_reply, requests, answers, members_request, members_reply, founding_report>;
+                   order_reply, requests, answers, members_request, members_reply, founding_report,
+                   survey_request, survey_reply>;
 
 } // namespace understudy

@@ -237,6 +237,8 @@ public:
   /// Those of them that somebody waits for; at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
+  /// Returns the number of requests from the application and from clients, without watchers.
+  [[nodiscard]] std::uint64_t taken() const { return taken_; }
   [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
   [[nodiscard]] const call_counters& counters() const { return desk_.counters(); }
   /// What became of the calls that hung when this node took a seat, or found a leader again.
@@ -252,6 +254,7 @@ private:
       if (auto why = complaint(*written, c); why.code != errc::none)
         return desk_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
+    taken_ += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.last_hop && !leads_)
@@ -408,6 +411,7 @@ private:
   bool term_committed_ = false;
   std::uint32_t version_ = 1;    ///< of the machine, in use for certain
   bool offline_waiting_ = false; ///< commands were taken while nobody was known to lead
+  std::uint64_t taken_ = 0;
   data_age age_;
   settings rules_ = {};
   configuration_ptr roster_ = {};

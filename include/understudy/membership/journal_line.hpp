@@ -45,8 +45,9 @@ struct journal_line {
   term_number term = {};
   log_index base = {}; ///< the newest configuration that it was made on
   decision what = decision::plan;
-  member_id who = {};    ///< the member it is about; none: the voters as a whole
-  std::string text = {}; ///< the reason, with what went into it
+  member_id who = {};       ///< the member it is about; none: the voters as a whole
+  std::string text = {};    ///< the reason, with what went into it
+  std::string summary = {}; ///< of a plan, as a plain sentence
 };
 
 } // namespace understudy

@@ -38,8 +38,9 @@ struct scene {
 
   [[nodiscard]] std::string label(member_id id) const { return label_of(roster(), id); }
 
-  void note(decision what, member_id who, std::string text) {
-    notes.note({now, view.term, view.newest.index, what, who, std::move(text)}, out);
+  void note(decision what, member_id who, std::string text, std::string summary = {}) {
+    notes.note({now, view.term, view.newest.index, what, who, std::move(text), std::move(summary)},
+               out);
   }
 };
 

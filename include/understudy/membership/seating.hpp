@@ -11,6 +11,7 @@
 #include <understudy/membership/peers.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/membership/scene.hpp>
+#include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -107,7 +108,7 @@ public:
       return;
     auto next = plan(input_of(s));
     if (next != last_)
-      s.note(decision::plan, {}, text_of(next, s.roster()));
+      s.note(decision::plan, {}, text_of(next, s.roster()), sentence_of(next, s.roster()));
     last_ = std::move(next);
     if (last_->reason != plan_reason::change)
       return;

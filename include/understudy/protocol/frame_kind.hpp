@@ -51,12 +51,18 @@ enum class frame_kind : std::uint8_t {
   members_reply = 36,
 
   founding_report = 40, ///< since version 4
+
+  survey_request = 41, ///< these two: since version 5
+  survey_reply = 42,
 };
 
 /// The first version that has this kind: on a connection of an older one it is not sent, and who
 /// sends it all the same is at fault.
 [[nodiscard]] constexpr std::uint32_t version_of(frame_kind kind) {
   switch (kind) {
+  case frame_kind::survey_request:
+  case frame_kind::survey_reply:
+    return 5;
   case frame_kind::start_report:
   case frame_kind::start_verdict:
   case frame_kind::peer_news:
@@ -83,7 +89,7 @@ inline constexpr std::array message_kinds{
     frame_kind::enter_reply,     frame_kind::seat_request,     frame_kind::presence,
     frame_kind::order_request,   frame_kind::order_reply,      frame_kind::requests,
     frame_kind::answers,         frame_kind::members_request,  frame_kind::members_reply,
-    frame_kind::founding_report,
+    frame_kind::founding_report, frame_kind::survey_request,   frame_kind::survey_reply,
 };
 static_assert(message_kinds.size() == std::variant_size_v<peer_message>);
 

@@ -249,6 +249,25 @@ template <class Archive> void serialize(Archive& archive, seat_request& m) {
 }
 template <class Archive> void serialize(Archive&, presence&) {}
 
+template <class Archive> void serialize(Archive& archive, survey_request& m) {
+  archive(m.id, m.without);
+}
+template <class Archive> void serialize(Archive& archive, reported_decision& d) {
+  archive(d.age, d.text);
+}
+template <class Archive> void serialize(Archive& archive, reported_forecast& f) {
+  archive(f.voters, f.majority);
+}
+template <class Archive> void serialize(Archive& archive, survey_reply& m) {
+  auto r = m.report ? *m.report : member_report{};
+  archive(m.id);
+  detail::closed(archive, r.role, role::leader);
+  archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
+          r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
+  if constexpr (Archive::is_loading::value)
+    m.report = std::make_shared<const member_report>(std::move(r));
+}
+
 template <class Archive> void serialize(Archive& archive, mark_member& o) {
   archive(o.who);
   detail::closed(archive, o.status, standing::evicted);

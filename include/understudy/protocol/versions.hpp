@@ -10,8 +10,9 @@ namespace understudy::protocol {
 /// Version 2 adds `members_request` and `members_reply`, by which clients learn who is in the
 /// cluster. Version 3 adds `service`, by which both ends of a connection compare what they run.
 /// Version 4 adds `start_report`, by which nodes detect copied and outdated directories, and
-/// `founding_report`, by which nodes found a cluster together.
+/// `founding_report`, by which nodes found a cluster together. Version 5 adds `survey_request`
+/// and `survey_reply`, by which nodes report their state and the URLs of their pages.
 inline constexpr std::uint32_t version_min = 1;
-inline constexpr std::uint32_t version_max = 4;
+inline constexpr std::uint32_t version_max = 5;
 
 } // namespace understudy::protocol

@@ -107,6 +107,10 @@ struct peer_summaries {
   summary operator()(const members_reply& m) const {
     return {"members_reply", {"index", "members"}, {m.index.value, m.members.size()}};
   }
+  summary operator()(const survey_request& m) const {
+    return {"survey_request", {"id"}, {m.id.value}};
+  }
+  summary operator()(const survey_reply& m) const { return {"survey_reply", {"id"}, {m.id.value}}; }
   summary operator()(const founding_report& m) const {
     return {"founding_report",
             {"term", "claims", "stored", "seen"},

@@ -192,11 +192,31 @@ inline std::vector<peer_message> of_version_4() {
   };
 }
 
+/// Returns samples of the messages that version 5 has added.
+inline std::vector<peer_message> of_version_5() {
+  const member_report report{.role = role::leader,
+                             .term = {2},
+                             .commit = {9},
+                             .applied = {8},
+                             .problem = "p",
+                             .why_not_voter = "w",
+                             .pages = {"o", "a"},
+                             .requests = 7,
+                             .commits = 6,
+                             .commit_seconds = 0.5,
+                             .decisions = {{interval{4}, "d"}},
+                             .forecast = reported_forecast{{member_id{3}}, true}};
+  return {survey_request{{1}, {2}},
+          survey_reply{{1}, std::make_shared<const member_report>(report)}};
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
     some.push_back(std::move(more));
   for (auto& more : of_version_4())
+    some.push_back(std::move(more));
+  for (auto& more : of_version_5())
     some.push_back(std::move(more));
   return some;
 }

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the report that a node sends in a survey.
+
+#include <understudy/actors/status.hpp>
+#include <understudy/core/member_report.hpp>
+#include <understudy/membership/monitor.hpp>
+#include <understudy/membership/sentences.hpp>
+
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+/// Returns the reason why a node is not ready, or an empty text.
+[[nodiscard]] inline std::string problem_of(const node_status& now) {
+  if (now.ready)
+    return {};
+  if (now.trouble.code != errc::none)
+    return now.trouble.detail.substr(0, 500);
+  if (now.stopped || now.leaving != leave_step{})
+    return "stopping";
+  if (now.obstacle.code != errc::none)
+    return now.obstacle.detail;
+  return now.leader ? "catching up" : "knows no leader";
+}
+
+[[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,
+                                              member_id without, instant now) {
+  constexpr std::size_t decisions_max = 20;
+  member_report report{.role = status.role,
+                       .term = status.term,
+                       .commit = status.commit,
+                       .applied = status.applied,
+                       .problem = problem_of(status),
+                       .why_not_voter = status.why_not_voter,
+                       .pages = status.pages,
+                       .requests = status.measures.requests,
+                       .commits = status.measures.commit_latency.count(),
+                       .commit_seconds = status.measures.commit_latency.sum_seconds};
+  const auto& lines = seats.journal().lines();
+  for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
+    if (auto text = sentence_of(*i); !text.empty())
+      report.decisions.push_back({now - i->when, std::move(text)});
+  if (without)
+    if (const auto then = seats.what_if({{without, fate::dies}}))
+      report.forecast = {then->voters, then->majority};
+  return report;
+}
+
+} // namespace understudy

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/node_state.hpp>
+#include <understudy/core/time.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace understudy {
+
+/// The URLs at which browsers reach the page of a node, such as `https://shop-b:8443/ui`.
+struct page_urls {
+  static constexpr std::size_t bytes_max = 1'024;
+
+  std::string open = {}; ///< of the page without admin requests
+  std::string admin = {};
+};
+
+/// A decision about seats, as a sentence.
+struct reported_decision {
+  interval age{0};
+  std::string text = {};
+};
+
+/// The voters after a member has failed and the leader has replaced it.
+struct reported_forecast {
+  std::vector<member_id> voters = {};
+  bool majority = false; ///< a majority of them replies
+};
+
+/// The state of one member, for operators. It is not replicated, and no node acts on it.
+struct member_report {
+  enum role role = role::joining;
+  term_number term = {};
+  log_index commit = {};
+  log_index applied = {};
+  std::string problem = {}; ///< the reason why the member is not ready
+  std::string why_not_voter = {};
+  page_urls pages = {};
+  std::uint64_t requests = 0;                     ///< taken from its application and its clients
+  std::uint64_t commits = 0;                      ///< requests that it has committed as the leader
+  double commit_seconds = 0;                      ///< the sum of their latencies
+  std::vector<reported_decision> decisions = {};  ///< newest first
+  std::optional<reported_forecast> forecast = {}; ///< from the leader, on request
+};
+
+} // namespace understudy

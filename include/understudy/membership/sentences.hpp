@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Describes decisions about seats in plain sentences, for the page.
+
+#include <understudy/core/member_name.hpp>
+#include <understudy/membership/journal_line.hpp>
+#include <understudy/membership/plan_result.hpp>
+
+#include <algorithm>
+#include <cctype>
+#include <string>
+#include <vector>
+
+namespace understudy {
+
+/// Returns an empty text for a plan that only waits for a commit.
+[[nodiscard]] inline std::string sentence_of(const plan_result& plan, const configuration& now) {
+  const auto names = [&](const std::vector<member_id>& all, const std::vector<member_id>& except) {
+    std::string text;
+    for (const auto id : all)
+      if (std::ranges::find(except, id) == except.end())
+        text += (text.empty() ? "" : ", ") + name_among(now.members, id);
+    return text;
+  };
+  switch (plan.reason) {
+  case plan_reason::change: {
+    const auto in = names(plan.voters, now.voters);
+    const auto out = names(now.voters, plan.voters);
+    if (in.empty())
+      return "The group continues without " + out + ".";
+    return "The leader seats " + in + (out.empty() ? "." : " in place of " + out + ".");
+  }
+  case plan_reason::settled:
+    return "The group consists of " + names(now.voters, {}) + ".";
+  case plan_reason::awaits_claimants:
+    return "A seat is open until a listener has caught up.";
+  case plan_reason::awaits_pair:
+    return "A listener waits for a second one, so that the number of voters stays odd.";
+  case plan_reason::keeps_floor:
+    return "An evicted member keeps its seat, because the group needs min_voters.";
+  case plan_reason::no_majority:
+  case plan_reason::last_member:
+    return "The voters cannot change, because " + plan.detail + ".";
+  case plan_reason::under_way:
+  case plan_reason::uncommitted:
+    break;
+  }
+  return {};
+}
+
+/// Returns an empty text for an intermediate step.
+[[nodiscard]] inline std::string sentence_of(const journal_line& line) {
+  if (line.what == decision::plan || line.what == decision::leave || line.text.empty())
+    return line.summary;
+  auto text = line.text + '.';
+  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  if (line.what == decision::eviction)
+    return text + " The leader evicts it.";
+  return line.what == decision::drop ? text + " The leader removes it from the roster." : text;
+}
+
+} // namespace understudy

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/page.hpp>
+
+#include <doctest/doctest.h>
+#include <nlohmann/json.hpp>
+
+#include <support/nodes.hpp>
+
+#include <string>
+
+namespace page_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+using namespace test_support;
+using nlohmann::json;
+
+TEST_CASE_FIXTURE(node_fixture, "a listener's page has the state and the forecast of the others") {
+  grow_to(4, 3);
+  value(nodes[1].submit(inventory::restock{"apple", 1}));
+  wait(nodes[1], [](const node_status& s) { return s.measures.requests == 1; });
+  const page shown{nodes[3]};
+  const auto state = json::parse(shown.get("/state").body);
+  const auto& members = state.at("members");
+  CHECK(members.at(1).at("requests") == 1);
+  CHECK(members.at(3).at("votes") == false);
+  CHECK(state.at("decisions").dump().find("The leader seats b, c.") != std::string::npos);
+
+  const auto plan = json::parse(shown.get("/plan/" + std::to_string(nodes[1].id().value)).body);
+  CHECK(plan.at("voters") == json{members[0]["id"], members[2]["id"], members[3]["id"]});
+
+  nodes[1].body().freeze();
+  CHECK(json::parse(page{nodes[3]}.get("/state").body)["members"][1]["health"] == "no reply");
+  nodes[1].body().crash();
+}
+
+TEST_CASE_FIXTURE(node_fixture, "only the admin page has admin URLs, and names are escaped") {
+  const auto one = add({.name = "\"</script>\\", .found = true, .pages = {"http://a", "http://b"}});
+  wait(one, [](const node_status& s) { return s.ready; });
+  const auto own = [&](page::access how) {
+    return json::parse(page{one, how}.get("/state").body).at("members").at(0);
+  };
+  CHECK(own(page::access::open).at("page") == "http://a");
+  CHECK(own(page::access::admin).at("page") == "http://b");
+  CHECK(own(page::access::open).at("name") == "\"</script>\\");
+  CHECK_FALSE(spawn_node<inventory>(system, {.found = true, .pages = {std::string(2'000, 'x')}}));
+}
+
+TEST_CASE_FIXTURE(node_fixture, "a page refuses unknown paths, and its events end with its node") {
+  const page shown{found()};
+  for (const auto* path : {"x", "/plan/", "/plan/1x", "/plan/99999999999999999999999"})
+    CHECK(shown.get(path).status == 404);
+  const auto stream = shown.get("/events");
+  CHECK(stream.body.starts_with("data: {"));
+  nodes[0].stop().wait();
+  CHECK_FALSE(stream.more());
+  CHECK(shown.get("/events").status == 503);
+}
+
+} // namespace page_test
