@@ -83,9 +83,9 @@ struct fate {
 /// Serves the callers of one node.
 struct served_node {
   served_node(const understudy::node<key_value>& node, http_counters& counters, leave_wish& wish,
-              const event_history& events)
-      : table{node}, api{table, counters}, admin{node, api, wish, events}, admin_routes{admin},
-        http_port{api, understudy::page{node}},
+              const event_history& events, http_api::port_dates ports)
+      : table{node}, api{table, counters, std::move(ports)}, admin{node, api, wish, events},
+        admin_routes{admin}, http_port{api, understudy::page{node}},
         admin_port{admin_routes, understudy::page{node, understudy::page::access::admin}} {}
 
   node_service table;
@@ -213,7 +213,11 @@ private:
       fate->over = true;
       wake_.notify();
     }};
-    const auto served = std::make_shared<served_node>(node, counters_, wish_, events_);
+    const auto served
+        = std::make_shared<served_node>(node, counters_, wish_, events_, [this](auto& dates) {
+            http_secrets_.add_dates("http", dates);
+            admin_secrets_.add_dates("admin", dates);
+          });
     api_.set({served, &served->http_port});
     admin_api_.set({served, &served->admin_port});
     log_.line(level::info, "serving",

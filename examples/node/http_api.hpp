@@ -40,7 +40,11 @@ namespace node_program {
 /// Handles the requests to one node. Safe from any thread.
 class http_api {
 public:
-  http_api(service& of, http_counters& counters) : service_{of}, counters_{counters} {}
+  /// Adds the certificates of the program's ports to those of the node, for the metrics.
+  using port_dates = std::function<void(std::vector<understudy::certificate_dates>&)>;
+
+  http_api(service& of, http_counters& counters, port_dates ports = {})
+      : service_{of}, counters_{counters}, ports_{std::move(ports)} {}
 
   /// Makes /readyz return 503 from now on, so that load balancers skip this node.
   void begin_to_drain() { draining_ = true; }
@@ -283,6 +287,8 @@ private:
 
   http_answer get_metrics(const http_request&, const std::string&) {
     metrics_view view{.status = service_.status(), .http = &counters_, .draining = draining_};
+    if (ports_)
+      ports_(view.status.certificates);
     // A local read also works on a node that is cut off. The short timeout keeps a stuck table from
     // blocking the scrape.
     if (const auto table = service_.size({.consistency = understudy::consistency::local},
@@ -329,6 +335,7 @@ private:
 
   service& service_;
   http_counters& counters_;
+  port_dates ports_;
   std::atomic<bool> draining_ = false;
 };
 

@@ -11,11 +11,13 @@
 #include "token_file.hpp"
 #include <openssl/crypto.h>
 
+#include <algorithm>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace node_program {
 
@@ -45,6 +47,14 @@ public:
   [[nodiscard]] std::shared_ptr<const tls_context> certificate() const {
     const std::lock_guard lock{mutex_};
     return certificate_;
+  }
+
+  /// Adds the dates of the port's certificate that expires first, if the port has TLS.
+  void add_dates(std::string_view use, std::vector<understudy::certificate_dates>& to) const {
+    if (const auto now = certificate())
+      to.emplace_back(std::ranges::min(now->dates(), {}, &understudy::certificate_dates::not_after))
+          .use
+          = use;
   }
 
   /// Returns true if `claimed` is the token. The time is independent of where they differ.
