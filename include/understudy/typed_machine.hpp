@@ -87,11 +87,7 @@ template <state_machine M> class typed_machine final : public machine_port {
   static_assert(
       freezable<M> || !requires(const M& m) { m.freeze(); },
       "the type that freeze() returns cannot be serialized");
-  static_assert(has_deadlines<M> || !names_deadlines<M>,
-                "deadlines need `std::optional<log_time> due() const` and `expire(applied_at)`");
-  static_assert(
-      follows_sessions<M> || !requires(M& m) { m.end_session(session_id{}); },
-      "end_session needs the second parameter applied_at");
+  static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
 
 public:
   explicit typed_machine(M machine) : machine_{std::move(machine)} {}

@@ -43,7 +43,7 @@ private:
   const std::shared_ptr<backstage> stage_;
   caf::actor_system& system_;
   wire::watch_reader replies_;
-  std::atomic<log_index> position_; ///< of `replies_`, for other threads
+  std::atomic<log_index> position_; ///< copy of `replies_.position()` for other threads
   std::atomic<bool> busy_ = false;
 };
 

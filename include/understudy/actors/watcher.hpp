@@ -28,7 +28,8 @@ public:
       : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from)} {}
 
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
-  /// skips no change. docs/watching.md lists the failures.
+  /// skips no change. docs/watching.md lists the failures. The call continues if the watcher is
+  /// destroyed, and ends with its node or client.
   [[nodiscard]] std::future<batch> next(interval wait = wait_default) {
     std::future<batch> result;
     async_next({}, wait).then(detail::fulfiller_of(result));

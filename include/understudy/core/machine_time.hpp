@@ -29,16 +29,17 @@ namespace understudy {
 /// make the same state of a log.
 inline constexpr std::size_t expiries_per_entry = 1'000;
 
-/// A state machine whose `due()` returns a log time, even if the signature is wrong.
+/// A state machine with `expire(applied_at)` and a `due()`, which may lack its `const`.
 template <class M>
-concept names_deadlines = requires(M machine) {
-  { machine.due() } -> std::convertible_to<std::optional<log_time>>;
-};
+concept names_deadlines
+    = requires(M machine, std::remove_const_t<M> changing, const applied_at at) {
+        changing.expire(at);
+        { machine.due() } -> std::convertible_to<std::optional<log_time>>;
+      };
 
 /// A state machine with `due() const` and `expire(applied_at)`.
 template <class M>
-concept has_deadlines
-    = names_deadlines<const M> && requires(M machine, const applied_at at) { machine.expire(at); };
+concept has_deadlines = names_deadlines<const M>;
 
 /// A state machine with `end_session(session_id, applied_at)`.
 template <class M>

@@ -55,7 +55,7 @@ public:
     last_ = {};
   }
 
-  /// No further change will come. Watchers receive `why` after the last one.
+  /// Ends the feed. Watchers receive `why` after the last change.
   void end(const failure& why, log_index applied, outbox& out) {
     end_ = why;
     waiting_.take_after(history_.newest(), [&](const ask_replica& q) {

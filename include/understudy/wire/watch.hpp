@@ -34,7 +34,7 @@ struct watch_request {
 
 /// Begins a reply. Whole changes follow, or a part of one large change.
 struct watch_head {
-  log_index next = {};            ///< after the whole changes, or of the large change
+  log_index next = {};            ///< index from which the watcher continues
   std::uint64_t large_size = 0;   ///< 0: whole changes
   std::uint64_t large_digest = 0; ///< detects parts from nodes that encode a reply differently
 
