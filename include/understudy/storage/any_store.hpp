@@ -7,8 +7,10 @@
 /// The type of a node does not depend on its store. To use another store, pass a `store_opener`:
 ///
 /// \code
-/// options.store = [](const store_wish& wish) { return open_any(my_store::open("data.db", wish));
-/// }; \endcode
+/// options.store = [](const store_wish& wish) {
+///   return open_any(my_store::open("data.db", wish));
+/// };
+/// \endcode
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -121,7 +123,7 @@ private:
 
 static_assert(node_store<any_store>);
 
-/// Tells a store how a starting node wants it opened.
+/// The options with which a starting node opens its store.
 struct store_wish {
   node_identity newcomer = {}; ///< owner of a newly created store
   bool anew = false;           ///< moves existing files aside, and creates a new store

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// Puts the files of an earlier life out of the way, without deleting one.
+/// Moves the files of a previous incarnation aside, without deleting any.
 ///
-/// A node that was evicted while it was down can not go on under its id. What it had stored may
-/// still be worth something to whoever runs it, so it is kept in `aside-N/`, and the node starts in
-/// an empty directory. A crash on the way is no harm: `retired` stands there until all is moved.
+/// A node that was evicted while it was down cannot resume under its id. The operator may still
+/// need its data. So the node moves its files to `aside-N/` and starts in an empty directory. A
+/// crash during the move is harmless, because the file `retired` stays until all files are moved.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/directory.hpp>
@@ -16,7 +16,8 @@
 
 namespace understudy::storage {
 
-/// Ends what a crash has interrupted; does nothing if there is nothing to end.
+/// Moves retired files aside, if there are any. This also completes a move that a crash
+/// interrupted.
 [[nodiscard]] inline expected<void> finish_aside(directory& in) {
   const auto found = survey_of(in);
   if (!found)
@@ -34,7 +35,7 @@ namespace understudy::storage {
   return in.sync();
 }
 
-/// Says that the files here belong to a life that is over. They stay until the next `finish_aside`.
+/// Marks the files as those of a retired incarnation. They stay until the next `finish_aside`.
 [[nodiscard]] inline expected<void> mark_retired(directory& in) {
   const auto found = survey_of(in);
   if (!found)
@@ -50,7 +51,7 @@ namespace understudy::storage {
   return in.sync();
 }
 
-/// Moves every file of the node to a new `aside-N/`. The directory is empty afterwards.
+/// Moves the node's ballots, log and snapshots to a new `aside-N/`. The store is empty afterwards.
 [[nodiscard]] inline expected<void> set_aside(directory& in) {
   if (auto done = mark_retired(in); !done)
     return done;

@@ -2,15 +2,16 @@
 #pragma once
 
 /// \file
-/// The little that the durable log asks of a file system.
+/// Declares the file system operations that the durable log needs.
 ///
-/// Two models: the real one (posix_directory.hpp), and one that loses, tears and refuses what a
-/// real one may (testing/faulty_directory.hpp). The code above can not tell them apart, so what
-/// survives the second is what runs on the first.
+/// posix_directory.hpp implements them on a real file system. testing/faulty_directory.hpp loses,
+/// tears and refuses writes as a real file system may. The store runs the same code on both.
 ///
-/// What may be lost is stated once, here, and it is what POSIX leaves open: until `file::sync`
-/// returns, any part of what was written to a file may be missing after the power failed, in any
-/// order; until `directory::sync` returns, so may any file created, renamed or removed.
+/// A power failure may lose everything that POSIX allows. Until `file::sync` returns, any part of
+/// the writes to a file may be lost, in any order. Until `directory::sync` returns, any creation,
+/// renaming or removal of a file may be lost.
+///
+/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 
@@ -24,11 +25,11 @@
 
 namespace understudy::storage {
 
-/// One open file. Closed with the object; not to be used from two threads at once.
+/// An open file, which the destructor closes. Not thread-safe.
 ///
-/// Every error is `storage_failed`, or `storage_full` where there is no room; its text names the
-/// file and the call. A failed `sync` is always `storage_failed`: nobody knows what is on the disk
-/// then, and asking again would be told a lie (D4). The file is not to be written any more.
+/// Every error is `storage_failed`, or `storage_full` if the disk is full. The text names the file
+/// and the call. A failed `sync` is always `storage_failed`, because data may be lost and a retry
+/// could falsely report success (D4). Do not write to the file after that.
 class file {
 public:
   file() = default;
@@ -38,36 +39,35 @@ public:
 
   [[nodiscard]] virtual expected<std::uint64_t> size() = 0;
 
-  /// Fills `into` from `offset` on. Returns how much there was: less only where the file ends.
+  /// Fills `into` from `offset` on. Returns the number of bytes read, which is smaller than `into`
+  /// only at the end of the file.
   [[nodiscard]] virtual expected<std::size_t> read(std::uint64_t offset, std::span<std::byte> into)
       = 0;
 
-  /// Writes all of `data`, growing the file where it has to. After an error any part of it may be
-  /// written.
+  /// Writes all of `data`, and grows the file if necessary. After an error any part of `data` may
+  /// be written.
   [[nodiscard]] virtual expected<void> write(std::uint64_t offset, std::span<const std::byte> data)
       = 0;
 
-  /// Makes the file at least `size` bytes long, zeros where there was nothing, and reserves the
-  /// room for them.
+  /// Extends the file with zeros to at least `size` bytes, and reserves their disk space.
   [[nodiscard]] virtual expected<void> allocate(std::uint64_t size) = 0;
 
-  /// Cuts the file to `size` bytes, which it has, and gives the room back.
+  /// Cuts the file to `size` bytes and frees the rest. `size` must not exceed the current size.
   [[nodiscard]] virtual expected<void> truncate(std::uint64_t size) = 0;
 
-  /// Returns once all of the file that was written is on the disk, and its size.
+  /// Returns once all written data and the size of the file are durable.
   [[nodiscard]] virtual expected<void> sync() = 0;
 
-  /// Has the disk begin with what was written there, so that the next sync has less to wait for.
-  /// Promises nothing, and may do nothing. Fails as `sync` does.
+  /// Starts writing a range to the disk, so that the next sync is shorter. This is only a hint, and
+  /// may do nothing. Fails as `sync` does.
   [[nodiscard]] virtual expected<void> begin_sync(std::uint64_t /*offset*/,
                                                   std::uint64_t /*size*/) {
     return {};
   }
 };
 
-/// One directory, and the files in it. A second thread may create and remove files, and work with
-/// these, whose names nobody else uses at that time. Names are plain; within a subdirectory of it,
-/// "sub/name".
+/// A directory and its files. A second thread may create, use and remove files whose names no other
+/// thread uses at that time. Names have the form "name" or "sub/name".
 class directory {
 public:
   directory() = default;
@@ -75,28 +75,28 @@ public:
   directory& operator=(const directory&) = delete;
   virtual ~directory() = default;
 
-  /// What it is called in errors.
+  /// Returns the path for error texts.
   [[nodiscard]] virtual std::string path() const = 0;
 
-  /// What is in it, sorted; a directory in it bears a '/' at its end.
+  /// Returns the sorted names of all entries. The name of a subdirectory ends with '/'.
   [[nodiscard]] virtual expected<std::vector<std::string>> list() = 0;
 
-  /// Opens a file that is there.
+  /// Opens an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> open(std::string_view name) = 0;
 
-  /// Makes a new, empty file; one that is there already is emptied.
+  /// Creates an empty file, or empties an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> create(std::string_view name) = 0;
 
-  /// Makes one that is not there.
+  /// Creates a subdirectory, which must not exist yet.
   [[nodiscard]] virtual expected<void> make_subdirectory(std::string_view name) = 0;
 
-  /// Takes the place of a file `to` in one step, if there is one.
+  /// Renames a file. Atomically replaces the file `to` if it exists.
   [[nodiscard]] virtual expected<void> rename(std::string_view from, std::string_view to) = 0;
 
   [[nodiscard]] virtual expected<void> remove(std::string_view name) = 0;
 
-  /// Returns once every creation, renaming and removal so far is on the disk, those in
-  /// subdirectories included, and those of an earlier process. Fails as `file::sync` does.
+  /// Returns once every creation, renaming and removal so far is durable. This includes changes in
+  /// subdirectories and changes by an earlier process. Fails as `file::sync` does.
   [[nodiscard]] virtual expected<void> sync() = 0;
 };
 

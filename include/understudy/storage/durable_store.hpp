@@ -2,8 +2,12 @@
 #pragma once
 
 /// \file
+/// Stores a node's ballot, snapshot and log in a directory.
+///
 /// A starting node cuts off a torn write at the end of the log. If other damage has no intact copy,
 /// the node does not start. It could have forgotten a vote or a confirmation (D3).
+///
+/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
@@ -179,7 +183,7 @@ private:
     return durable_store{std::move(in), std::move(*parts)};
   }
 
-  /// Adds to the text of damage how to replace the node.
+  /// Adds instructions for replacing the node to a `storage_damaged` error.
   [[nodiscard]] static failure with_remedy(failure why) {
     if (why.code == errc::storage_damaged)
       why.detail += "; to replace the node, move its files away and start it with a seed";

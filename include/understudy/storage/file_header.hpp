@@ -29,6 +29,8 @@
 ///   the image, 1 if the log in the same directory has the entry at that index
 /// - synced mark: sequence of the segment, offset and chain digest of what is synced, last index
 /// - start: position in the list, random number, and the term, vote and last index that it found
+///
+/// Ids such as B14: tests/scenarios/README.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>

@@ -13,7 +13,7 @@
 /// | `retired` | the next start moves the node's files to `aside-N/` (aside.hpp) |
 /// | `aside-0/service` | the service that the directory belongs to (service_mark.hpp) |
 /// | `aside-0/starts` | the starts of the node's process (start_file.hpp) |
-/// | `aside-0/peers` | what the node knows of other members' starts (peer_file.hpp) |
+/// | `aside-0/peers` | the records of other members' starts (peer_file.hpp) |
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
 ///
@@ -102,7 +102,7 @@ struct survey {
     return !ballots[0] && !ballots[1] && !mark && segments.empty() && snapshots.empty();
   }
 
-  /// Returns the names of all files except unfinished ones.
+  /// Returns the names of the ballots, the synced mark, the segments and the snapshots.
   [[nodiscard]] std::vector<std::string> files() const {
     std::vector<std::string> found;
     for (std::size_t i = 0; i < ballots.size(); ++i)

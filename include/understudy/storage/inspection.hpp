@@ -42,7 +42,7 @@ struct inspection {
   file_owner owner = {};
   std::vector<inspected_file> files = {};
   std::vector<std::string> log = {};   ///< describes the log that a node would recover
-  std::optional<failure> refusal = {}; ///< why a node would not start
+  std::optional<failure> refusal = {}; ///< the error that prevents a node from starting
 };
 
 /// Receives each valid record of the log with the name of its segment and a description.

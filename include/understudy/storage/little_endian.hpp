@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Whole numbers in memory as they stand on a disk: lowest byte first, whatever the machine.
+/// Reads and writes integers in little-endian byte order, on any host.
 
 #include <bit>
 #include <concepts>
@@ -21,7 +21,7 @@ template <std::unsigned_integral T> void put(std::byte* to, T value) {
   }
 }
 
-/// Reads what `put` wrote.
+/// Reads a value from the `sizeof(T)` bytes at `from`.
 template <std::unsigned_integral T> [[nodiscard]] T get(const std::byte* from) {
   T value = 0;
   if constexpr (std::endian::native == std::endian::little) {

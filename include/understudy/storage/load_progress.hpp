@@ -12,7 +12,7 @@
 
 namespace understudy {
 
-/// How much of a store has been read, of its log and snapshots together.
+/// The progress of reading a store's log and snapshots.
 struct load_progress {
   std::uint64_t read_bytes = 0;
   std::uint64_t total_bytes = 0;
@@ -23,8 +23,8 @@ using load_hook = std::function<void(const load_progress&)>;
 
 namespace storage {
 
-/// Adds up what is read of several files, and reports it about once per MiB. Without a hook it
-/// costs a comparison per record.
+/// Adds up the bytes read from several files, and reports the sum about once per MiB. Without a
+/// hook it costs a comparison per record.
 class load_meter {
 public:
   load_meter() = default;
@@ -33,19 +33,19 @@ public:
       report(0);
   }
 
-  /// The current file is read up to `offset`.
+  /// Records that the current file is read up to `offset`.
   void read_up_to(std::uint64_t offset) {
     if (before_ + offset >= next_)
       report(before_ + offset);
   }
 
-  /// The current file of `size` bytes is done. Parts of it that hold no records were skipped.
+  /// Counts all `size` bytes of the current file as read, including skipped parts without records.
   void end_file(std::uint64_t size) {
     before_ += size;
     read_up_to(0);
   }
 
-  /// All is read that has to be.
+  /// Reports that reading is complete.
   void finish() {
     if (hook_)
       report(total_);
@@ -62,7 +62,7 @@ private:
   load_hook hook_;
   std::uint64_t total_ = 0;
   std::uint64_t before_ = 0; ///< the size of all files that are done
-  std::uint64_t next_ = std::numeric_limits<std::uint64_t>::max(); ///< when to report again
+  std::uint64_t next_ = std::numeric_limits<std::uint64_t>::max(); ///< sum at the next report
 };
 
 } // namespace storage

@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// What the raft core needs of a place that survives.
+/// Defines the raft core's requirements for stable storage.
+///
+/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>
@@ -13,21 +15,21 @@
 
 namespace understudy {
 
-/// Brings a snapshot of a store's own log to the disk, so that the `write` that hands it over is
-/// quickly done. On any thread, while the store goes on. `storage_full` changes nothing.
+/// Writes a snapshot of a store's own log to the disk in advance, so that its later `write` is
+/// fast. May run in any thread while the store continues. After `storage_full` nothing has changed.
 using snapshot_stager = std::function<expected<void>(const snapshot&)>;
 
 /// Keeps ballot, snapshot and entries.
 ///
-/// - `write` takes one `store_write`, in the order its fields are documented in. It may keep it in
-///   a buffer.
-/// - `sync` makes all writes so far durable. `storage_full` is an answer that is not final: nothing
-///   has been lost, and the next `sync` tries again. Any other failed write or sync is: the store
-///   is not used again, since nobody knows what it holds (D4).
-/// - `recover` returns what was durable, and perhaps some of what was written after it: never a
-///   snapshot, truncation or entry without all of them that came before; the ballot is independent,
-///   so entries of a term may be there without it. What was not durable is not so for having been
-///   recovered: the next `sync` makes it so.
+/// - `write` applies one `store_write`, in the documented order of its fields. It may buffer the
+///   data.
+/// - `sync` makes all writes so far durable. After `storage_full` nothing is lost, and the next
+///   `sync` tries again. Any other failure of a write or sync is final, because the content of the
+///   store is unknown (D4). The store is not used again.
+/// - `recover` returns all durable data, and possibly some later writes. It never returns a
+///   snapshot, truncation or entry without all earlier ones. The ballot is independent, so entries
+///   may have a newer term than the ballot. Recovered data that was not durable becomes durable
+///   with the next `sync`.
 template <class S>
 concept log_store = requires(S store, const store_write& what) {
   { store.write(what) } -> std::same_as<expected<void>>;
@@ -35,30 +37,29 @@ concept log_store = requires(S store, const store_write& what) {
   { store.recover() } -> std::same_as<expected<recovered_state>>;
 };
 
-/// A log store that makes the newest ballot durable, and nothing else, with `sync_ballot`: it needs
-/// no room, so a node whose disk is full can vote. Without it votes wait for room, too.
+/// A log store whose `sync_ballot` makes only the newest ballot durable. This needs no new disk
+/// space, so a node with a full disk can vote. With other stores, votes also wait for space.
 template <class S>
 concept ballot_keeper = log_store<S> && requires(S store) {
   { store.sync_ballot() } -> std::same_as<expected<void>>;
 };
 
-/// A log store that leaves a snapshot of its own log out where there is no room for it, and keeps
-/// the log that it covers. `left_out` is the index of such a one, if that was the last.
+/// A log store that skips a snapshot of its own log if space is lacking, and keeps the covered log
+/// instead. `left_out` returns the index of the last snapshot if the store skipped it.
 template <class S>
 concept snapshot_leaver = log_store<S> && requires(const S store) {
   { store.left_out() } -> std::same_as<log_index>;
 };
 
-/// A log store that a node can be started on: it also remembers whose it is.
+/// A log store that also stores the identity of its node, so that a node can start on it.
 ///
-/// `identity` is that of the node that wrote it first, whatever start this is. `close` syncs and
-/// lets go of whatever the store holds, so that another one can be opened in its place. After
-/// `retire` what is stored belongs to a life that is over: the next opening puts it aside, and
-/// makes a new store.
+/// `identity` returns the node that created the store, even after restarts. `close` syncs and
+/// releases all resources, so that another store can be opened in its place. `retire` marks the
+/// data as that of a previous incarnation. The next opening moves the data aside and creates a new
+/// store.
 ///
-/// A store may also be a `ballot_keeper` and a `snapshot_leaver`. And it may have a `stager()`,
-/// which gives a `snapshot_stager`: without one a node's log stands still while a snapshot is
-/// written.
+/// A store may also be a `ballot_keeper` and a `snapshot_leaver`. It may have a `stager()`, which
+/// returns a `snapshot_stager`. Without a stager, the log stalls while a snapshot is written.
 template <class S>
 concept node_store = log_store<S> && std::movable<S> && requires(S store) {
   { store.identity() } -> std::same_as<node_identity>;

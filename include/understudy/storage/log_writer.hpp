@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// Takes the raft core's writes to a log store, off the core's thread.
+/// Passes the raft core's writes to a log store, outside the core's thread.
+///
+/// Ids such as D5: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/storage/log_store.hpp>
@@ -13,18 +15,18 @@
 
 namespace understudy {
 
-/// The component in front of a store. All writes that queued up while the last sync ran go with the
-/// next one (group commit), and one answer confirms them all.
+/// The component in front of a store. All writes that queued up during a sync share the next sync
+/// (group commit). One reply confirms them all.
 ///
-/// While the disk is full no log is confirmed, so nothing that depends on it leaves the node; the
-/// store is asked again from time to time, and all goes on as soon as there is room. Ballots are
-/// confirmed ahead of it, where the store can keep them apart (D5).
+/// While the disk is full, log writes stay unconfirmed, so the node holds back messages that depend
+/// on them. The writer retries periodically, and resumes once there is space. Meanwhile it still
+/// confirms ballots if the store can sync them separately (D5).
 template <log_store Store> class log_writer {
 public:
   using peer_messages = type_list<>;
   using notices = type_list<store_write>;
 
-  /// Between two tries while the disk is full.
+  /// Time between two attempts while the disk is full.
   static constexpr interval retry_after = std::chrono::milliseconds{200};
 
   explicit log_writer(Store store) : store_{std::move(store)} {}
@@ -65,7 +67,7 @@ public:
   [[nodiscard]] const Store& store() const { return store_; }
 
 private:
-  /// No election waits until somebody makes room.
+  /// Syncs and confirms only the ballot, so that elections continue while the disk is full.
   void keep_ballots(outbox& out) {
     if constexpr (ballot_keeper<Store>) {
       if (ballots_ == newest_)
@@ -95,16 +97,16 @@ private:
                           .detail = std::move(why)});
   }
 
-  /// After a failed write or sync nobody knows what the store holds: there is no second try (D4).
+  /// Stops without a retry, because a failed write or sync leaves the store's content unknown (D4).
   void give_up(const failure& why, outbox& out) {
     broken_ = true;
     out.tell(store_failed{why.detail});
   }
 
   Store store_;
-  generation newest_;  ///< that the store was handed
-  generation written_; ///< that is durable
-  generation ballots_; ///< whose ballot is
+  generation newest_;  ///< the last write that the store received
+  generation written_; ///< the last durable write
+  generation ballots_; ///< the last write whose ballot is durable
   instant try_at_ = {};
   bool unsynced_ = false;
   bool full_ = false;

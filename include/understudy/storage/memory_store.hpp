@@ -8,9 +8,9 @@
 
 namespace understudy {
 
-/// A log store in memory: the model that every durable one is held against, and what the simulator
-/// writes to. A node without a directory needs no store at all (`core_options::volatile_log`): its
-/// log lives in the raft core and ends with the process.
+/// A log store in memory. Tests compare durable stores with it, and the simulator writes to it. A
+/// node without a directory needs no store (`core_options::volatile_log`). Its log is in the raft
+/// core and ends with the process.
 class memory_store {
 public:
   expected<void> write(const store_write& what) {
@@ -33,7 +33,7 @@ public:
 
   [[nodiscard]] const ballot& vote() const { return state_.vote; }
 
-  /// The end of the log.
+  /// Returns the end of the log.
   [[nodiscard]] log_position last() const {
     if (!state_.entries.empty())
       return state_.entries.back().position();
@@ -47,7 +47,7 @@ private:
     state_.entries.erase(above, state_.entries.end());
   }
 
-  /// A snapshot replaces the log up to its index; what follows stays only where it follows on.
+  /// Replaces the log up to the snapshot. Keeps later entries only if they continue the snapshot.
   void restart_from(const std::shared_ptr<const snapshot>& base) {
     const auto covered
         = std::ranges::find(state_.entries, base->at, [](const entry& e) { return e.position(); });

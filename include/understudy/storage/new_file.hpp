@@ -21,8 +21,8 @@ namespace detail {
 
 } // namespace detail
 
-/// The first half of `make_file`: writes and syncs the file, but does not give it its name. After
-/// an error nothing is there.
+/// Writes and syncs a file under its unfinished name, as the first step of `make_file`. Removes the
+/// file after an error.
 template <std::invocable<file&> Fill>
 [[nodiscard]] expected<std::unique_ptr<file>> prepare_file(directory& in, std::string_view name,
                                                            Fill fill) {
@@ -35,11 +35,11 @@ template <std::invocable<file&> Fill>
     done = (*made)->sync();
   if (done)
     return made;
-  static_cast<void>(in.remove(unfinished)); // gives the room back; the first error is the one
+  static_cast<void>(in.remove(unfinished)); // frees the space; only the first error is reported
   return tl::unexpected<failure>{done.error()};
 }
 
-/// The second half: gives a prepared file its name, durably.
+/// Durably gives a prepared file its final name, as the second step of `make_file`.
 [[nodiscard]] inline expected<void> name_file(directory& in, std::string_view name) {
   const auto unfinished = detail::unfinished_name(name);
   if (auto done = in.rename(unfinished, name); !done) {
@@ -49,9 +49,11 @@ template <std::invocable<file&> Fill>
   return in.sync();
 }
 
-/// Makes the file `name`, or another one in its place: written aside by `fill`, synced, and only
-/// then given its name, so that a file of that name is whole or not there (D8, N3). It is durable
-/// when this returns. After an error everything is as it was.
+/// Creates or replaces the file `name`. `fill` writes it under an unfinished name, and it is
+/// renamed after a sync. So a file called `name` is always complete (D8, N3). It is durable when
+/// this returns. An error changes nothing, unless the final sync of the directory fails.
+///
+/// Ids such as D8: tests/scenarios/README.md.
 template <std::invocable<file&> Fill>
 [[nodiscard]] expected<std::unique_ptr<file>> make_file(directory& in, std::string_view name,
                                                         Fill fill) {

@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// Stores what a node knows of other members' starts in `aside-0/peers`.
+/// Stores a node's records of other members' starts in `aside-0/peers`.
 ///
-/// The content is that of `protocol::peer_register::save`, after its digest. A node that cannot
-/// read the file only knows less, so an error never prevents its start.
+/// The file contains a digest and the result of `protocol::peer_register::save`. A node that cannot
+/// read the file starts without these records.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>

@@ -3,6 +3,8 @@
 
 /// \file
 /// A directory of a real file system.
+///
+/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/storage/directory.hpp>
@@ -178,7 +180,7 @@ private:
   std::uint64_t unwritten_to_ = 0;   ///< the end of the space that it allocated in an empty file
 };
 
-/// How a process uses a directory.
+/// The mode in which a process opens a directory.
 enum class access : std::uint8_t {
   look, ///< reads files; another process may hold the directory
   hold, ///< reads and writes files, and locks the directory until the process closes it or ends

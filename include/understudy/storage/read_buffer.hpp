@@ -11,19 +11,19 @@
 
 namespace understudy::storage {
 
-/// What is read at a time, where there is so much.
+/// Number of bytes to read at a time, if the file has that many left.
 inline constexpr std::size_t read_window_bytes = std::size_t{2} << 20;
 
-/// Memory to read `size` bytes into.
+/// Allocates a buffer of `size` bytes for reading.
 ///
-/// What a start reads stays in memory, in the entries. A window of full size is laid out so that
-/// the system can back it by one large page: a log of 4 KiB pages takes as long to be given its
-/// memory as to be read.
+/// The data read at startup stays in memory, because the entries share it. A full-size window is
+/// aligned so that the system can back it with one huge page. With 4 KiB pages, allocating the
+/// memory takes as long as reading the log.
 [[nodiscard]] inline std::shared_ptr<std::byte[]> make_read_buffer(std::size_t size) {
 #ifdef MADV_HUGEPAGE
   if (size == read_window_bytes)
     if (void* aligned = std::aligned_alloc(read_window_bytes, size)) {
-      static_cast<void>(::madvise(aligned, size, MADV_HUGEPAGE)); // advice: it may be refused
+      static_cast<void>(::madvise(aligned, size, MADV_HUGEPAGE)); // only a hint
       return {static_cast<std::byte*>(aligned), [](std::byte* p) { std::free(p); }};
     }
 #endif

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Records: what stands in a file behind its header, one after the other.
+/// Encodes the records that follow the header of a file.
 ///
 /// | bytes | content |
 /// | --- | --- |
@@ -14,12 +14,15 @@
 /// | 24-31 | XXH3 of bytes 0-23, check included, seeded with the same field of the record before |
 /// | 32- | payload, filled up with zeros to a multiple of 8 |
 ///
-/// Two digests do two things. The one in the last field chains each record to all before it, down
-/// to the file's header, so that nothing old, copied or moved passes for what follows. The
-/// payload's is seeded with the file's header and the record's offset alone, so that a record can
-/// be told for genuine although what came before it is unreadable: if it was written after the
-/// unreadable part had been synced, this is damage and no torn write (D3). The check keeps that
-/// search from taking a digest at every place that happens, or was made, to look like a header.
+/// The digest in the last field chains each record to all earlier records and to the file's header.
+/// So old, copied or moved data is never accepted as the next record.
+///
+/// The payload's digest is seeded only with the file's header and the record's offset. So a reader
+/// can verify a record that follows unreadable data. If the record was written after that data was
+/// synced, the data is damaged and not torn (D3). The check saves the search for such records from
+/// hashing a payload wherever data resembles a header, by chance or by design.
+///
+/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
@@ -38,13 +41,13 @@ namespace understudy::storage {
 
 /// Part of the format: never reused.
 enum class record_kind : std::uint8_t {
-  entry = 1,      ///< goes to the end of the log
+  entry = 1,      ///< appends an entry to the log
   truncation = 2, ///< drops every entry above an index
-  members = 3,    ///< of a snapshot: the configuration
-  piece = 4,      ///< of a snapshot: a run of its image
+  members = 3,    ///< the configuration of a snapshot
+  piece = 4,      ///< a part of a snapshot's image
 };
 
-/// Where the next record goes, and to what it is chained.
+/// The offset of the next record, and the digest that it is chained to.
 struct chain_end {
   std::uint64_t offset = 0;
   std::uint64_t chain = 0;
@@ -55,7 +58,7 @@ struct chain_end {
 inline constexpr std::size_t record_header_bytes = 32;
 inline constexpr std::size_t record_payload_max = std::size_t{1} << 30;
 
-/// What a record with a payload of `length` bytes takes.
+/// Returns the size of a record with a payload of `length` bytes.
 [[nodiscard]] constexpr std::uint64_t record_bytes(std::uint64_t length) {
   return record_header_bytes + (length + 7) / 8 * 8;
 }
@@ -69,10 +72,12 @@ inline constexpr std::uint64_t length_and_kind_mask = (std::uint64_t{1} << 40) -
   return understudy::digest_of(padded, salt + offset);
 }
 
-/// A header's first eight bytes: length and kind, and the check of them and of the two fields that
-/// follow. They are put together from whole words, and never read back in pieces: a processor waits
-/// long for what it has only just written in another width. Flattened, as the link below: of a
-/// digest for all lengths only what 24 bytes take is left, an eighth of a small record's cost.
+/// Returns the first eight bytes of a header: length, kind and check. The check also covers the
+/// next two fields.
+///
+/// Uses only whole words, because a processor stalls if it reads fresh writes in another width.
+/// Flattening this function and `link_digest` specializes the digest for 24 bytes. This saves an
+/// eighth of a small record's cost.
 [[nodiscard, gnu::flatten]] inline std::uint64_t
 checked_start(std::uint64_t length_and_kind, std::uint64_t synced, std::uint64_t payload_digest,
               std::uint64_t salt, std::uint64_t offset) {
@@ -90,7 +95,7 @@ checked_start(std::uint64_t length_and_kind, std::uint64_t synced, std::uint64_t
 
 } // namespace detail
 
-/// A record's first bytes.
+/// The decoded header of a record.
 struct record_header {
   std::uint32_t length = 0;
   record_kind kind = {};
@@ -101,9 +106,8 @@ struct record_header {
   [[nodiscard]] std::uint64_t size_bytes() const { return record_bytes(length); }
 };
 
-/// What the first bytes of a record at `offset` say, if they can be one's at all: a kind that there
-/// is, a length that the `room` bytes from there on hold, and the check. The digests are not
-/// looked at.
+/// Decodes the header of a record at `offset` into `found`. Returns true if the kind is known, the
+/// record fits into `room` bytes, and the check matches. Does not verify the digests.
 [[nodiscard]] inline bool plausible(const std::byte* at, std::uint64_t salt, std::uint64_t offset,
                                     std::uint64_t room, record_header& found) {
   found = {.length = get<std::uint32_t>(at),
@@ -119,7 +123,7 @@ struct record_header {
                                          found.synced, found.payload_digest, salt, offset);
 }
 
-/// Records that wait to be written, in one run of bytes.
+/// A contiguous buffer of records that wait to be written.
 ///
 /// `salt` is the digest in the file's header. The buffer is kept from batch to batch.
 class record_batch {
@@ -151,7 +155,7 @@ public:
     add(kind, synced, payload.size(), [&](std::byte* to) { std::ranges::copy(payload, to); });
   }
 
-  /// Adds what `other` holds, for another file or another place.
+  /// Adds the records of `other`, encoded again for this batch's file and offset.
   void add_all(const record_batch& other, std::uint64_t synced) {
     for (std::size_t at = 0; at < other.used_;) {
       const auto* from = other.buffer_.data() + at;
@@ -162,19 +166,19 @@ public:
     }
   }
 
-  /// All records, to be written at `start().offset`.
+  /// Returns all records, to be written at `start().offset`.
   [[nodiscard]] std::span<const std::byte> view() const { return {buffer_.data(), used_}; }
   [[nodiscard]] bool empty() const { return used_ == 0; }
   [[nodiscard]] const chain_end& start() const { return start_; }
   [[nodiscard]] const chain_end& end() const { return end_; }
 
-  /// They are written: the next batch goes behind them.
+  /// Drops the records once they are written. The next batch follows them in the file.
   void clear() {
     used_ = 0;
     start_ = end_;
   }
 
-  /// The next batch goes to another file.
+  /// Drops the records, and starts the next batch in another file.
   void move_to(std::uint64_t salt, chain_end at) {
     salt_ = salt;
     used_ = 0;

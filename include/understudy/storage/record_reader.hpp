@@ -75,7 +75,7 @@ public:
   /// Returns the end of the last record that was read.
   [[nodiscard]] const chain_end& end() const { return end_; }
 
-  /// Returns why reading stopped. The text is empty at the limit, and if only zeros follow.
+  /// Returns why reading stopped. The text is empty at the limit, and at a header of zeros.
   [[nodiscard]] const std::string& why() const { return why_; }
 
 private:

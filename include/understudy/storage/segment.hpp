@@ -55,8 +55,7 @@ struct open_segment {
 };
 
 /// Creates a segment of `size_bytes` that begins with the records in `first`. The segment and all
-/// earlier changes to the directory are durable when this returns. After an error the segment does
-/// not exist.
+/// earlier changes to the directory are durable when this returns. Fails as `make_file` does.
 [[nodiscard]] inline expected<open_segment> create_segment(directory& in,
                                                            const segment_header& header,
                                                            std::uint64_t size_bytes,

@@ -2,12 +2,14 @@
 #pragma once
 
 /// \file
-/// Reads all segments of a directory, and tells a torn write from damage.
+/// Reads all segments of a directory, and distinguishes a torn write from damage.
 ///
 /// The node cuts off a torn write, but does not start with a damaged log. All segments except the
 /// last were synced completely, so an invalid record in them is damage. In the last segment an
 /// invalid record is damage if it had been synced. The synced mark can show this, and so can a
 /// valid record that was written after a later sync (D3).
+///
+/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/load_progress.hpp>

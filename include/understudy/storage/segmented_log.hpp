@@ -2,8 +2,9 @@
 #pragma once
 
 /// \file
-/// The write-ahead log, on its writing side: records go to the end of the last segment, and nothing
-/// that was written is ever written over.
+/// Appends records to the last segment of the write-ahead log. Never overwrites a record.
+///
+/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/random.hpp>
 #include <understudy/storage/entry_record.hpp>
@@ -26,24 +27,24 @@
 
 namespace understudy::storage {
 
-/// How a log is laid out.
+/// Options for the segments of a log.
 struct log_layout {
-  std::uint64_t segment_bytes = std::uint64_t{64} << 20; ///< 4 KiB or more; a larger record gets a
-                                                         ///< segment of its own size
-  std::uint64_t seed = 0; ///< for the marks of segments; another one at each start
+  /// Size of a segment; at least 4 KiB. A larger record gets a segment of its own size.
+  std::uint64_t segment_bytes = std::uint64_t{64} << 20;
+  std::uint64_t seed = 0; ///< seed of the segments' random marks; must differ at each start
 };
 
 /// The log of one directory.
 ///
-/// `storage_full` means that nothing has changed: the same call may be made again when there is
-/// room. After any other error the log is not to be used any more (D4).
+/// After `storage_full` nothing has changed, and the call may be repeated once there is space. Do
+/// not use the log after any other error (D4).
 class segmented_log {
 public:
   segmented_log(directory& in, const file_owner& owner, const log_layout& layout, synced_mark mark)
       : in_{&in}, owner_{owner}, layout_{layout}, mark_{std::move(mark)},
         random_{layout.seed ^ owner.start} {}
 
-  /// Goes on where `found` ends; `terms` are those of the same log.
+  /// Resumes at the end of `found`. `terms` must describe the same log.
   [[nodiscard]] expected<void> resume(replayed_segments&& found, term_runs terms) {
     const auto size = found.current.content->size();
     if (!size)
@@ -55,15 +56,14 @@ public:
     terms_ = std::move(terms);
     synced_ = found.synced;
     batch_.move_to(current_.salt, synced_.in_file);
-    // What was read behind the synced part may be in memory only, and no sync would tell: an
-    // earlier one may have failed, and that is reported once (D4). So it is written again, to a new
-    // segment.
+    // Records after the synced part may be only in the page cache. An earlier sync may have failed,
+    // which the system reports only once (D4). So they are written again, to a new segment.
     for (const auto& r : found.unsynced)
       batch_.add(r.kind, synced_.in_file.offset, r.payload.view());
     return found.clean && batch_.empty() ? expected<void>{} : follow_on(0);
   }
 
-  /// Adds `e`, which follows on.
+  /// Appends `e`, which must directly follow the last entry.
   [[nodiscard]] expected<void> append(const entry& e) {
     const entry_record image{e};
     return add(
@@ -71,7 +71,7 @@ public:
         [&] { terms_.add(e.position()); });
   }
 
-  /// Drops every entry above `keep`, and none of what a snapshot covers.
+  /// Drops every entry above `keep`, except entries that a snapshot covers.
   [[nodiscard]] expected<void> truncate(log_index keep) {
     keep = std::max(keep, terms_.first());
     if (keep >= terms_.last().index)
@@ -84,7 +84,7 @@ public:
         [&] { terms_ = std::move(kept); });
   }
 
-  /// A snapshot at `at` has taken the place of the whole log; durable when this returns.
+  /// Discards the whole log, which a snapshot at `at` replaces. This is durable on return.
   [[nodiscard]] expected<void> restart(log_position at) {
     if (auto done = begin(at, {}, 0); !done)
       return done;
@@ -95,7 +95,7 @@ public:
     return {};
   }
 
-  /// A snapshot covers everything up to `covered`: the segments that hold nothing else go.
+  /// Removes the segments that contain only entries up to `covered`, the index of a snapshot.
   [[nodiscard]] expected<void> drop_through(log_index covered) {
     terms_.drop_below(covered);
     while (segments_.size() > 1 && segments_[1].begins.index <= covered)
@@ -111,18 +111,18 @@ public:
     if (!current_.content || synced_.in_file == batch_.end())
       return {};
     if (auto done = current_.content->sync(); !done)
-      return fail(errc::storage_failed, std::move(done.error().detail)); // whatever it says (D4)
+      return fail(errc::storage_failed, std::move(done.error().detail)); // always final (D4)
     synced_ = {batch_.end(), terms_.last()};
     return record_mark();
   }
 
-  /// The cluster is known now; segments begun from here on bear it.
+  /// Sets the cluster for the headers of new segments.
   void enter(cluster_id cluster) { owner_.cluster = cluster; }
 
   [[nodiscard]] log_position last() const { return terms_.last(); }
   [[nodiscard]] bool holds(log_position at) const { return terms_.holds(at); }
 
-  /// For a clean stop: what the mark says is on the disk, too.
+  /// Syncs the log and the synced mark, for a clean stop.
   [[nodiscard]] expected<void> close() {
     if (auto done = sync(); !done)
       return done;
@@ -135,8 +135,8 @@ private:
     log_position begins;
   };
 
-  /// More than this is written before the next sync asks for it: what waits has a limit, and the
-  /// disk has something to do while the next piece is put together.
+  /// Size above which a batch is written before the next sync. This limits the buffer, and keeps
+  /// the disk busy while the next batch is assembled.
   static constexpr std::size_t piece_bytes_max = std::size_t{512} << 10;
 
   template <class Write, class Done>
@@ -170,7 +170,8 @@ private:
     return {};
   }
 
-  /// The last page is left alone: the next piece goes on in it.
+  /// Writes the batch and starts its writeback, except for the last page, which the next batch
+  /// continues.
   expected<void> flush_ahead() {
     constexpr std::uint64_t page_bytes = 4096;
     const auto from = batch_.start().offset;
@@ -180,7 +181,7 @@ private:
     return through > from ? current_.content->begin_sync(from, through - from) : expected<void>{};
   }
 
-  /// Begins the segment after the current one, with room for a record of `size` bytes.
+  /// Begins the next segment, with space for a record of `size` bytes.
   expected<void> begin_segment(std::uint64_t size) {
     if (!current_.content)
       return begin(terms_.last(), {}, size);
@@ -190,22 +191,22 @@ private:
     return follow_on(size);
   }
 
-  /// The log goes on in a new segment, from what is synced of the current one. All that is behind
-  /// that is in the batch, and in the new one from the start: this saves the old one a last sync,
-  /// and at no moment is it in neither.
+  /// Continues the log in a new segment, after the synced part of the current segment. All later
+  /// records must be in the batch, and the new segment is created with them. This saves a last sync
+  /// of the old segment, and the records are never missing from both.
   expected<void> follow_on(std::uint64_t size) {
     auto before = std::exchange(current_, {});
     const auto end = synced_.in_file;
     if (auto done = begin(synced_.in_log, end, size); !done) {
       if (!current_.content)
-        current_ = std::move(before); // there is no room: nothing has changed
+        current_ = std::move(before); // creation failed, so the old segment stays current
       return done;
     }
-    // Room that nobody needs any more. The new header says where this one ends, whatever its size.
+    // Frees the unused space. The new header records the end of the old segment, whatever its size.
     return before.content->truncate(end.offset);
   }
 
-  /// Without a `previous` end the log starts here.
+  /// Creates a segment that begins at `at`. Without `previous`, it starts a new log.
   expected<void> begin(log_position at, const std::optional<chain_end>& previous,
                        std::uint64_t size) {
     const segment_header next{.owner = owner_,
@@ -222,7 +223,7 @@ private:
     const auto least = first.end().offset + size;
     auto bytes = std::max(layout_.segment_bytes, least);
     auto made = create_segment(*in_, next, bytes, first.view());
-    // A node that comes back on a full disk, or is given a snapshot, needs no room to grow yet.
+    // A node that restarts or receives a snapshot on a full disk needs no space to grow yet.
     if (!made && made.error().code == errc::storage_full && size == 0)
       made = create_segment(*in_, next, bytes = least, first.view());
     if (!made)
@@ -234,7 +235,7 @@ private:
     batch_.move_to(current_.salt, first.end());
     if (auto done = record_mark(); !done)
       return done;
-    return mark_.sync(); // from now on this segment will be missed
+    return mark_.sync(); // from now on, recovery detects the loss of this segment
   }
 
   expected<void> drop_oldest() {
@@ -257,7 +258,7 @@ private:
   std::vector<place> segments_; ///< oldest first; the last one is `current_`
   open_segment current_;
   std::uint64_t current_bytes_ = 0;
-  record_boundary synced_; ///< in `current_`; what is behind it waits in `batch_`, or in the file
+  record_boundary synced_; ///< in `current_`; later records wait in `batch_` or in the file
   record_batch batch_{0, {}};
   term_runs terms_;
 };

@@ -7,6 +7,8 @@
 /// A file contains a header, the configuration in one record, and the image in pieces. The store
 /// writes and syncs the file before it gives the file its name. So a file with a final name is
 /// never half written (N3). The store keeps the previous snapshot until then.
+///
+/// Ids such as N3: tests/scenarios/README.md.
 
 #include <understudy/core/snapshot.hpp>
 #include <understudy/storage/file_header.hpp>
@@ -74,7 +76,7 @@ namespace detail {
 
 } // namespace detail
 
-/// Writes the snapshot `s`. It is durable when this returns. After an error no new file remains.
+/// Writes the snapshot `s`. It is durable when this returns. Fails as `make_file` does.
 /// `of_own_log` is true if the log on this disk contains the entry at `s.at`.
 [[nodiscard]] inline expected<void> write_snapshot(directory& in, const snapshot& s,
                                                    const file_owner& owner, bool of_own_log) {

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A snapshot of the own log on its way to the disk, while the log goes on.
+/// Writes a snapshot of the node's own log to the disk while the log continues.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/snapshot.hpp>
@@ -20,15 +20,16 @@
 
 namespace understudy::storage {
 
-/// Two threads meet here: one writes the file, which takes long, and the store's gives it its name,
-/// which does not. They share the directory, in which the first only makes and removes files whose
-/// names nobody else uses.
+/// Shared by two threads. The staging thread writes the file, which is slow. The store's thread
+/// renames it, which is fast. In their shared directory, the staging thread only creates and
+/// removes files whose names no other thread uses.
 class snapshot_staging {
 public:
   snapshot_staging(std::shared_ptr<directory> in, const file_owner& owner)
       : in_{std::move(in)}, owner_{owner} {}
 
-  /// Writes and syncs `s` under an unfinished name, in place of one that was never asked for.
+  /// Writes and syncs `s` under an unfinished name. Replaces a staged snapshot that was not
+  /// adopted.
   [[nodiscard]] expected<void> stage(const snapshot& s) {
     if (auto done = prepare_snapshot(*in_, s, begin(), true); !done)
       return done;
@@ -37,7 +38,7 @@ public:
     return {};
   }
 
-  /// Gives `s` its name, durably, if it was staged; whether it was.
+  /// Durably gives `s` its final name if it was staged. Returns true if it was.
   [[nodiscard]] expected<bool> adopt(const snapshot& s) {
     {
       const std::lock_guard hold{mutex_};
@@ -50,13 +51,13 @@ public:
     return true;
   }
 
-  /// Gives the room back that a staged one takes. Returns whether there was one.
+  /// Removes the staged snapshot to free its space. Returns true if a file was removed.
   bool drop() {
     const std::lock_guard hold{mutex_};
     return forget();
   }
 
-  /// The cluster is known now.
+  /// Sets the cluster for the headers of new snapshots.
   void enter(cluster_id cluster) {
     const std::lock_guard hold{mutex_};
     owner_.cluster = cluster;
@@ -69,7 +70,8 @@ private:
     return owner_;
   }
 
-  /// With the mutex held: who finds that nothing is staged may use the name itself at once.
+  /// Removes the staged file. Hold the mutex, because a thread that finds nothing staged may reuse
+  /// the name immediately.
   bool forget() {
     const auto before = std::exchange(ready_, std::nullopt);
     return before && in_->remove(detail::unfinished_name(snapshot_name(before->at)));

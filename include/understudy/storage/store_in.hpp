@@ -33,9 +33,9 @@ namespace storage {
 
 } // namespace storage
 
-/// Opens the durable store in the directory `path`, which has to be there and belongs to this node
-/// alone. Errors: those of `posix_directory::open` and of `durable_store::open`, and
-/// `service_mismatch` for a directory of another service.
+/// Returns an opener for the durable store in the directory `path`. The directory must exist and
+/// belong only to this node. The opener fails as `posix_directory::open` and `durable_store::open`
+/// do, and with `service_mismatch` for a directory of another service.
 [[nodiscard]] inline store_opener
 store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.segment_bytes) {
   return [path = std::move(path), segment_bytes](const store_wish& wish) -> expected<any_store> {
@@ -55,7 +55,7 @@ store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.s
     const auto in = storage::posix_directory::open(path, storage::access::look);
     if (!in)
       return tl::unexpected<failure>{in.error()};
-    // Only now: a directory in which no node can start stays as it was.
+    // Marks the directory last, so that it stays unchanged if the store cannot be opened.
     if (auto marked = storage::mark_service(**in, wish.service); !marked)
       return tl::unexpected<failure>{std::move(marked.error())};
     return any_store{std::move(*store), storage::newest_snapshot_time(**in)};

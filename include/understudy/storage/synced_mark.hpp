@@ -2,13 +2,14 @@
 #pragma once
 
 /// \file
-/// How much of the log has been synced, as far as the node got to say so.
+/// Records the position up to which the log has been synced.
 ///
-/// Written after each sync of the log and not synced itself but where a segment is begun, so it
-/// costs next to nothing. After a clean stop or a killed process it is exact: then a log that ends
-/// sooner, or does not verify up to here, is damaged for certain. After a power failure it may be
-/// an older one, or unreadable; then less is known, and what can not be told from a torn write is
-/// cut off.
+/// The store writes the mark after each sync of the log. This is cheap, because the mark itself is
+/// synced only for a new segment and at a clean stop.
+///
+/// After a clean stop or a killed process the mark is exact. A log that ends or is invalid before
+/// the mark is certainly damaged. After a power failure the mark may be outdated or unreadable.
+/// Recovery then cuts off any damage that it cannot distinguish from a torn write.
 
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
@@ -24,32 +25,32 @@
 
 namespace understudy::storage {
 
-/// A place in the log: the end of what is known to be synced.
+/// The end of the part of the log that is known to be synced.
 struct synced_position {
-  std::uint64_t segment = 0; ///< its sequence
+  std::uint64_t segment = 0; ///< the sequence number of the segment
   chain_end end = {};
-  log_index last = {}; ///< the last entry then, for whoever inspects
+  log_index last = {}; ///< the last entry at that position, for diagnostics
 
   friend bool operator==(const synced_position&, const synced_position&) = default;
 };
 
-/// The file, open for writing: two places, written in turn, so that a write that is torn leaves the
-/// one before.
+/// The mark's file, open for writing. Writes alternate between two places, so a torn write leaves
+/// the previous mark intact.
 class synced_mark {
 public:
-  /// The last position that was recorded; none where that can not be read.
+  /// Returns the last recorded position; none if it is unreadable.
   [[nodiscard]] static std::optional<synced_position> read(directory& in, const file_owner& owner) {
     auto opened = in.open(mark_name);
     return opened ? newest(**opened, owner).at : std::nullopt;
   }
 
-  /// Makes the file, or goes on with the one that is there.
+  /// Opens the file if it `exists`, and creates it otherwise.
   [[nodiscard]] static expected<synced_mark> open(directory& in, bool exists,
                                                   const file_owner& owner) {
     auto opened = exists ? in.open(mark_name) : in.create(mark_name);
     if (!opened)
       return tl::unexpected<failure>{opened.error()};
-    // Room for it from the start: recording must not fail because the disk is full.
+    // Reserves the space now, so that recording works on a full disk.
     if (auto done = (*opened)->allocate(places.back() + file_header::size_bytes); !done)
       return tl::unexpected<failure>{done.error()};
     const auto place = newest(**opened, owner).place;
@@ -67,7 +68,7 @@ public:
   [[nodiscard]] expected<void> sync() { return file_->sync(); }
 
 private:
-  /// In sectors of their own.
+  /// Offsets of the two marks, each in its own sector.
   static constexpr std::array<std::uint64_t, 2> places{0, 4096};
 
   struct recorded {
@@ -107,7 +108,7 @@ private:
   }
 
   std::unique_ptr<file> file_;
-  std::size_t place_; ///< written last
+  std::size_t place_; ///< the place that was written last
 };
 
 } // namespace understudy::storage
