@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A connection, and TLS around it where certificates are asked for.
+/// Wraps a connection in TLS if certificates are configured.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
@@ -23,16 +23,16 @@
 
 namespace understudy::protocol {
 
-/// What a channel wants done.
+/// A channel's requests to its driver.
 struct channel_outbox {
-  connection_outbox said = {};        ///< its `write` is to be written as it is
-  std::vector<std::byte> sealed = {}; ///< to be written in its place, where there is TLS
+  connection_outbox said = {};        ///< without TLS, its `write` has the frames to write
+  std::vector<std::byte> sealed = {}; ///< with TLS, the encrypted bytes to write
 };
 
-/// One end. Not thread-safe: one driver.
+/// One side of a channel. Not thread-safe.
 class channel {
 public:
-  /// With `tls`, nothing is said to whom has no certificate that is believed.
+  /// With `tls`, the channel sends frames only to a peer with a trusted certificate.
   channel(hello own, security::side which, const connection_options& options,
           const std::optional<security::tls_context>& tls, instant now, start_report starts = {})
       : end_{std::move(own), which, options, now, std::move(starts)} {
@@ -45,7 +45,7 @@ public:
       failed_ = std::move(begun.error());
   }
 
-  /// Bytes have come from the network.
+  /// Receives bytes from the network.
   void received(std::span<const std::byte> data, instant now, channel_outbox& out) {
     if (is_ended())
       return;
@@ -72,23 +72,23 @@ public:
   [[nodiscard]] const hello& theirs() const { return end_.theirs(); }
   [[nodiscard]] std::uint32_t version() const { return end_.version(); }
 
-  /// Returns whether it will be written: see `connection::send`.
+  /// Queues a frame. Returns false if the frame is dropped, as `connection::send` does.
   bool send(frame what) { return !is_ended() && end_.send(std::move(what)); }
 
   /// See `connection::written`.
   void written(std::size_t left, instant now) { end_.written(left, now); }
 
-  /// At or after the time asked for.
+  /// Call this at or after the time in `wake_at`.
   void wake(instant now, channel_outbox& out) {
     if (!is_ended())
       end_.wake(now, out.said);
   }
 
-  /// Says good-bye, with a reason for people.
+  /// Queues a goodbye frame with a human-readable reason.
   void close(const std::string& why) { end_.close(why); }
   void close(const failure& why) { end_.close(why); }
 
-  /// After one or more of the above: hands over what waits, and says when to be woken.
+  /// Hands over the next write, and sets `wake_at`. Call this after one or more other calls.
   void settle(instant now, channel_outbox& out) {
     end_.settle(now, out.said);
     if (failed_ && !out.said.end)
@@ -122,7 +122,7 @@ private:
 
   connection end_;
   std::optional<security::tls_session> tls_;
-  std::vector<frame> waiting_; ///< for the certificate of the other end
+  std::vector<frame> waiting_; ///< frames that wait for the peer's certificate
   std::optional<failure> failed_;
 };
 

@@ -7,8 +7,8 @@
 /// First both peers identify themselves (introduction.hpp). Then messages flow in both directions.
 /// An error of the peer closes its connection with a reason, and affects no other connection.
 ///
-/// A connection ends if its peer is silent for too long. Any received byte is a sign of life, and a
-/// ping asks for one. Two rules keep a slow connection alive, where a ping arrives late:
+/// A connection ends if its peer is silent for too long. Any received byte counts as contact, and a
+/// ping requests a reply. Two rules keep a slow connection alive, where a ping arrives late:
 ///
 /// - Large amounts of data contain pings, so that the peer replies while it reads.
 /// - A peer that only receives also sends pings. A single large frame can take long.
@@ -42,7 +42,7 @@ namespace understudy::protocol {
 /// Requests to the driver, to carry out in this order.
 struct connection_outbox {
   std::optional<start_report> starts = {}; ///< of the peer; reply with `accept` or `refuse`
-  std::optional<hello> introduced = {};    ///< the peer, which has proved what it had to
+  std::optional<hello> introduced = {};    ///< the peer, once identified and authenticated
   std::vector<peer_message> messages = {}; ///< from the peer
   std::vector<peer_news> news = {};        ///< from the peer
   std::vector<frame> write = {};           ///< the next write; report its progress to `written`
@@ -207,7 +207,7 @@ private:
                      out);
     if (what.kind == frame_kind::peer_news)
       return add(decode_peer_news(what), out.news, out);
-    if (what.kind == frame_kind::start_verdict) // the peer has learned of a copy since
+    if (what.kind == frame_kind::start_verdict) // the peer has detected a copy in the meantime
       if (auto good = decode_verdict(what); !good)
         return give_up(std::move(good.error()), out);
     add(decode(what), out.messages, out);
@@ -296,8 +296,8 @@ private:
   frame_reader reader_;
   send_queue queue_;
   instant opened_;
-  instant heard_;  ///< last sign of life of the peer
-  instant wrote_;  ///< begin of the last write
+  instant heard_;  ///< last contact with the peer
+  instant wrote_;  ///< start of the last write
   instant probed_; ///< last ping after silence
   std::size_t bytes_since_ping_ = 0;
   std::uint64_t pings_ = 0;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Decides when and where a node connects to others.
+/// Decides when and where a node connects to other nodes.
 ///
 /// A message is addressed to an endpoint: a seed, or a member with its address in the roster. A
 /// member may have moved since. So the plan tries the address that the member itself has reported
@@ -24,7 +24,7 @@
 
 namespace understudy::protocol {
 
-/// Not thread-safe: part of a switchboard.
+/// Schedules the connection attempts of a switchboard. Not thread-safe.
 class dial_plan {
 public:
   dial_plan(member_id self, const dialing_options& options) : self_{self}, options_{options} {}
@@ -56,8 +56,8 @@ public:
     routes_.try_emplace(to, planned{route{options_}}).first->second.to.want(std::move(what), now);
   }
 
-  /// Records that no node answered at `where`, or another one than expected. Returns whether there
-  /// was a connection before; none if there was no attempt.
+  /// Records that the expected node did not answer at `where`. Returns true if there was a
+  /// connection before; none if there was no attempt.
   std::optional<bool> failed(const endpoint& where, instant now, random_source& random) {
     const auto found = routes_.find(where);
     if (found == routes_.end())
@@ -108,8 +108,8 @@ public:
     return all;
   }
 
-  /// Forgets what has not been used for a while. `is_connected` tells whether there is a connection
-  /// to a node.
+  /// Removes idle routes, and the records of unused seeds. `is_connected` returns true if there is
+  /// a connection to a node.
   template <class IsConnected> void tidy(instant now, IsConnected is_connected) {
     std::erase_if(routes_, [&](const auto& r) { return r.second.to.rests(now); });
     std::erase_if(answered_, [&](const auto& a) {
@@ -136,7 +136,7 @@ private:
   dialing_options options_;
   std::map<endpoint, planned> routes_;
   std::map<endpoint, member_id> answered_; ///< the node that answered at each seed
-  std::map<endpoint, bool> probes_;        ///< and whether they have begun
+  std::map<endpoint, bool> probes_;        ///< true once the probe has begun
 };
 
 } // namespace understudy::protocol

@@ -15,21 +15,21 @@
 
 namespace understudy::protocol {
 
-/// There are two starts of one node, and a process with the older one is connected. The node asks
-/// that process for a sign of life.
+/// A conflict between two starts of one node. The process with the older start is connected, and a
+/// ping checks whether it still runs.
 struct dispute {
   member_id who = {};
   line_id older = 0;       ///< the connection to the process with the older start
   std::uint64_t reply = 0; ///< see `connection::ask`
   line_id newer = 0;       ///< the connection to the newer process; 0: another member knows it
-  peer_record told = {};   ///< the record of that member
+  peer_record told = {};   ///< the record that another member sent, if `newer` is 0
 };
 
 /// All open disputes of a switchboard.
 class disputes {
 public:
-  /// Returns true if the peer of the connection `id` has fewer starts than `newer`, and asks it for
-  /// a sign of life. Keeps one dispute for each newer connection, and one for each member's record.
+  /// Pings the peer of the connection `id` and returns true if it has fewer starts than `newer`.
+  /// Keeps one dispute for each newer connection, and one for each member's record.
   bool open(line_table& lines, line_id id, const start_list& newer, dispute one) {
     auto& older = lines.at(id);
     if (!older.starts || older.starts->starts.count() >= newer.count())

@@ -5,8 +5,8 @@
 /// Withholds the votes of a restarted node, and its acknowledgements, until the other voters have
 /// checked its starts.
 ///
-/// An outdated directory has forgotten votes. If its node voted at once, it could reach a candidate
-/// before it reaches the member that knows better. A voter that cannot be reached does not count.
+/// An outdated directory lacks votes. If its node voted at once, it could reach a candidate before
+/// it reaches a member that detects the loss. The node does not wait for unreachable voters.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -23,7 +23,7 @@
 
 namespace understudy::protocol {
 
-/// Not thread-safe: part of a switchboard.
+/// Tracks the voters that still have to check this node's starts. Not thread-safe.
 class first_contacts {
 public:
   /// Time after which a silent voter counts as unreachable.

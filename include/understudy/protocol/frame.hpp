@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Frames: what a connection between two processes is cut into.
+/// Splits the byte stream between two processes into frames.
 ///
 /// | bytes | content |
 /// | --- | --- |
@@ -15,9 +15,11 @@
 /// | 16-23 | XXH3 of the body |
 /// | 24- | body |
 ///
-/// The header is believed only as a whole, and before anything is allocated for the body (SEC5).
-/// The digests notice what is no frame, or was damaged; they keep no secret and withstand no
-/// attacker, which is TLS's work. After a frame that is none the connection is of no use any more.
+/// The reader verifies the whole header before it allocates memory for the body (SEC5). The digests
+/// detect foreign and damaged data. Secrecy and protection from attackers require TLS. An invalid
+/// frame ends the connection.
+///
+/// Ids such as SEC5: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
@@ -84,7 +86,7 @@ template <class T> [[nodiscard]] T get(const frame_header& from, std::size_t at)
 
 } // namespace detail
 
-/// The header of a frame with this body, whose size must fit into 32 bits.
+/// Returns the header for `body`, whose size must fit into 32 bits.
 [[nodiscard]] inline frame_header header_of(frame_kind kind, const bytes& body) {
   frame_header header{};
   std::ranges::copy(detail::frame_start, header.begin());
@@ -95,17 +97,16 @@ template <class T> [[nodiscard]] T get(const frame_header& from, std::size_t at)
   return header;
 }
 
-/// Finds the frames in what a connection delivers, however it is cut.
+/// Reassembles frames from received pieces of any size.
 ///
 /// Holds no more than one unfinished frame, whose body is within the limit.
 class frame_reader {
 public:
-  /// Bodies may have this many bytes.
   explicit frame_reader(std::size_t body_bytes_max) : body_bytes_max_{body_bytes_max} {}
 
-  /// The next frame in `data`, which is cut to what was not looked at yet; none: more has to come.
-  /// `undecodable` for what is no frame, and `too_large` for a body beyond the limit: then this is
-  /// not to be used any more.
+  /// Returns the next frame, or none if more data is needed. Removes the consumed bytes from
+  /// `data`. Fails with `undecodable` for an invalid frame, and with `too_large` for a body beyond
+  /// the limit. Do not use the reader after an error.
   [[nodiscard]] expected<std::optional<frame>> next(std::span<const std::byte>& data) {
     if (!body_) {
       take(data, header_, header_held_);
@@ -120,10 +121,11 @@ public:
     return finish();
   }
 
-  /// From now on, once it is known who the peer is. A frame that has begun keeps its limit.
+  /// Changes the limit for bodies once the peer is identified. A body that has begun keeps its
+  /// limit.
   void allow(std::size_t body_bytes_max) { body_bytes_max_ = body_bytes_max; }
 
-  /// Whether a frame has begun, and has not ended.
+  /// Returns true if a frame is partly received.
   [[nodiscard]] bool is_within_frame() const { return header_held_ > 0; }
 
 private:

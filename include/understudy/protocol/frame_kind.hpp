@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a frame can carry.
+/// Lists the kinds of frames.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/protocol/versions.hpp>
@@ -15,8 +15,8 @@
 
 namespace understudy::protocol {
 
-/// Part of the protocol: never reused. Below 16 is what the two ends of a connection say to each
-/// other; the others are the messages between nodes.
+/// Part of the protocol: never reused. Kinds below 16 control the connection. All other kinds are
+/// messages between nodes.
 enum class frame_kind : std::uint8_t {
   hello = 1,
   ping = 2,
@@ -24,7 +24,7 @@ enum class frame_kind : std::uint8_t {
   goodbye = 4,
   proof = 5,
   service = 6,      ///< since version 3
-  start_report = 7, ///< these three: since version 4
+  start_report = 7, ///< since version 4, with `start_verdict` and `peer_news`
   start_verdict = 8,
   peer_news = 9,
 
@@ -47,17 +47,17 @@ enum class frame_kind : std::uint8_t {
   order_reply = 32,
   requests = 33,
   answers = 34,
-  members_request = 35, ///< these two: since version 2
+  members_request = 35, ///< since version 2, with `members_reply`
   members_reply = 36,
 
   founding_report = 40, ///< since version 4
 
-  survey_request = 41, ///< these two: since version 5
+  survey_request = 41, ///< since version 5, with `survey_reply`
   survey_reply = 42,
 };
 
-/// The first version that has this kind: on a connection of an older one it is not sent, and who
-/// sends it all the same is at fault.
+/// Returns the first protocol version that has `kind`. Sending it on a connection of an older
+/// version is a protocol error.
 [[nodiscard]] constexpr std::uint32_t version_of(frame_kind kind) {
   switch (kind) {
   case frame_kind::survey_request:
@@ -80,7 +80,7 @@ enum class frame_kind : std::uint8_t {
 
 namespace detail {
 
-/// In the order of `peer_message`.
+/// The frame kinds of all messages, in the order of `peer_message`.
 inline constexpr std::array message_kinds{
     frame_kind::request_vote,    frame_kind::vote_reply,       frame_kind::append_entries,
     frame_kind::append_reply,    frame_kind::install_snapshot, frame_kind::snapshot_reply,
@@ -99,7 +99,7 @@ static_assert(message_kinds.size() == std::variant_size_v<peer_message>);
   return detail::message_kinds[what.index()];
 }
 
-/// The place in `peer_message` of what a frame carries; none, for what is no message.
+/// Returns the index of `kind` in `peer_message`; none if it is not a message.
 [[nodiscard]] constexpr std::optional<std::size_t> message_index(frame_kind kind) {
   for (std::size_t i = 0; i < detail::message_kinds.size(); ++i)
     if (detail::message_kinds[i] == kind)

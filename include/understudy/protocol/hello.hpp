@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// What the two ends of a connection say first: who they are, and what they speak.
+/// Defines the first frame of a connection, with the sender's identity and protocol versions.
 ///
-/// Until the other end's hello has come nothing is known about it, so it gets little room and
-/// little time. What it says of itself is not proved by saying it: TLS or the cluster's key do
-/// that (introduction.hpp).
+/// A peer is unknown until its hello arrives, so tight size and time limits apply. A hello alone
+/// proves nothing. TLS or the cluster key authenticates the peer (introduction.hpp).
+///
+/// Ids such as B14: tests/scenarios/README.md. I10: docs/testing.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -24,14 +25,14 @@
 
 namespace understudy::protocol {
 
-/// What the other end is there for.
+/// The purpose for which a peer connects.
 enum class peer_role : std::uint8_t {
-  node = 0,     ///< a node, or one that wants to become a member
-  client = 1,   ///< has calls, and no part in the cluster
-  operator_ = 2 ///< gives orders, and looks
+  node = 0,     ///< a member, or a node that asks to become a member
+  client = 1,   ///< sends requests, but is not a member
+  operator_ = 2 ///< sends admin requests, and inspects the cluster
 };
 
-/// Whether one who is there for that may send this. A node may send whatever there is.
+/// Returns true if the role `who` may send frames of the kind `what`. A node may send all kinds.
 [[nodiscard]] constexpr bool may_send(peer_role who, frame_kind what) {
   switch (who) {
   case peer_role::node:
@@ -45,22 +46,22 @@ enum class peer_role : std::uint8_t {
   return false;
 }
 
-/// How one end introduces itself.
+/// The introduction that each peer sends first.
 struct hello {
   std::uint32_t protocol_min = version_min;
   std::uint32_t protocol_max = version_max;
   std::uint32_t machine_version = 1;
   peer_role role = peer_role::node;
-  member_id id = {};          ///< this start of the process
+  member_id id = {};          ///< the id of the sender
   std::uint64_t start = 0;    ///< as in `member`
-  cluster_id cluster = {};    ///< none: has not entered one, or means any
-  security::nonce nonce = {}; ///< of this connection alone (`fresh_nonce`); else a proof is none
-  bool keyed = false;         ///< has the cluster's key, and asks for proof of it
-  std::string name = {};      ///< for people, and for its certificate
+  cluster_id cluster = {};    ///< none: the sender has not entered a cluster, or accepts any
+  security::nonce nonce = {}; ///< unique per connection (`fresh_nonce`), to prevent replays
+  bool keyed = false;         ///< the sender has the cluster key, and requires proof of it
+  std::string name = {};      ///< human-readable; also checked against a node's certificate
 
   friend bool operator==(const hello&, const hello&) = default;
 
-  /// The versions come first, and stay there in all of them.
+  /// The version range comes first in every version of the protocol.
   template <class Archive> void serialize(Archive& archive) {
     archive(protocol_min, protocol_max, machine_version, role, id, start, cluster, nonce, keyed,
             name);

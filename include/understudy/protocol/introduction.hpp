@@ -16,14 +16,17 @@
 /// From version 4 on, two nodes then send a `start_report` and wait for a verdict on it. The driver
 /// makes the verdict, because it knows the earlier starts of the peer (peer_register.hpp).
 ///
-/// A proof is HMAC-SHA256(key, which end, its own hello, the other's hello). Both hellos have a
-/// number in them that was never used before, so a proof is good on this one connection; as it says
-/// which end it is of, it can not be given back to whom it came from. An acceptor shows none before
-/// it has seen one: who connects without the key is left with nothing to try keys on.
+/// A proof is HMAC-SHA256(key, sender's side, sender's hello, receiver's hello). Both hellos
+/// contain a fresh nonce, so a proof is valid on only one connection. A proof includes the side, so
+/// it cannot be reflected to its sender. The acceptor sends its proof only after it has verified
+/// the opener's. So an opener without the key gets no data for guessing keys offline.
 ///
-/// Where TLS has shown a certificate, a node must have the name that it says it has (SEC4, T8).
+/// With TLS, a node's certificate must contain the name in its hello, or the cluster name (SEC4,
+/// T8).
 ///
-/// An acceptor with a key sends its service to nobody who has not proved the key.
+/// An acceptor with a key sends its service only to a peer that has proved the key.
+///
+/// Ids such as SEC4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
@@ -52,7 +55,7 @@ namespace understudy::protocol {
 
 namespace detail {
 
-/// What the end called `of` signs, whose hello is `own`.
+/// Returns the proof of the side `of`, whose hello is `own`.
 [[nodiscard]] inline expected<security::mac> proof_of(const security::cluster_key& key,
                                                       security::side of, const bytes& own,
                                                       const bytes& others) {
@@ -61,8 +64,8 @@ namespace detail {
   return key.sign({std::as_bytes(std::span{label}), own.view(), others.view()});
 }
 
-/// Returns the name of the peer's service. Fails with `undecodable` for a frame without one, and
-/// for a name that could not stand in a line of a log.
+/// Returns the name of the peer's service. Fails with `undecodable` for another kind of frame, and
+/// for a name that is too long or unsafe to log.
 [[nodiscard]] inline expected<std::string> decode_service(const frame& from) {
   const std::string name{from.body.text()};
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
@@ -72,7 +75,7 @@ namespace detail {
   return name;
 }
 
-/// Whether a certificate for `names` may be shown by a node called `name`.
+/// Returns true if a certificate for `names` is valid for a node called `name`.
 [[nodiscard]] inline bool is_certificate_of(const std::string& name,
                                             const std::vector<std::string>& names,
                                             const std::string& cluster_name) {
@@ -84,10 +87,10 @@ namespace detail {
 
 } // namespace detail
 
-/// One end of it. Not thread-safe: part of a connection.
+/// One side of a connection's handshake. Not thread-safe.
 class introduction {
 public:
-  /// `own.keyed` is set here. With a key `own` needs a nonce that was never used before.
+  /// Sets `own.keyed`. With a key, `own` needs a fresh nonce.
   introduction(hello own, security::side which, trust_options trust, start_report starts = {})
       : own_{std::move(own)}, side_{which}, trust_{std::move(trust)}, starts_{std::move(starts)} {
     own_.keyed = trust_.key.has_value();
@@ -96,7 +99,7 @@ public:
     own_frame_ = protocol::encode(own_);
   }
 
-  /// What is to be sent at once.
+  /// Returns the hello frame, which must be sent immediately.
   [[nodiscard]] const frame& opening() const { return own_frame_; }
 
   /// Records the names in the peer's TLS certificate. Call this before the hello is read.
@@ -131,7 +134,7 @@ public:
     return their_starts_ && !is_accepted_ ? &*their_starts_ : nullptr;
   }
 
-  /// Accepts the peer's starts. Returns the frame that tells the peer.
+  /// Accepts the peer's starts. Returns the verdict to send.
   [[nodiscard]] frame accept() {
     UNDERSTUDY_ASSERT(undecided(), "the starts of a peer are accepted once");
     is_accepted_ = true;
@@ -140,7 +143,7 @@ public:
     return encode_verdict({});
   }
 
-  /// Returns true if the peer is identified, and has proved what it had to.
+  /// Returns true if the peer is identified, and has passed all required checks.
   [[nodiscard]] bool is_complete() const { return awaits_ == step::nothing; }
 
   /// Returns true if the peer has proved that it has the cluster's key, if there is one.
@@ -256,7 +259,7 @@ private:
     return std::vector<frame>{};
   }
 
-  /// Returns what this peer has to show: its proof, if there is a key, and its service.
+  /// Returns this side's proof, service and starts, each only if the connection uses it.
   [[nodiscard]] expected<std::vector<frame>> present() const {
     std::vector<frame> all;
     if (own_.keyed) {
@@ -279,7 +282,7 @@ private:
   frame own_frame_ = {};
   std::optional<std::vector<std::string>> certified_ = {};
   std::optional<hello> theirs_ = {};
-  bytes their_body_ = {}; ///< as it came: that is what is signed
+  bytes their_body_ = {}; ///< the peer's hello as received, because proofs sign these bytes
   std::uint32_t version_ = 0;
   std::optional<start_report> their_starts_ = {};
   bool is_accepted_ = false;

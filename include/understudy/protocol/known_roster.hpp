@@ -24,7 +24,7 @@ namespace understudy::protocol {
 struct known_member {
   std::string name = {};
   std::optional<endpoint> where = {}; ///< none: no connection can be made to it
-  std::uint32_t protocol_version = 1; ///< the newest that its build speaks
+  std::uint32_t protocol_version = 1; ///< the newest version that its build supports
 };
 
 /// Returns true if both peers send the names of their services.

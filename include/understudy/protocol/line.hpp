@@ -23,7 +23,7 @@ struct line {
   bool listens = true;
   bool is_probe = false;                   ///< see `dial_plan::probe`
   std::optional<start_report> starts = {}; ///< of the peer, if both peers compare them
-  peer_register::reader told = {};         ///< what the peer has received of the register
+  peer_register::reader told = {};         ///< tracks the records that were sent to the peer
 };
 
 /// Returns true if `older` stays and `newer` is closed, of two connections to one peer. If two

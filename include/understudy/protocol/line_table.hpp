@@ -32,7 +32,7 @@
 
 namespace understudy::protocol {
 
-/// Not thread-safe: part of a switchboard.
+/// The open connections of a switchboard. Not thread-safe.
 class line_table {
 public:
   explicit line_table(switchboard_options options) : options_{std::move(options)} {}
@@ -142,7 +142,7 @@ public:
   [[nodiscard]] std::size_t size() const { return lines_.size(); }
 
   connection_counters counters = {};
-  std::optional<instant> wake_at = {}; ///< when a connection has something to do
+  std::optional<instant> wake_at = {}; ///< the earliest wake time of all connections
 
 private:
   switchboard_options options_;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Messages between nodes to frames, and frames to messages or to a reason why not.
+/// Encodes messages between nodes as frames, and decodes them.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>

@@ -4,9 +4,9 @@
 /// \file
 /// The fields of each message, in the order in which they are written.
 ///
-/// Part of the protocol: what version 1 writes is pinned by files in tests/protocol/golden. A value
-/// of a closed enum that is none of it is refused, but for an error: that may be a later release's,
-/// and is taken for the one that claims least.
+/// The order is part of the protocol, and the files in tests/protocol/golden pin it. Decoding
+/// rejects unknown enum values, except for error codes. An unknown code may come from a later
+/// release, and becomes `outcome_unknown`.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
@@ -98,7 +98,7 @@ template <class Archive> void serialize(Archive& archive, settle& s) {
 
 namespace detail {
 
-/// A configuration within an entry, where there always is one.
+/// The configuration within an entry, which is never null.
 struct boxed_configuration {
   configuration_ptr& held;
 

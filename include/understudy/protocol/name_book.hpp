@@ -30,23 +30,23 @@ namespace understudy::protocol {
   return !where.who && !where.host.empty() && !is_numeric(where.host);
 }
 
-/// The places of a name, when they are others than before.
+/// The places of a name after a change.
 struct new_places {
   std::vector<endpoint> all = {};
-  std::vector<endpoint> lost = {}; ///< no name has these any more
+  std::vector<endpoint> lost = {}; ///< places that no longer belong to any name
 };
 
-/// Not thread-safe: one driver, which looks the names up.
+/// Schedules the look-ups of names, which the driver performs. Not thread-safe.
 class name_book {
 public:
-  /// Maximum of places that a name has. Further addresses are ignored.
+  /// Maximum number of places of a name. Further addresses are ignored.
   static constexpr std::size_t places_max = 64;
   /// Time from one look-up of a name to the next. It doubles while the addresses stay the same.
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{10};
 
-  /// Takes note that something is sent to `to`. Returns the names to look up now: `to` itself, or
-  /// those that it is a place of. For each of them `found` has to follow.
+  /// Records a send to `to`. Returns the names to look up now: `to` itself, or the names that it is
+  /// a place of. Call `found` with the result for each name.
   [[nodiscard]] std::vector<endpoint> use(const endpoint& to, instant now) {
     std::vector<endpoint> due;
     if (to.who)
@@ -61,9 +61,9 @@ public:
     return due;
   }
 
-  /// The look-up of `name` has ended with these `hosts`; none: the resolver did not answer, and the
-  /// places stay as they are. A place that is not among the hosts stays while `is_connected(place)`
-  /// holds. Returns none if the name has the places that it had.
+  /// Records the result of looking up `name`. If `hosts` is none, the resolver did not answer, and
+  /// the places stay. A place that is not among the hosts stays while `is_connected(place)` holds.
+  /// Returns none if the places are unchanged.
   template <class Predicate>
   std::optional<new_places> found(const endpoint& name,
                                   const std::optional<std::vector<std::string>>& hosts, instant now,
@@ -106,7 +106,7 @@ private:
     std::vector<endpoint> places = {};
     bool is_resolved = false;  ///< the resolver has answered before
     bool is_looked_up = false; ///< a look-up is under way
-    instant next = {};         ///< no look-up begins before
+    instant next = {};         ///< earliest time of the next look-up
     interval pause = pause_min;
   };
 

@@ -144,7 +144,7 @@ public:
     }
   }
 
-  /// Two processes were accepted with the identity `who`. From now on neither is.
+  /// Refuses the identity `who` from now on, because two processes were accepted with it.
   void declare_void(member_id who) {
     auto& known = record(who);
     if (!std::exchange(known.what.is_void, true))
@@ -189,7 +189,7 @@ public:
   /// Tracks the news that this node has sent to one peer.
   struct reader {
     instant next = {};              ///< earliest time of the next news
-    instant next_others = {};       ///< earliest time of what other members have confirmed
+    instant next_others = {};       ///< earliest time to report other members' confirmations
     std::uint64_t changes = 0;      ///< the value of `changes_` up to which it has all records
     std::uint64_t restarts = 0;     ///< the value of `restarts_` when it last had all records
     confirmed_state confirmed = {}; ///< by this node

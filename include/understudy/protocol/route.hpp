@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// The way to one node: when to connect to where it listens, and what is to be sent as soon as that
-/// has been done.
+/// Schedules the attempts to connect to one node, and holds its frames until then.
 ///
-/// A route is used by those who have something to send, and rests when nobody has had anything for
-/// a while: nothing has to be told who is a member and who is not.
+/// A route is active while there are frames to send, and becomes idle a while after the last frame.
+/// So it needs no member list.
 
 #include <understudy/core/backoff.hpp>
 #include <understudy/core/random.hpp>
@@ -22,15 +21,15 @@
 
 namespace understudy::protocol {
 
-/// One way. What is sent before there is a connection waits for the first, and is lost where that
-/// fails; what is sent after one broke is lost at once. So no request reaches another process than
-/// the one that ran when it was sent (see `outbox::send`), and whoever sends them tries again.
+/// The route to one node. Frames wait only for the first connection, and are dropped if the attempt
+/// fails. After a connection broke, the route drops frames immediately. So a request only reaches
+/// the process that ran when it was sent (see `outbox::send`). Senders retry lost requests.
 class route {
 public:
   explicit route(const dialing_options& options)
       : rest_after_{options.rest_after}, backoff_{options.retry, options.retry_max} {}
 
-  /// There is something to send, and no connection.
+  /// Requests a connection. Before the first connection, also holds `what` if there is space.
   void want(frame what, instant now) {
     wanted_ = now;
     if (was_connected_ || held_bytes_ + what.body.size() > held_bytes_max
@@ -40,7 +39,7 @@ public:
     held_.push_back(std::move(what));
   }
 
-  /// Whether to connect now. `wake` is when to ask again; none: when there is something to send.
+  /// Returns true if an attempt to connect is due. If it is due later, lowers `wake` to that time.
   [[nodiscard]] bool is_due(instant now, std::optional<instant>& wake) const {
     if (is_dialing_ || is_connected_ || !wanted_ || now - *wanted_ >= rest_after_)
       return false;
@@ -52,7 +51,7 @@ public:
 
   void begin() { is_dialing_ = true; }
 
-  /// There is a connection. Returns what has waited for it.
+  /// Records a new connection. Returns the frames that waited for it.
   [[nodiscard]] std::vector<frame> connected() {
     is_dialing_ = false;
     is_connected_ = was_connected_ = true;
@@ -61,16 +60,16 @@ public:
     return take_held();
   }
 
-  /// Connecting failed, or who answered is somebody else.
+  /// Records that the attempt failed, or that another node answered.
   void failed(instant now, random_source& random) {
     is_dialing_ = false;
     next_try_ = now + backoff_.next(random);
     static_cast<void>(take_held());
   }
 
-  /// The connection broke, whoever had made it. It is made anew though nobody has something to
-  /// send: where nobody listens any more, the process has ended, and others wait to know. Not at
-  /// the same moment as the other end does it.
+  /// Records that the connection broke, whichever side opened it. Reconnects even without frames to
+  /// send, because a refused connection shows other components that the peer's process has ended. A
+  /// random delay keeps both sides from reconnecting at the same moment.
   void broken(instant now, random_source& random) {
     is_connected_ = false;
     was_connected_ = true;
@@ -78,7 +77,7 @@ public:
     next_try_ = now + random.between(interval{0}, crossing);
   }
 
-  /// Whether there has been nothing to send for long.
+  /// Returns true if the route is unconnected and has been idle for `rest_after`.
   [[nodiscard]] bool rests(instant now) const {
     return !is_dialing_ && !is_connected_ && (!wanted_ || now - *wanted_ >= rest_after_);
   }

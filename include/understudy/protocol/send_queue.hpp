@@ -20,7 +20,7 @@
 
 namespace understudy::protocol {
 
-/// What happens to a frame if the queue is full.
+/// The treatment of a frame if the queue is full.
 enum class when_full : std::uint8_t { drop, keep };
 
 [[nodiscard]] constexpr when_full rule_for(frame_kind kind) {
@@ -89,7 +89,7 @@ private:
   std::size_t bytes_max_;
   std::deque<frame> waiting_;
   std::size_t bytes_ = 0;
-  std::size_t kept_bytes_ = 0; ///< those that are never dropped
+  std::size_t kept_bytes_ = 0; ///< size of the queued frames that are never dropped
   std::uint64_t dropped_ = 0;
 };
 

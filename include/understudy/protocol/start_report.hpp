@@ -24,7 +24,7 @@ inline constexpr std::size_t start_report_bytes_max = 1'024;
 /// Each node sends this before any message.
 struct start_report {
   start_list starts = {};   ///< empty: the node has no directory
-  std::string address = {}; ///< where other nodes reach it
+  std::string address = {}; ///< the address at which other nodes reach the sender
 
   friend bool operator==(const start_report&, const start_report&) = default;
 
@@ -63,7 +63,7 @@ struct peer_news {
   return {frame_kind::peer_news, wire::encode(what)};
 }
 
-/// Tells the peer whether its starts are accepted; an error with the code `none` means yes.
+/// Encodes the verdict on the peer's starts. The code `none` accepts them.
 [[nodiscard]] inline frame encode_verdict(const failure& why) {
   return {frame_kind::start_verdict, wire::encode(why.code, why.detail)};
 }

@@ -12,6 +12,8 @@
 ///
 /// A durable node shows its starts before its messages are taken (peer_register.hpp). A connected
 /// process with an older start of that node is pinged first.
+///
+/// Ids such as T6: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/connection_counters.hpp>
@@ -47,7 +49,7 @@
 
 namespace understudy::protocol {
 
-/// Not thread-safe. Call `settle` after one or more other calls.
+/// All connections of a node. Not thread-safe. Call `settle` after one or more other calls.
 class switchboard {
 public:
   /// `starts` are those of this node, and `saved` is an earlier `peer_register::save`.
@@ -56,13 +58,13 @@ public:
       : own_{std::move(own)}, options_{options}, random_{random}, lines_{options_},
         register_{own_.id, std::move(starts), saved}, plan_{own_.id, options_.dialing} {}
 
-  /// Learns which cluster the node belongs to, none if it has entered none yet, and its members.
+  /// Sets the node's cluster and its members. `cluster` is none until the node has entered.
   void learn(cluster_id cluster, std::map<member_id, known_member> members) {
     own_.cluster = cluster;
     roster_.learn(std::move(members));
   }
 
-  /// The node starts. It has shown its starts to these voters before, and they check them again.
+  /// Call this at startup. `voters` have received the node's starts before, and check them again.
   void begin(const std::vector<member_place>& voters, instant now) {
     contacts_.begin(voters, plan_, now);
   }
@@ -294,7 +296,8 @@ private:
     return older && disputes_.open(lines_, *older, newer, std::move(about));
   }
 
-  /// The older process lives. If another member has accepted the newer one, both may have voted.
+  /// Ends a dispute whose older process has replied. If another member has accepted the newer
+  /// process, both may have voted.
   void decide(const dispute& about, instant now, switchboard_outbox& out) {
     if (about.newer == 0)
       register_.declare_void(about.who);
@@ -312,7 +315,7 @@ private:
     close(id, *l, now, out);
   }
 
-  /// Learns what a peer knows of starts.
+  /// Merges a peer's records of starts into the register.
   void take_news(member_id from, const peer_news& news) {
     register_.confirm(from, news.confirmed);
     for (const auto& one : news.others)

@@ -12,12 +12,14 @@
 namespace understudy::protocol {
 
 /// Limits of a node's connections.
+///
+/// Ids such as T4: tests/scenarios/README.md.
 struct switchboard_options {
   connection_options connection = {};
   dialing_options dialing = {};
   std::size_t connections_max = 4'096; ///< maximum number of connections; > 0
-  std::size_t strangers_max = 128;     ///< maximum number of unidentified connections, of which the
-                                       ///< oldest is closed first (T4); > 0
+  /// Maximum number of unidentified connections; > 0. The oldest is closed first (T4).
+  std::size_t strangers_max = 128;
   /// If a node was connected and its host now refuses connections, the node's process has ended.
   /// Set this to false behind a proxy that refuses connections for its hosts. Then a node without a
   /// directory counts as gone only after a long silence.

@@ -19,10 +19,10 @@
 
 namespace understudy::protocol {
 
-/// A connection, by the number that its driver gave it; never used again.
+/// The number that the driver gave a connection. It is never reused.
 using line_id = std::uint64_t;
 
-/// What a switchboard wants done, kind by kind in this order.
+/// A switchboard's requests to its driver, to carry out in the order of the fields.
 struct switchboard_outbox {
   struct arrival {
     member_id from;
@@ -30,27 +30,27 @@ struct switchboard_outbox {
   };
   struct writing {
     line_id to;
-    std::vector<frame> what;       ///< in one go; `written` tells when that is done
-    std::vector<std::byte> sealed; ///< or this, where there is TLS
+    std::vector<frame> what;       ///< the frames of one write; report its progress to `written`
+    std::vector<std::byte> sealed; ///< with TLS, the encrypted bytes that replace `what`
   };
   struct attention {
     line_id to;
     bool on;
   };
 
-  std::vector<std::pair<endpoint, member_id>> met = {};   ///< who answers at a seed
+  std::vector<std::pair<endpoint, member_id>> met = {};   ///< the node that answered at a seed
   std::vector<std::pair<endpoint, failure>> refused = {}; ///< seeds of another service
-  std::vector<cluster_met> clusters = {};                 ///< others of the same service
-  std::vector<member_id> introduced = {};                 ///< there is a connection to these now
+  std::vector<cluster_met> clusters = {};                 ///< other clusters of the same service
+  std::vector<member_id> introduced = {};                 ///< newly connected peers
   std::vector<arrival> messages = {};
   std::vector<peer_lost> lost = {};
-  std::vector<dial_plan::call> dial = {}; ///< then `dialed` or `unreachable` with `call::to`
+  std::vector<dial_plan::call> dial = {}; ///< report `call::to` to `dialed` or `unreachable`
   std::vector<writing> write = {};
-  std::vector<attention> listen = {}; ///< whether to read from it
-  std::vector<line_id> close = {};    ///< when all of it is written; not spoken of any more
+  std::vector<attention> listen = {}; ///< turns reading from a connection on or off
+  std::vector<line_id> close = {};    ///< close after the last write; report no further events
   std::vector<peer_reached> reached = {};
   std::vector<std::string> complaints = {};
-  std::optional<failure> disowned = {}; ///< other members refuse this node for good: stop it
+  std::optional<failure> disowned = {}; ///< members refuse this node permanently, so stop it
   std::optional<instant> wake_at = {};
 };
 
