@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Who a certificate is for.
+/// Reads and compares the names in certificates.
 
 #include <understudy/security/openssl.hpp>
 
@@ -14,8 +14,8 @@
 
 namespace understudy::security {
 
-/// Whether two DNS names are the same: upper and lower case are (RFC 4343). A `*` in a certificate
-/// stands for itself: a node has a name, not a pattern of names.
+/// Returns true if two DNS names are equal, ignoring case (RFC 4343). A `*` in a certificate is not
+/// a wildcard, because a node has exactly one name.
 [[nodiscard]] inline bool is_same_name(std::string_view a, std::string_view b) {
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   return std::ranges::equal(a, b, {}, lower, lower);
@@ -23,8 +23,8 @@ namespace understudy::security {
 
 namespace detail {
 
-/// A name that could have been written by hand; else empty. A certificate may hold any bytes, and
-/// "node-1" with a zero and more behind it is not to be taken for node-1.
+/// Returns the name if it is printable ASCII without spaces; empty otherwise. A certificate may
+/// contain any bytes, and "node-1" followed by a zero byte and more text must not match node-1.
 [[nodiscard]] inline std::string plain_name(const unsigned char* data, int size) {
   const std::string_view text{reinterpret_cast<const char*>(data), static_cast<std::size_t>(size)};
   const bool is_plain = std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f'; });
@@ -48,8 +48,8 @@ namespace detail {
 
 } // namespace detail
 
-/// The DNS names in the certificate's subjectAltName; where it has none, the common name of its
-/// subject (RFC 6125 §6.4.4). Names that are not printable ASCII are left out.
+/// Returns the DNS names in the certificate's subjectAltName, or the subject's common name if there
+/// are none (RFC 6125 §6.4.4). Omits names that are not printable ASCII.
 [[nodiscard]] inline std::vector<std::string> names_of(const X509& certificate) {
   const detail::clean_errors scope;
   const detail::names_ptr listed{static_cast<GENERAL_NAMES*>(

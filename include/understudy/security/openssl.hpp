@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// OpenSSL's objects, each freed when its owner goes, and OpenSSL's errors as text.
+/// Provides owning pointers for OpenSSL's objects, and its errors as text.
 ///
-/// OpenSSL keeps the errors of a thread in a queue, and some of its calls read what an earlier one
-/// has left there. So each of our calls into it begins with an empty queue, and leaves one.
+/// OpenSSL keeps the errors of a thread in a queue, and some calls read the errors of earlier
+/// calls. So this library clears the queue before and after it calls OpenSSL.
 
 #include <openssl/bio.h>
 #include <openssl/err.h>
@@ -33,7 +33,7 @@ using names_ptr = std::unique_ptr<GENERAL_NAMES, freed_with<GENERAL_NAMES_free>>
 using mac_ptr = std::unique_ptr<EVP_MAC, freed_with<EVP_MAC_free>>;
 using mac_context_ptr = std::unique_ptr<EVP_MAC_CTX, freed_with<EVP_MAC_CTX_free>>;
 
-/// Around calls into OpenSSL: neither sees errors of before, nor leaves any.
+/// Clears this thread's OpenSSL error queue at the start and the end of a scope.
 class clean_errors {
 public:
   clean_errors() { ERR_clear_error(); }
@@ -42,8 +42,8 @@ public:
   ~clean_errors() { ERR_clear_error(); }
 };
 
-/// What the first error of this thread's queue says; `otherwise`, if it says nothing. OpenSSL's
-/// reasons are fixed texts: no data, and so no secret, is in them.
+/// Returns the reason of the first error in this thread's queue, or `otherwise` if there is none.
+/// OpenSSL's reasons are fixed texts, so they never contain secrets.
 [[nodiscard]] inline std::string error_text(const char* otherwise) {
   const auto code = ERR_peek_error();
   const char* reason = code == 0 ? nullptr : ERR_reason_error_string(code);

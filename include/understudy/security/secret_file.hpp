@@ -6,6 +6,8 @@
 ///
 /// The file is opened first and checked afterwards, so another file cannot take its place in
 /// between.
+///
+/// Ids such as SEC8: tests/scenarios/README.md.
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/errors.hpp>
@@ -59,7 +61,7 @@ private:
   std::vector<std::byte> data_;
 };
 
-/// Who may be able to read a file.
+/// The users that may have read access to a file.
 enum class readable_by : std::uint8_t {
   anybody, ///< for certificates
   /// For keys: the owner, and the group if the process belongs to it. Then the owner has to be root

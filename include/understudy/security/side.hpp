@@ -2,19 +2,18 @@
 #pragma once
 
 /// \file
-/// The two ends of a connection, which prove different things to each other.
+/// Names the two sides of a connection, which send different proofs.
 
 #include <cstdint>
 
 namespace understudy::security {
 
-/// Which end of a connection this one is. Both know without being told.
+/// A side of a connection. Each peer determines its side locally.
 enum class side : std::uint8_t {
-  opener,  ///< has opened it: TLS's client
-  acceptor ///< has accepted it: TLS's server
+  opener,  ///< opened the connection; the TLS client
+  acceptor ///< accepted the connection; the TLS server
 };
 
-/// The end that is not this one.
 [[nodiscard]] constexpr side opposite(side of) {
   return of == side::opener ? side::acceptor : side::opener;
 }

@@ -68,11 +68,12 @@ public:
   }
 
   /// Decrypts bytes from the network and appends the result to `plain`. `plain` grows by at most
-  /// the size of `cipher`. After a failure it may contain data from before the error.
+  /// the size of `cipher`, plus the earlier part of a TLS record that `cipher` completes. After a
+  /// failure it may contain data from before the error.
   ///
   /// Fails with `not_trusted` and the reason of OpenSSL. Possible reasons are a missing, expired or
   /// untrusted certificate, a peer without TLS 1.3, and changed data. A failed session stays
-  /// failed. Write its last output before you close the connection, because it tells the peer the
+  /// failed. Write its last output before you close the connection, so that the peer receives the
   /// reason.
   [[nodiscard]] expected<void> received(std::span<const std::byte> cipher,
                                         std::vector<std::byte>& plain) {
