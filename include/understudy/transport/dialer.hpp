@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Looks up names and makes TCP connections, with a limit to the time that a connection may take.
+/// Resolves names, and opens TCP connections with a timeout.
 ///
 /// CAF can connect too, but waits as long as the system does, which is minutes for a host that does
 /// not answer.
@@ -30,10 +30,10 @@
 
 namespace understudy {
 
-/// What became of an attempt to connect.
+/// The result of an attempt to connect.
 struct dial_result {
-  descriptor socket = descriptor{}; ///< none: it failed
-  bool refused = false;             ///< the host is there, and nobody listens
+  descriptor socket = descriptor{}; ///< none: the attempt failed
+  bool refused = false;             ///< the host is reachable, but the port is closed
   std::string why = {};
 };
 
@@ -41,7 +41,7 @@ namespace detail {
 
 using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 
-/// Waits until `socket` is connected, or is known not to be. 0, or what went wrong.
+/// Waits until `socket` connects, fails or times out. Returns 0 or an `errno` value.
 [[nodiscard]] inline int finish_connecting(int socket, instant deadline) {
   for (;;) {
     const auto left
@@ -70,7 +70,7 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
     problem = finish_connecting(socket.get(), deadline);
   if (problem != 0)
     return {.refused = problem == ECONNREFUSED, .why = std::generic_category().message(problem)};
-  const int on = 1; // a message is not to wait for the next one
+  const int on = 1; // sends each message without waiting for the next
   static_cast<void>(::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on));
   return {.socket = std::move(socket)};
 }
@@ -101,10 +101,10 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
   return addresses;
 }
 
-/// Connects to `host`, a name or an address, within `limit`; looking up a name comes on top of it.
+/// Connects to `host`, a name or an address, within `limit`. Resolving a name takes extra time.
 ///
-/// Blocks. Of several addresses the first that answers is taken. Each has an equal share of the
-/// time that is left, so that one that hangs leaves enough for the others.
+/// Blocks, and uses the first address that answers. Each address gets an equal share of the
+/// remaining time, so an address that hangs leaves time for the rest.
 [[nodiscard]] inline dial_result dial(const std::string& host, std::uint16_t port, interval limit) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;

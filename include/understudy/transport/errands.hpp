@@ -40,7 +40,7 @@ inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint
       });
 }
 
-/// Stores what the node knows of other members' starts. Threads write one at a time, and older
+/// Stores the node's records of other members' starts. Threads write one at a time, and older
 /// records never replace newer ones.
 class record_writer {
 public:

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// The broker with a node's sockets: carries out what the switchboard asks for, and tells it what
-/// became of it.
+/// Provides the broker that owns a node's sockets. It executes the switchboard's requests and
+/// reports the results.
 ///
-/// CAF's own protocol between processes is not spoken: nothing is published, and what arrives is
-/// bytes until the switchboard has made sense of them (T1-T3).
+/// The broker does not use CAF's network protocol, and publishes no actor. It passes raw bytes to
+/// the switchboard, which validates and decodes them (T1-T3).
+///
+/// Ids such as T1: tests/scenarios/README.md.
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
@@ -50,15 +52,15 @@
 
 namespace understudy {
 
-/// What an exchange is made of.
+/// The components and options of an exchange.
 struct exchange_parts {
   protocol::switchboard board;
-  caf::io::doorman_ptr doorman = nullptr; ///< none: nobody can connect to this node
+  caf::io::doorman_ptr doorman = nullptr; ///< none: this process accepts no connections
   interval dial_limit{0};
   interval stall_max{0};      ///< see `connection_options`
-  bool knows_by_seed = false; ///< nodes go by the name under which they are called (clients)
+  bool knows_by_seed = false; ///< identifies nodes by their `seed_name`, as clients do
   log_sink log = {};
-  std::function<void(const bytes&)> store_records = {}; ///< these two: see `network_wish`
+  std::function<void(const bytes&)> store_records = {}; ///< see `network_wish`, also for `voters`
   std::vector<member_place> voters = {};
   std::optional<security::credentials> certificates = {}; ///< the status reports their dates
 };
@@ -72,7 +74,7 @@ public:
   exchange& operator=(const exchange&) = delete;
   ~exchange() {
     for (const auto& [who, guest] : guests_)
-      kill(guest); // what is in its mailbox has nowhere to go
+      kill(guest); // its queued messages can no longer be sent
     if (stage_)
       stage_->exits.leave();
   }
@@ -114,7 +116,7 @@ private:
     }
   }
 
-  /// From now on there is somebody whom messages can be given to.
+  /// Starts to accept connections, once the node's actors can receive messages.
   void open(open_doors& to) {
     stage_ = std::move(to.stage);
     stage_->exits.enter();
@@ -128,9 +130,9 @@ private:
     use([&](auto& board, outbox&) { board.begin(parts_.voters, now()); });
   }
 
-  // -- what comes in ------------------------------------------------------------------------------
+  // -- incoming events ----------------------------------------------------------------------------
 
-  /// Has the switchboard take one step, and does what it wants.
+  /// Runs one step of the switchboard, and executes the resulting requests.
   template <class Step> void use(Step step) {
     if (is_deaf())
       return;
@@ -149,10 +151,11 @@ private:
       stage_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
   }
 
-  /// Drops what is sent to the name of a seed. The sender is told its places, and sends to these.
+  /// Sends a frame, but drops it if it is addressed to a seed's name. The sender then receives the
+  /// addresses of that name, and sends to them.
   void take(outgoing_frame& m) {
     const bool is_served = parts_.knows_by_seed && parts_.board.is_connected(m.to);
-    if (!is_served) // a client whose node answers has no use for other addresses
+    if (!is_served) // a connected client needs no other addresses
       for (const auto& name : book_.use(m.to, now()))
         detail::begin_looking_up(*self_, name);
     if (protocol::is_name(m.to) || is_deaf())
@@ -208,8 +211,8 @@ private:
     use([&](auto& board, outbox& out) { board.dialed(m.where, id, now(), out); });
   }
 
-  /// Drops what arrives once the node stops. Its directory may soon have another process, and this
-  /// one must not reply to questions about it.
+  /// Passes data to the switchboard, but drops it once the node stops. Another process may soon use
+  /// the directory, so this process must no longer reply for it.
   void received(caf::io::connection_handle at, const auto& data) {
     self_->configure_read(at, read_after(data.size()));
     const auto id = sockets_.line_of(at);
@@ -235,13 +238,13 @@ private:
 
   void take(const exchange_alarm& m) {
     if (m.at != alarm_)
-      return; // there is a nearer one
+      return; // an earlier alarm has replaced this alarm
     alarm_.reset();
     learn_cluster();
     use([&](auto& board, outbox& out) { board.wake(now(), out); });
   }
 
-  /// What the node knows of it may have changed since the last connection.
+  /// Passes the node's current cluster and members to the switchboard.
   void learn_cluster() {
     if (!stage_)
       return;
@@ -253,7 +256,7 @@ private:
     parts_.board.learn(now.cluster, std::move(members));
   }
 
-  // -- what goes out ------------------------------------------------------------------------------
+  // -- requests of the switchboard ----------------------------------------------------------------
 
   void carry_out(outbox& out) {
     for (const auto& [where, who] : out.met)
@@ -308,8 +311,8 @@ private:
     return found == names_.end() ? who : found->second;
   }
 
-  /// Somebody may write to this node whom its roster does not have: answers go over the line that
-  /// is there. The node may keep that link for as long as it likes, also for a later line.
+  /// Creates a link for replies over the peer's existing connection, because the peer may not be in
+  /// the roster. The node may keep the link indefinitely, and use it for later connections.
   void add_guest(member_id who) {
     if (guests_.size() >= directory::guests_max)
       std::erase_if(guests_,
@@ -326,7 +329,7 @@ private:
          from_peer{name_of(m.from), std::move(m.what)});
   }
 
-  /// To everybody in the node who takes this.
+  /// Sends a notice to all actors of the node that handle its type.
   template <class Notice> void tell(const Notice& what) {
     if (sheet_)
       for (const auto& actor : sheet_->notices[detail::place_of_notice<Notice>])
@@ -345,10 +348,10 @@ private:
   socket_table sockets_;
   detail::record_writer records_{parts_.store_records};
   std::shared_ptr<backstage> stage_;
-  std::vector<any_actor> desks_; ///< by desk
+  std::vector<any_actor> desks_; ///< the handlers of messages, indexed by `desk`
   std::shared_ptr<const call_sheet> sheet_;
   protocol::name_book book_;              ///< the places of seeds that are given by name
-  std::map<member_id, any_actor> guests_; ///< who stands for those that a line leads to
+  std::map<member_id, any_actor> guests_; ///< the link for replies to each peer
   std::map<member_id, member_id> names_;  ///< see `exchange_parts::knows_by_seed`
   std::optional<instant> alarm_;
   bool in_batch_ = false; ///< a `batch_over` is in the mailbox

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What is said within a node's transport.
+/// Defines the messages within a node's transport.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/core/time.hpp>
@@ -21,35 +21,35 @@ namespace understudy {
 
 namespace detail {
 
-/// Our second block of type ids on CAF 1.x, behind that of actors/message_types.hpp.
+/// The library's second block of type ids on CAF 1.x, after that of actors/message_types.hpp.
 inline constexpr std::uint16_t transport_message_ids = 19'500;
 
 } // namespace detail
 
-/// A link to the exchange: send this there.
+/// A frame that a link passes to the exchange for sending.
 struct outgoing_frame {
   protocol::endpoint to = {};
   protocol::frame what = {};
 };
 
-/// Who has dialled to the exchange: this came of it.
+/// The result of a connection attempt, for the exchange.
 struct dial_ended {
   protocol::endpoint where = {};
   std::shared_ptr<dial_result> result = nullptr;
 };
 
-/// To the exchange: the name of a seed was looked up, and has these addresses.
+/// The result of resolving a seed's name, for the exchange.
 struct lookup_ended {
   protocol::endpoint name = {};
   std::optional<std::vector<std::string>> hosts = {}; ///< none: the resolver did not answer
 };
 
-/// The exchange to itself: time is up.
+/// A timer message that the exchange sends to itself.
 struct exchange_alarm {
   instant at = {};
 };
 
-/// All of these, as one type of message.
+/// Wraps the transport's messages in one CAF message type.
 struct exchange_news {
   std::variant<outgoing_frame, dial_ended, lookup_ended, exchange_alarm> what = {};
 };

@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// What stands for a node of another process: takes whatever that node's own actors would take, and
-/// sends it there.
+/// Provides proxy actors that forward messages to the actors of nodes in other processes.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/links.hpp>
@@ -27,7 +26,7 @@
 
 namespace understudy {
 
-/// One for each node.
+/// The proxy for one remote node.
 class link : public caf::event_based_actor {
 public:
   link(caf::actor_config& config, const any_actor& exchange, protocol::endpoint to)
@@ -68,14 +67,15 @@ private:
                            std::move(to));
 }
 
-/// The links of one node, by where they lead. Safe from any thread.
+/// The links of one node, by destination. Safe from any thread.
 class tcp_links final : public links {
 public:
   tcp_links(caf::actor_system& system, any_actor exchange)
       : system_{&system}, exchange_{std::move(exchange)} {}
   ~tcp_links() override { close(); }
 
-  /// Somebody is always there: whether it answers shows when something is sent.
+  /// Returns a link for any valid address, until `close`. Only sending shows whether a node
+  /// answers.
   [[nodiscard]] std::optional<member_desks> reach(const std::string& address) override {
     auto where = protocol::endpoint_of(address);
     if (!where)
@@ -99,14 +99,14 @@ public:
     const std::lock_guard lock{mutex_};
     for (const auto& [where, actor] : std::exchange(links_, {}))
       kill(actor.lock());
-    kill(std::exchange(exchange_, nullptr)); // it has nobody left to send for
+    kill(std::exchange(exchange_, nullptr)); // no link is left to use it
   }
 
 private:
   std::mutex mutex_;
   caf::actor_system* system_;
   any_actor exchange_;
-  std::map<protocol::endpoint, caf::weak_actor_ptr> links_; ///< each lives while it is known
+  std::map<protocol::endpoint, caf::weak_actor_ptr> links_; ///< a link ends with its last user
 };
 
 } // namespace understudy

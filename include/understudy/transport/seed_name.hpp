@@ -9,7 +9,7 @@
 
 namespace understudy {
 
-/// What a node calls a seed until it has met it: the same each time, and nobody's id.
+/// Returns a stable placeholder id for a seed, which a node uses until it has the seed's real id.
 [[nodiscard]] inline member_id seed_name(const protocol::endpoint& where) {
   const auto text = protocol::to_address(where);
   const auto name = digest_of(std::as_bytes(std::span{text}));

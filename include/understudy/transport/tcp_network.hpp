@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Nodes of several processes, over TCP.
+/// Connects nodes of several processes over TCP.
 ///
 /// \code
 /// understudy::networked_config config;
@@ -22,17 +22,16 @@ namespace understudy {
 
 /// A `config` with CAF's network layer, which `over_tcp` needs.
 ///
-/// What comes over the network wakes one actor after the other, so its threads share their work
-/// (CAF's `scheduler.policy` is `sharing`). An application whose own actors have more to say to
-/// each other than to the network may set `stealing`, CAF's default, in a class derived from this
-/// one.
+/// A network message wakes one actor after another, so this config sets CAF's `scheduler.policy` to
+/// `sharing`. A derived class may set `stealing`, CAF's default. This suits an application whose
+/// actors send more messages to each other than over the network.
 class networked_config : public config {
 public:
   networked_config();
 };
 
-/// For `node_options::network`, and for clients, of which only the limits count. Fails with
-/// `invalid_option` and what is wrong: an option, or a place that can not be listened on.
+/// Returns an opener for `node_options::network`, or for a client, which does not listen. The
+/// opener fails with `invalid_option` and the reason if an option is invalid or listening fails.
 [[nodiscard]] UNDERSTUDY_SEAM network_opener over_tcp(tcp_options options);
 
 } // namespace understudy

@@ -14,28 +14,30 @@
 
 namespace understudy {
 
-/// How a node is reached over TCP.
+/// Options for the TCP connections of a node or client.
 struct tcp_options {
-  /// HOST:PORT; at port 0, any that is free.
+  /// HOST:PORT to listen on. Port 0 selects any free port.
   std::string listen = "127.0.0.1:0";
-  /// HOST:PORT by which others reach it, if that is another one: behind a translation of
-  /// addresses, or where it listens on all of them. A port of 0 stands for the one listened on.
+  /// HOST:PORT at which peers reach the node, if it differs from `listen`. Set it behind NAT, or if
+  /// the node listens on all addresses. Port 0 stands for the listening port.
   std::string advertise = {};
-  /// TLS: every connection shows and demands a certificate, and a node's has to bear its name.
+  /// Enables TLS. Both peers must present a certificate. A node's certificate must contain the
+  /// node's name or `cluster_name`.
   std::optional<security::credentials> certificates = {};
-  /// A certificate with this name will do for any node; empty: none will.
+  /// A certificate with this name is valid for any node. Empty: each node needs its own name.
   std::string cluster_name = {};
-  /// For those without certificates: who connects proves that it has this key. What is said after
-  /// that can be read, and changed, by whoever is on the way.
+  /// A key that both peers must prove, as an alternative to certificates. An attacker on the
+  /// network path can still read and change later traffic.
   std::optional<security::cluster_key> key = {};
-  /// Listens beyond this machine with neither: everybody there may then pass for a member.
+  /// Allows listening beyond localhost without certificates or a key. Anyone who can connect can
+  /// then act as a member.
   bool insecure = false;
-  interval connect_limit = std::chrono::seconds{1}; ///< to make a connection; > 0
-  /// Speaks no newer version of the protocol than this: what an older release would do. From
-  /// `protocol::version_min` to `protocol::version_max`.
+  interval connect_limit = std::chrono::seconds{1}; ///< timeout for connecting; > 0
+  /// Maximum protocol version, to behave like an older release. From `protocol::version_min` to
+  /// `protocol::version_max`.
   std::uint32_t protocol_max = protocol::version_max;
-  /// What they say of trust is filled in from above. No more connections are kept than half of the
-  /// files that the process may open.
+  /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
+  /// other options. Connections use at most half of the files that the process may open.
   protocol::switchboard_options limits = {};
 };
 

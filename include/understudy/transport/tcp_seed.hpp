@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Nodes that are known by where they listen, before anybody knows who they are.
+/// Creates contacts for nodes of which only the address is known.
 
 #include <understudy/actors/contact.hpp>
 #include <understudy/core/errors.hpp>
@@ -12,8 +12,8 @@
 
 namespace understudy {
 
-/// A seed, or a node for a client to call, that listens at `HOST:PORT`. `invalid_option` says what
-/// is wrong with that.
+/// Returns the contact for a node that listens at `HOST:PORT`, for use as a seed or by a client.
+/// Fails with `invalid_option` and the reason if the address is invalid.
 [[nodiscard]] UNDERSTUDY_SEAM expected<contact> tcp_seed(std::string_view host_and_port);
 
 } // namespace understudy
