@@ -8,8 +8,8 @@
 
 namespace understudy {
 
-/// How long to wait before asking again: twice as long each time, up to a limit, and never quite
-/// the same, so that nodes that lost one peer at one time do not return at one time.
+/// Computes the delay before a retry. The delay doubles up to a limit. Jitter keeps nodes that lost
+/// a peer at the same time from retrying together.
 class backoff {
 public:
   backoff(interval least, interval most) : least_{least}, most_{most}, current_{least} {}
@@ -20,7 +20,7 @@ public:
     return wait;
   }
 
-  /// There was an answer.
+  /// Returns to the shortest delay, after a reply.
   void reset() { current_ = least_; }
 
 private:

@@ -5,11 +5,11 @@
 
 namespace understudy {
 
-/// The two numbers that must survive everything (§5.1): the newest term seen, and the one candidate
-/// that got this node's vote in it. Durable before any message that depends on them.
+/// The newest term that this node has seen, and its vote in that term (§5.1). Both must be durable
+/// before the node sends a message that depends on them.
 struct ballot {
   term_number term = {};
-  member_id vote = {}; ///< none: not given yet
+  member_id vote = {}; ///< none: the node has not voted in this term
 
   friend bool operator==(const ballot&, const ballot&) = default;
 

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// Encoded data that many hold and nobody changes.
+/// Shares encoded data without copying it.
 ///
-/// A command's bytes are made once, at the node that took it, and then stand in the log, in the
-/// messages to every follower and in the machine's inbox. In one process all of these share one
-/// allocation; copying a `bytes` copies a pointer.
+/// The node that takes a command encodes it once. Within a process, the log, the messages to
+/// followers and the state machine's inbox share that allocation. Copying a `bytes` copies a
+/// pointer.
 
 #include <cstddef>
 #include <cstring>
@@ -34,7 +34,8 @@ public:
 
   explicit bytes(std::string_view from) : bytes(std::as_bytes(std::span{from})) {}
 
-  /// Takes over the first `size` bytes of `storage`, without a copy. Nobody writes there any more.
+  /// Takes over the first `size` bytes of `storage` without a copy. They must not change
+  /// afterwards.
   [[nodiscard]] static bytes adopt(const std::shared_ptr<std::byte[]>& storage, std::size_t size) {
     bytes result;
     if (size == 0)
@@ -44,7 +45,7 @@ public:
     return result;
   }
 
-  /// A part of the same allocation, cut to what there is.
+  /// Returns a slice of the same allocation, clamped to the available bytes.
   [[nodiscard]] bytes part(std::size_t offset, std::size_t length) const {
     bytes result;
     if (offset >= size_)
@@ -61,7 +62,7 @@ public:
     return {reinterpret_cast<const char*>(data_.get()), size_};
   }
 
-  /// Equal bytes, wherever they are.
+  /// Compares the contents.
   friend bool operator==(const bytes& a, const bytes& b) { return a.text() == b.text(); }
 
 private:

@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Who belongs to the cluster, who votes, and by which settings: one value, replicated as one
-/// entry.
+/// The members, voters and settings of a cluster, replicated as one entry.
 ///
-/// The roster (all members in join order) and the voters travel together, so that no node can ever
-/// see the one without the other. This header is only the data; what it means is in `roster/`.
+/// The roster (all members in join order) and the voters travel together, so a node never sees only
+/// one of them. This header has only the data. The rules are in `roster/`.
+///
+/// Ids such as B7: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -21,26 +22,26 @@
 
 namespace understudy {
 
-/// Whether a member of the roster has a rank. A marked member votes until a successor has its seat.
-/// If it returns before that, the leader can take the mark back (roster/roster.hpp).
+/// The mark of a member, if any. A marked member has no rank, but votes until a successor has its
+/// seat. If it returns before that, the leader can remove the mark (roster/roster.hpp).
 enum class standing : std::uint8_t {
   present = 0, ///< has a rank
   leaving = 1, ///< marked on its own request
   evicted = 2, ///< marked by the leader, which found it failed, or by an operator
 };
 
-/// One incarnation of a node, as the cluster remembers it.
+/// One incarnation of a node, as recorded in the roster.
 struct member {
   member_id id;
-  std::string name = {};    ///< for people; a restarted node keeps it, its id is new
-  std::string address = {}; ///< where its links are reached; means something to the transport only
-  std::uint64_t start = 0;  ///< drawn at each process start: tells a retry from a namesake (B7)
-  log_index entered = {};   ///< the entry that took it in; also its own session (session_id)
+  std::string name = {};    ///< human-readable; stays when the node restarts under a new id
+  std::string address = {}; ///< only the transport interprets it
+  std::uint64_t start = 0;  ///< random per incarnation: tells a retry from a duplicate id (B7)
+  log_index entered = {};   ///< the entry that admitted it; also the id of its own session
   standing status = standing::present;
-  bool pinned = false;                ///< an operator keeps it out of line
-  bool durable = false;               ///< comes back under this id with its log
-  std::uint32_t protocol_version = 1; ///< the newest that its build speaks
-  std::uint32_t machine_version = 1; ///< the newest that its build knows (core/machine_version.hpp)
+  bool pinned = false;                ///< kept as a listener, without a rank
+  bool durable = false;               ///< restarts under this id with its log
+  std::uint32_t protocol_version = 1; ///< newest that its build supports
+  std::uint32_t machine_version = 1;  ///< newest that its build supports (core/machine_version.hpp)
 
   friend bool operator==(const member&, const member&) = default;
 
@@ -50,31 +51,32 @@ struct member {
   }
 };
 
-/// Returns the part of an address that all nodes share that run there one after the other. An
-/// address between processes ends in the id of the node that is meant. Empty: there is no such
-/// part.
+/// Returns an address without the node id at its end, or an empty text if it has no id. Nodes that
+/// run at one location, one after the other, share this part.
 [[nodiscard]] inline std::string_view location_in(std::string_view address) {
   const auto id = address.rfind('/');
   return id == address.npos ? std::string_view{} : address.substr(0, id);
 }
 
-/// What all nodes must agree on. Set at founding; changed only through the log.
+/// The settings that all nodes share. They are set at founding, and change only through the log.
 /// Each field has a row in setting_table.hpp.
 struct settings {
-  std::uint32_t max_voters = 5; ///< T, the most members the raft group may have; 1 to 63
+  std::uint32_t max_voters = 5; ///< T, the maximum number of voters; 1 to 63
   std::uint32_t min_voters = 3; ///< evictions do not take the group below this; 1 to max_voters
   std::int64_t evict_after_ms = 10'000;      ///< silence before a member counts as gone; > 0
   std::uint32_t sessions_max = 100'000;      ///< open sessions in the whole cluster; > 0
-  std::int64_t session_expiry_ms = 600'000;  ///< of log time without a request; > 0
+  std::int64_t session_expiry_ms = 600'000;  ///< idle log time after which a session ends; > 0
   std::uint32_t session_window = 1'024;      ///< unanswered requests a session may have; > 0
   std::uint32_t session_bytes_max = 1 << 20; ///< stored replies a session may hold; > 0
   std::uint32_t command_bytes_max = 1 << 20; ///< largest encoded command; > 0
 
-  /// How long a leader answers reads without asking a quorum, counted from the sending of the last
-  /// round that a quorum has echoed; 0: it always asks. A group that has this on elects nobody
-  /// before an election timeout has passed since its leader's last message, nor before twice this
-  /// and two heartbeats have, broken link or not (raft/read_lease.hpp). 0 to 60,000; more than the
-  /// longest election timeout is of no use.
+  /// Time for which a leader serves reads without asking a quorum. It starts when the leader sent
+  /// the last round that a quorum has echoed. 0 to 60,000, where 0 turns leases off. A lease above
+  /// the longest election timeout has no benefit.
+  ///
+  /// With a lease, an election waits for an election timeout after the leader's last message, even
+  /// if the connection broke. It also waits for twice the lease plus two heartbeats
+  /// (raft/read_lease.hpp).
   std::uint32_t lease_ms = 0;
 
   friend bool operator==(const settings&, const settings&) = default;
@@ -97,8 +99,8 @@ private:
   };
 
   /// Writes the settings and the version of the state machine. Without a lease and with version 1,
-  /// the result is the same as in the first release. Otherwise releases without these fields cannot
-  /// read it. Such a node must not count as one that observes them.
+  /// the encoding is that of the first release. Otherwise releases without these fields cannot read
+  /// it. That is intended, because such releases would not obey them.
   template <class Archive> void write(Archive& archive, std::uint32_t machine_version) const {
     const auto form = machine_version != 1 ? rest::lease_and_version
                       : lease_ms != 0      ? rest::lease
@@ -129,31 +131,31 @@ private:
   }
 };
 
-/// One that was in the roster, and is no more.
+/// A former member of the roster.
 struct departure {
   member_id who = {};
-  log_index at = {}; ///< the entry that took it out
+  log_index at = {}; ///< the entry that removed it
 
   friend bool operator==(const departure&, const departure&) = default;
 
   template <class Archive> void serialize(Archive& archive) { archive(who, at); }
 };
 
-/// The content of a configuration entry. In force from the moment it stands in a node's log,
-/// committed or not (thesis §4.1), and out of force again when it is truncated.
+/// The content of a configuration entry. It takes effect as soon as it is in a node's log,
+/// committed or not (thesis §4.1). Truncating the entry undoes it.
 struct configuration {
   cluster_id cluster;
   settings rules = {};
   std::vector<member> members = {};     ///< the roster: join order, oldest first
   std::vector<member_id> voters = {};   ///< the raft group; while joint: the incoming half
-  std::vector<member_id> outgoing = {}; ///< while joint: the half on its way out; else empty
+  std::vector<member_id> outgoing = {}; ///< while joint: the outgoing half; else empty
 
-  /// Who left last, oldest first: an id is used once, and a request to enter may be very late.
+  /// The latest departures, oldest first. They keep a delayed request to enter from reusing an id.
   std::vector<departure> departed = {};
-  log_index forgotten = {}; ///< the newest departure that `departed` had no room for any more
+  log_index forgotten = {}; ///< the newest departure that was dropped from `departed` for space
 
-  /// The version of the machine whose commands may be used, which every member in line knows; at
-  /// least 1. Never goes down.
+  /// The state machine version whose commands may be used. Every member in line supports it. It is
+  /// at least 1 and never decreases.
   std::uint32_t machine_version = 1;
 
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
@@ -172,10 +174,10 @@ struct configuration {
   }
 };
 
-/// Configurations are never changed in place: everyone who holds one may keep it.
+/// Configurations are immutable, so any holder may keep the pointer.
 using configuration_ptr = std::shared_ptr<const configuration>;
 
-/// A configuration and the entry that brought it; index 0: none yet.
+/// A configuration and the index of its entry. Index 0 means that there is none yet.
 struct placed_configuration {
   log_index index = {};
   configuration_ptr content = nullptr;

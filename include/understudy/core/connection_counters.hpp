@@ -6,16 +6,16 @@
 
 namespace understudy {
 
-/// What a node's connections to other processes have come to since it began.
+/// Statistics of a node's connections to other processes, since its start.
 struct connection_counters {
-  std::size_t open = 0;             ///< there are now, whoever has made them
-  std::uint64_t accepted = 0;       ///< made by others
-  std::uint64_t dialed = 0;         ///< made by this node
-  std::uint64_t refused = 0;        ///< closed at once: there were too many
-  std::uint64_t faulty = 0;         ///< ended since the other end did something wrong, or nothing
-  std::uint64_t dropped = 0;        ///< messages for which there was no connection, or no room
-  std::uint64_t sent_bytes = 0;     ///< as they go over the wire, given to the system
-  std::uint64_t received_bytes = 0; ///< likewise
+  std::size_t open = 0;             ///< currently open, accepted or dialed
+  std::uint64_t accepted = 0;       ///< opened by peers
+  std::uint64_t dialed = 0;         ///< opened by this node
+  std::uint64_t refused = 0;        ///< closed immediately because there were too many
+  std::uint64_t faulty = 0;         ///< closed because the peer misbehaved or was silent
+  std::uint64_t dropped = 0;        ///< messages dropped for lack of a connection or queue space
+  std::uint64_t sent_bytes = 0;     ///< wire bytes passed to the operating system
+  std::uint64_t received_bytes = 0; ///< wire bytes read from the operating system
 
   friend bool operator==(const connection_counters&, const connection_counters&) = default;
 };

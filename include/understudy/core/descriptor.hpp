@@ -7,7 +7,7 @@
 
 namespace understudy {
 
-/// A file or a socket of the operating system; closed when this goes.
+/// Owns a file or socket descriptor, and closes it on destruction.
 class descriptor {
 public:
   explicit descriptor(int number = -1) : number_{number} {}
@@ -23,7 +23,7 @@ public:
 
   [[nodiscard]] int get() const { return number_; }
   [[nodiscard]] explicit operator bool() const { return number_ >= 0; }
-  /// Somebody else closes it.
+  /// Returns the descriptor, which the caller must then close.
   [[nodiscard]] int release() { return std::exchange(number_, -1); }
 
 private:

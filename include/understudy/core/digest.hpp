@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// A 64-bit digest of bytes (XXH3), for noticing damage and divergence. It keeps no secret and
-/// withstands no attacker.
+/// A 64-bit digest of bytes (XXH3) that detects damage and divergence. It is not cryptographic.
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -14,7 +13,7 @@
 
 namespace understudy {
 
-/// The digest of `data`; `seed` chains several runs into one.
+/// Returns the digest of `data`. To chain several buffers, pass the previous digest as `seed`.
 [[nodiscard]] inline std::uint64_t digest_of(std::span<const std::byte> data,
                                              std::uint64_t seed = 0) {
   return XXH3_64bits_withSeed(data.data(), data.size(), seed);

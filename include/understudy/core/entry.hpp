@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// What stands in the log.
+/// Log entries and their payloads.
+///
+/// Ids such as E3: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
@@ -19,8 +21,8 @@ namespace understudy {
 
 /// The end of a log, or a place in it.
 ///
-/// Ordered as votes compare logs: by term first, then by index (§5.4.1). Comparing both at once, as
-/// a vector, lets an old long log win (E3).
+/// Ordered as elections compare logs: by term first, then by index (§5.4.1). Comparing both at
+/// once, as a vector, would let an old long log win (E3).
 struct log_position {
   log_index index = {};
   term_number term = {};
@@ -40,7 +42,7 @@ struct no_op {
   friend bool operator==(no_op, no_op) = default;
 };
 
-/// A business request: applied exactly once, named by session and number.
+/// A command of the application, identified by session and number. It is applied exactly once.
 struct command {
   session_id session = {};
   request_number number = {};
@@ -55,14 +57,14 @@ struct open_session {
   friend bool operator==(open_session, open_session) = default;
 };
 
-/// Closes a session; its table can be read for a while still.
+/// Closes a session. Its stored replies stay readable for a while.
 struct close_session {
   session_id session = {};
   friend bool operator==(close_session, close_session) = default;
 };
 
-/// Asks what became of a request, and makes sure that it is not applied later: the stored reply, or
-/// the number is used up and the answer is `not_applied`.
+/// Settles the outcome of a request, so that it cannot be applied later. The result is the stored
+/// reply, if there is one. Otherwise the number is used up, and the result is `not_applied`.
 struct settle {
   session_id session = {};
   request_number number = {};
@@ -74,25 +76,25 @@ struct expire_sessions {
   friend bool operator==(expire_sessions, expire_sessions) = default;
 };
 
-/// All that an entry can carry. The order is part of the wire format: append only.
+/// The content of an entry. The order is part of the wire format: append only.
 using payload = std::variant<no_op, command, configuration_ptr, open_session, close_session, settle,
                              expire_sessions>;
 
-/// One entry. Cheap to copy: log, messages and machine share the payload.
+/// One entry. Copies are cheap, because they share the payload.
 struct entry {
   log_index index = {};
   term_number term = {};
-  log_time stamp = {}; ///< when its leader took it; never less than the entry before
+  log_time stamp = {}; ///< time at which the leader took it; never decreases along the log
   std::shared_ptr<const payload> what = nullptr;
 
   [[nodiscard]] log_position position() const { return {index, term}; }
 
-  /// The payload as a `T`, or null.
+  /// Returns the payload as a `T`, or null.
   template <class T> [[nodiscard]] const T* as() const {
     return what ? std::get_if<T>(what.get()) : nullptr;
   }
 
-  /// What the entry counts towards limits in bytes: its data and a flat share for the rest.
+  /// Returns the size that counts towards byte limits: the data plus a fixed overhead.
   [[nodiscard]] std::size_t weight_bytes() const {
     constexpr std::size_t overhead = 64;
     if (const auto* c = as<command>())

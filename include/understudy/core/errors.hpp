@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// Everything that can go wrong, as one closed list.
+/// Lists all error codes.
 ///
-/// Three kinds, told apart by `is_uncertain()`: what certainly did not happen, what may have
-/// happened (`outcome_unknown` and its like), and what is wrong with the call itself. Nothing here
-/// is ever thrown over the API; calls return `expected<T>`.
+/// `is_uncertain()` identifies the errors that leave open whether a request was applied. The API
+/// returns errors in an `expected<T>` and never throws them.
 
 #include <understudy/core/ids.hpp>
 
@@ -21,49 +20,49 @@
 
 namespace understudy {
 
-/// Why a call did not do what was asked. The numbers are part of the wire format: never reused.
+/// The reason why a call failed. The numbers are part of the wire format and are never reused.
 enum class errc : std::uint8_t {
   none = 0,
-  // The request was certainly not applied.
-  invalid_option = 1,       ///< an option, or two together, make no sense; the text names them
-  cluster_exists = 2,       ///< told to found, but a seed answers for a cluster
-  another_founder = 3,      ///< two nodes were told to found, and see each other
-  cluster_mismatch = 4,     ///< the other side, or the directory, belongs to another cluster
+  // The request was certainly not applied, except with `reply_too_large`.
+  invalid_option = 1,       ///< options are invalid or in conflict; the text names them
+  cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
+  another_founder = 3,      ///< another node was started with `found` set, and goes first
+  cluster_mismatch = 4,     ///< the peer or the directory belongs to another cluster
   duplicate_id = 5,         ///< a member with this id, from another start, is in the roster
   no_seed_answers = 6,      ///< none of the seeds answered in time
-  removed = 7,              ///< this incarnation has left the roster and can not come back
+  removed = 7,              ///< this incarnation has left the roster and cannot rejoin
   too_large = 8,            ///< the command, or what it would store, is over its limit
   overloaded = 9,           ///< a bounded queue is full; try again after `retry_after`
-  no_leader = 10,           ///< nobody leads at the moment
-  not_leader = 11,          ///< the node asked does not lead; `leader` may say who does
+  no_leader = 10,           ///< the cluster has no leader at the moment
+  not_leader = 11,          ///< the node is not the leader; `leader` may name the leader
   stopped = 12,             ///< the node is stopped
-  rejected = 13,            ///< the machine refused the command: its `check` or its `apply`
-  machine_stopped = 14,     ///< this node's machine has stopped applying; the text says why
-  undecodable = 15,         ///< bytes that are no such command, query or snapshot
+  rejected = 13,            ///< the state machine's `check` or `apply` refused the command
+  machine_stopped = 14,     ///< this node's state machine has stopped; the text has the reason
+  undecodable = 15,         ///< the bytes are not a valid command, query or snapshot
   session_unknown = 16,     ///< no such session: expired, closed, or never opened
   too_many_sessions = 17,   ///< the cluster's session limit is reached
-  sequence_reused = 18,     ///< a request number came back with another command
+  sequence_reused = 18,     ///< a request number was reused for another command
   already_answered = 19,    ///< a request number below `answered_below`: its reply is gone
   not_applied = 20,         ///< the number was settled as never to be applied
   reply_too_large = 21,     ///< applied, but the reply is larger than the session may store
   stale = 22,               ///< a local read is older than the caller allowed
   settings_differ = 23,     ///< the cluster runs with other settings than this node was given
   busy = 24,                ///< a change of the same kind is under way
-  timed_out = 25,           ///< a wait reached its limit; nothing was asked for
-  version_unsupported = 26, ///< a build knows too little of the protocol or of the machine
+  timed_out = 25,           ///< a wait reached its limit; no write is in doubt
+  version_unsupported = 26, ///< a build lacks the required protocol or state machine version
   node_broken = 27,         ///< an invariant broke and this node stopped itself
-  not_admitted = 28,    ///< the leader's admission policy refused the newcomer; the text says why
-  storage_missing = 29, ///< there is no such directory
-  storage_in_use = 30,  ///< a living process holds the directory
-  storage_foreign = 31, ///< the directory holds what this node did not put there
-  storage_damaged = 32, ///< a file does not hold what was stored; the text says where
-  storage_full = 33,    ///< no room is left on the disk
-  storage_failed = 34,  ///< the file system failed or refused a call; the text says which
-  format_unsupported = 35, ///< the files were written by a newer release
-  quorum_intact = 36,      ///< a majority of the voters is there: the cluster can go on by itself
-  not_trusted = 37,        ///< who the other side is was not proved; the text says what is wrong
-  version_not_in_use = 38, ///< a command of a newer version of the machine than the cluster uses
-  service_mismatch = 39,   ///< the other side, or the directory, belongs to another service
+  not_admitted = 28,        ///< the admission policy refused the node; the text has the reason
+  storage_missing = 29,     ///< there is no such directory
+  storage_in_use = 30,      ///< a running process holds the directory
+  storage_foreign = 31,     ///< the directory has content that this node did not write
+  storage_damaged = 32,     ///< a file is corrupt; the text has the position
+  storage_full = 33,        ///< no space is left on the disk
+  storage_failed = 34,      ///< a file system call failed; the text names it
+  format_unsupported = 35,  ///< the files were written by a newer release
+  quorum_intact = 36,       ///< a majority of the voters remains, so no recovery is needed
+  not_trusted = 37,         ///< the peer's identity was not proved; the text has the reason
+  version_not_in_use = 38,  ///< the command needs a state machine version that is not in use yet
+  service_mismatch = 39,    ///< the peer or the directory belongs to another service
   directory_copied = 40, ///< another process has this node's identity, and a copy of its directory
   directory_outdated
   = 41,              ///< the directory is an old copy, which lacks what the node has confirmed
@@ -123,7 +122,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 44> errc_names{{
 
 } // namespace detail
 
-/// The name of the error, as written in this header.
+/// Returns the name of the error, as written in this header.
 [[nodiscard]] constexpr std::string_view to_string(errc code) {
   for (const auto& [known, name] : detail::errc_names)
     if (known == code)
@@ -131,7 +130,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 44> errc_names{{
   return "unlisted";
 }
 
-/// Whether the request behind an error may have been applied all the same.
+/// Returns true if the error leaves open whether the request was applied.
 [[nodiscard]] constexpr bool is_uncertain(errc code) {
   return code == errc::outcome_unknown;
 }
@@ -140,11 +139,11 @@ inline std::ostream& operator<<(std::ostream& out, errc code) {
   return out << to_string(code);
 }
 
-/// An error with what a caller needs to act on it.
+/// An error code with the details that a caller needs to act on it.
 struct failure {
   errc code = errc::none;
-  std::string detail = {}; ///< names the offending thing; for people, not for programs
-  member_id leader = {};   ///< who is believed to lead; none if nobody is known to
+  std::string detail = {}; ///< human-readable cause; programs must not parse it
+  member_id leader = {};   ///< the presumed leader; none if no leader is known
 
   friend bool operator==(const failure&, const failure&) = default;
   friend std::ostream& operator<<(std::ostream& out, const failure& f) {
@@ -155,10 +154,10 @@ struct failure {
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 
-/// A value, or the reason why there is none (std::expected, once compilers here have it).
+/// A value or a `failure`. Stands in for std::expected, which C++20 lacks.
 template <class T> using expected = tl::expected<T, failure>;
 
-/// The failing half of an `expected`.
+/// Returns an error that converts to any `expected`.
 [[nodiscard]] inline tl::unexpected<failure> fail(errc code, std::string detail = {},
                                                   member_id leader = {}) {
   return tl::unexpected<failure>{failure{code, std::move(detail), leader}};

@@ -2,10 +2,12 @@
 #pragma once
 
 /// \file
-/// The numbers of the protocol, each a type of its own.
+/// Gives each number of the protocol its own type.
 ///
-/// Terms and indexes are both counters of 64 bits, and a Raft that mixes them up still compiles,
-/// runs, and loses data one day. Here a term handed over as an index is a compile error.
+/// Terms and indexes are both 64-bit counters, and confusing them can lose data. With distinct
+/// types, passing a term as an index is a compile error.
+///
+/// Ids such as B4: tests/scenarios/README.md. Ids such as I10: docs/testing.md.
 
 #include <compare>
 #include <cstddef>
@@ -20,7 +22,7 @@ template <class Tag> struct counter {
   std::uint64_t value = 0;
 
   [[nodiscard]] constexpr counter next() const { return {value + 1}; }
-  /// The one before; the one before 0 is 0.
+  /// Returns the preceding value, or 0 for 0.
   [[nodiscard]] constexpr counter previous() const { return {value == 0 ? 0 : value - 1}; }
   constexpr counter& operator++() {
     ++value;
@@ -29,7 +31,7 @@ template <class Tag> struct counter {
 
   friend constexpr auto operator<=>(counter, counter) = default;
   friend constexpr counter operator+(counter a, std::uint64_t n) { return {a.value + n}; }
-  /// How far `a` lies behind `b`; 0 where it does not.
+  /// Returns the distance from `a` up to `b`, or 0 if `a` is larger.
   friend constexpr std::uint64_t operator-(counter b, counter a) {
     return b.value > a.value ? b.value - a.value : 0;
   }
@@ -38,7 +40,7 @@ template <class Tag> struct counter {
   template <class Archive> void serialize(Archive& archive) { archive(value); }
 };
 
-/// A name without an order that means anything; 0 stands for "none".
+/// An id whose order has no meaning. 0 stands for "none".
 template <class Tag> struct identifier {
   std::uint64_t value = 0;
 
@@ -55,23 +57,23 @@ using term_number = counter<struct term_tag>;
 /// A place in the log. The first entry has index 1; 0 is "before the log".
 using log_index = counter<struct index_tag>;
 
-/// Numbers a session's requests from 1 on; together with the session it names a request for good.
+/// Numbers a session's requests from 1. Session and number identify a request permanently.
 using request_number = counter<struct request_tag>;
 
-/// Counts what a component writes or asks, so that a late answer is not taken for a newer one's.
+/// Numbers a component's writes or requests, so that a late reply cannot match a newer request.
 using generation = counter<struct generation_tag>;
 
-/// One start of one process: a node, or a client. Drawn at random, never reused: a node that lost
-/// its log comes back under another id, so it can never vote twice (B4, B6).
+/// Identifies one incarnation of a node or client. It is random and never reused. A node that lost
+/// its log restarts under another id, so it can never vote twice (B4, B6).
 using member_id = identifier<struct member_tag>;
 
-/// One cluster, drawn when it is founded. Nothing crosses between two of them (I10).
+/// Identifies a cluster, and is drawn at its founding. Clusters never mix (I10).
 using cluster_id = identifier<struct cluster_tag>;
 
 /// One exactly-once session: the index of the entry that opened it.
 using session_id = identifier<struct session_tag>;
 
-/// A caller's place in line inside one process; never leaves it.
+/// Matches a reply to its request. It has a meaning only to the process that issued it.
 using ticket = identifier<struct ticket_tag>;
 
 } // namespace understudy

@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// An application's machine as the library sees it: bytes in, bytes out.
+/// The library's interface to a state machine, which takes and returns bytes.
 ///
-/// All that depends on the machine's type is behind this interface, so the rest is compiled once
-/// for all of them. `typed_machine.hpp` has the implementation for any type that `machine.hpp`
-/// accepts.
+/// This interface hides the type of the state machine, so the rest of the library is compiled once
+/// for all types. `typed_machine.hpp` implements it for any type that `machine.hpp` accepts.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -27,8 +26,8 @@ class input_archive;
 class output_archive;
 } // namespace wire
 
-/// The place of a command in the log, and when its leader received it: all that a machine may know
-/// of the world.
+/// The log position of a command, and the time at which its leader received it. A state machine
+/// must not depend on any other outside information.
 struct applied_at {
   log_index index = {};
   term_number term = {};
@@ -42,7 +41,7 @@ struct read_at {
   log_time stamp = {};
 };
 
-/// Everything about a type of machine that can be known without one.
+/// The properties of a state machine type that need no instance.
 struct machine_kind {
   std::string service = {};     ///< see core/service_name.hpp
   std::uint32_t version = 1;    ///< newest that this build knows: see core/machine_version.hpp
@@ -52,15 +51,15 @@ struct machine_kind {
   bool reads_time = false;       ///< a query takes `read_at`
   bool follows_sessions = false; ///< has `end_session`
   interval time_step{0}; ///< maximum time between entries while the state machine needs time
-  /// Returns the version that brought an encoded command.
+  /// Returns the version that introduced an encoded command.
   std::uint32_t (*since_in)(const bytes& command) = nullptr;
-  /// Fails if an encoded command cannot be read, or if the machine's own `check` refuses it.
+  /// Fails if an encoded command cannot be read, or if the state machine's `check` refuses it.
   expected<void> (*check)(const bytes& command) = nullptr;
-  /// Returns the name of an encoded command's type, for people.
+  /// Returns the human-readable name of an encoded command's type.
   std::string (*name_of)(const bytes& command) = nullptr;
 };
 
-/// A machine. Its functions throw what the application's own code throws.
+/// A state machine. Its functions pass on the exceptions of the application's code.
 class machine_port {
 public:
   machine_port() = default;
@@ -71,8 +70,8 @@ public:
   [[nodiscard]] virtual const machine_kind& kind() const = 0;
   [[nodiscard]] virtual std::unique_ptr<machine_port> copy() const = 0;
 
-  /// Applies an encoded command and returns the encoded reply, or `rejected` if the machine refuses
-  /// it. A command that cannot be read leaves the machine as it is.
+  /// Applies an encoded command and returns the encoded reply, or `rejected` if the state machine
+  /// refuses it. A command that cannot be read leaves the state unchanged.
   [[nodiscard]] virtual expected<bytes> apply(const bytes& command, const applied_at& at) = 0;
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
 
@@ -90,8 +89,8 @@ public:
   virtual void save(wire::output_archive& to) const = 0;
   virtual void load(wire::input_archive& from) = 0;
 
-  /// Returns a function that writes the present state, on any thread and at any later time; none if
-  /// the machine cannot be frozen.
+  /// Returns a function that writes the present state, on any thread and at any later time. The
+  /// function is empty if the state machine cannot be frozen.
   [[nodiscard]] virtual std::function<void(wire::output_archive& to)> freeze() const = 0;
 };
 

@@ -25,7 +25,7 @@
 
 namespace understudy {
 
-/// The newest version of the machine that this build knows: `M::machine_version`; 1 without one.
+/// The newest state machine version that this build supports: `M::machine_version`, by default 1.
 template <class M>
 inline constexpr std::uint32_t version_of = [] {
   if constexpr (requires { requires std::is_pointer_v<decltype(&M::machine_version)>; })
@@ -34,10 +34,10 @@ inline constexpr std::uint32_t version_of = [] {
     return std::uint32_t{1};
 }();
 
-/// The version of the machine that brought the command: `C::since`; 1 without one.
+/// The state machine version that introduced the command: `C::since`, by default 1.
 template <class C>
 inline constexpr std::uint32_t since_of = [] {
-  if constexpr (requires { requires std::is_pointer_v<decltype(&C::since)>; }) // no plain field
+  if constexpr (requires { requires std::is_pointer_v<decltype(&C::since)>; }) // static only
     return std::uint32_t{C::since};
   else
     return std::uint32_t{1};

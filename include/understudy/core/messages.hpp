@@ -4,9 +4,10 @@
 /// \file
 /// Every message between nodes, by the component that sends it.
 ///
-/// A message says nothing of its sender: the driver hands over the identity of the connection it
-/// came by, whatever the message might claim (T6). Nothing here holds a clock reading of the
-/// sender; a deadline travels as the time that is left.
+/// The driver identifies the sender by the connection, whatever a message claims (T6). No message
+/// contains a reading of the sender's clock. A deadline travels as the time that is left.
+///
+/// Ids such as T6: tests/scenarios/README.md. Ids such as S8: docs/rows.md.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
@@ -27,8 +28,8 @@ namespace understudy {
 
 // -- raft core to raft core ---------------------------------------------------------------------
 
-/// Which of the two rounds a vote is for. A pre-vote asks without raising anybody's term (§9.6 of
-/// the thesis), so a node that was cut off does not disturb a healthy group when it returns.
+/// The round of an election. A pre-vote raises no term (thesis §9.6), so a node that was cut off
+/// does not disturb a healthy group when it returns.
 enum class round : std::uint8_t { pre_vote = 0, vote = 1 };
 
 /// RequestVote (§5.2).
@@ -36,20 +37,20 @@ struct request_vote {
   term_number term; ///< the term the candidate has, or in a pre-vote would have
   enum round round = round::vote;
   log_position last = {};   ///< the end of the candidate's log
-  log_index entered = {};   ///< the candidate's own enter entry: tells removed from unheard-of
-  bool by_transfer = false; ///< the leader itself asked the candidate to stand
+  log_index entered = {};   ///< the entry that admitted the candidate: tells removed from new
+  bool by_transfer = false; ///< the leader asked the candidate to campaign
 };
 
-/// Why a vote was given or not.
+/// The result of a vote request.
 enum class verdict : std::uint8_t {
   granted = 0,
-  refused = 1,      ///< the vote of this term went to another, or the request is out of date
+  refused = 1,      ///< the voter chose another candidate, or the request is out of date
   newer_log = 2,    ///< the voter's own log is newer
-  hears_leader = 3, ///< the voter still hears a leader (§4.2.3 of the thesis)
+  hears_leader = 3, ///< the voter still has contact with a leader (thesis §4.2.3)
   removed = 4,      ///< a committed configuration shows that the candidate was removed
 };
 
-/// The answer to `request_vote`; counts only for the same term and round (E15).
+/// The reply to `request_vote`. It counts only for the same term and round (E15).
 struct vote_reply {
   term_number term; ///< the voter's own term, also in a pre-vote (E7, E9)
   enum round round = round::vote;
@@ -63,23 +64,23 @@ struct append_entries {
   log_position previous = {};
   std::vector<entry> entries = {};
   log_index commit = {};
-  generation stream = {};     ///< one life of the leader's view of this peer; replies echo it (R4)
-  generation attempt = {};    ///< echoed: which attempt to find out where the logs agree it is of
+  generation stream = {};     ///< echoed: identifies the leader's progress record of the peer (R4)
+  generation attempt = {};    ///< echoed: numbers the attempts to find where the logs agree
   generation read_round = {}; ///< echoed: proves that the leader led when the round was sent
 };
 
-/// The answer to `append_entries`. Leaves only when what it asserts is durable.
+/// The reply to `append_entries`. A node sends it only when the state that it confirms is durable.
 struct append_reply {
   term_number term;
   bool accepted = false;
   log_index match = {}; ///< accepted: the log equals the leader's up to here, durably
-  /// Refused: where the leader may find agreement. Accepted: up to where the logs are equal, if
-  /// they are further than is stored, since the disk is full.
+  /// If refused: a position at which the logs may agree. If accepted: the position up to which the
+  /// logs are equal, which is beyond `match` if the disk is full.
   log_position hint = {};
   generation stream = {};
   generation attempt = {};
   generation read_round = {};
-  bool unfit = false; ///< the sender's machine has stopped: it should neither lead nor get a seat
+  bool unfit = false; ///< the sender's state machine has stopped: it should not lead or get a seat
 };
 
 /// InstallSnapshot (§7), a chunk at a time.
@@ -89,7 +90,7 @@ struct install_snapshot {
   generation stream = {};
 };
 
-/// How much of a snapshot the receiver has; `done` once it is durable and in force.
+/// Reports the received bytes of a snapshot. `done` is set once it is durable and installed.
 struct snapshot_reply {
   term_number term;
   snapshot_key key = {};
@@ -98,34 +99,34 @@ struct snapshot_reply {
   generation stream = {};
 };
 
-/// "Stand for election now" (thesis §3.10): the leader hands over.
+/// Asks the receiver to campaign immediately, to transfer leadership (thesis §3.10).
 struct timeout_now {
   term_number term;
 };
 
 // -- listener puller to any raft core, and back --------------------------------------------------
 
-/// "What is committed behind this place?" Waits at the source until there is something to send.
+/// Requests the committed entries after `from`. The source holds it until it has something to send.
 struct pull_request {
   cluster_id cluster;
-  generation ask = {};    ///< echoed: late answers of an earlier question are dropped
-  log_position from = {}; ///< all up to here is stored at the puller
-  interval wait{0};       ///< how long the source may hold the question
+  generation ask = {};    ///< echoed, so that the puller can drop late replies
+  log_position from = {}; ///< the puller has stored all entries up to here
+  interval wait{0};       ///< maximum time for which the source may hold the request
   std::uint32_t bytes_max = 1 << 20;
-  snapshot_key resume = {}; ///< a snapshot that is half received
+  snapshot_key resume = {}; ///< a partly received snapshot
   std::uint64_t received = 0;
 };
 
-/// What a source can say to a puller.
+/// The kind of a `pull_reply`.
 enum class pull_verdict : std::uint8_t {
   entries = 0,  ///< entries, perhaps none, that follow `from`
-  snapshot = 1, ///< `from` lies before what the source keeps: a chunk instead
+  snapshot = 1, ///< a snapshot chunk, because the source's log begins after `from`
   behind = 2,   ///< the source has not committed up to `from` itself
-  diverged = 3, ///< the place `from` has another term here: back up to `commit`
-  refused = 4,  ///< not of this cluster, no voter, or too many wait here: ask elsewhere
+  diverged = 3, ///< the source has another term at `from`
+  refused = 4,  ///< wrong cluster, not a voter, or too many waiting pulls: try another source
 };
 
-/// Committed entries, as a gapless chain behind `from`; never anything uncommitted (M19).
+/// The entries after `from`, without a gap. It never contains uncommitted entries (M19).
 struct pull_reply {
   generation ask = {};
   pull_verdict verdict = pull_verdict::entries;
@@ -134,37 +135,37 @@ struct pull_reply {
   log_index commit = {};
   std::optional<snapshot_chunk> chunk = {};
   term_number term = {};     ///< the source's term; a hint, with no authority
-  member_id leader = {};     ///< who leads, as the source knows
-  interval leader_silent{0}; ///< for how long the source has not heard that leader
+  member_id leader = {};     ///< the leader, as far as the source knows
+  interval leader_silent{0}; ///< time since the source's last contact with that leader
 };
 
 // -- membership monitor to membership monitor ----------------------------------------------------
 
-/// "How many nodes are there?" (S8): asked of seeds, before founding and before entering.
+/// Asks a seed for its cluster and the number of members, before founding or entering (S8).
 struct census_request {
   bool founding = false;
 };
 
-/// The answer to `census_request`; no cluster: the node asked has none itself.
+/// The reply to `census_request`. `cluster` is none if the sender knows no cluster.
 struct census_reply {
   cluster_id cluster = {};
   std::uint32_t members = 0;
   member_id leader = {};
   std::string leader_address = {};
-  bool founding = false;    ///< the node asked was told to found, and has not yet
-  log_index committed = {}; ///< the configuration that the node asked goes by; 0: not in one yet
+  bool founding = false;    ///< the sender is still founding a cluster
+  log_index committed = {}; ///< index of the sender's committed configuration; 0: none yet
 };
 
-/// "Take me in": a new incarnation asks to be appended to the roster. Idempotent (B12).
+/// Asks the leader to append a new incarnation to the roster. Idempotent (B12).
 struct enter_request {
-  cluster_id cluster = {}; ///< set when the node means one cluster only
+  cluster_id cluster = {}; ///< set if the node may enter only this cluster
   member newcomer = {};
-  /// A committed configuration from before the newcomer first asked. A cluster that has forgotten
-  /// who left after it can not tell a newcomer from one whose request is very late.
+  /// Index of a configuration committed before the newcomer's first request. A cluster that has
+  /// forgotten later departures cannot tell a new request from a departed member's delayed request.
   log_index since = {};
 };
 
-/// The answer to `enter_request`. On success the roster shows the count and the own rank.
+/// The reply to `enter_request`. On success the roster shows the count and the newcomer's rank.
 struct enter_reply {
   errc code = errc::none;
   std::string detail = {};
@@ -184,21 +185,21 @@ struct founding_report {
   placed_configuration first = {}; ///< that configuration, unless the receiver has it
 };
 
-/// "My claim is voter, and I hold the data: seat me" (S4, S9).
+/// Asks the leader for a seat. The sender has a claim to vote, and holds the data (S4, S9).
 struct seat_request {
   log_position last = {};
 };
 
-/// "I am here": from every member to the leader, so that it can tell silence from idleness.
+/// A heartbeat from every member to the leader, which can then tell failed from idle members.
 struct presence {};
 
-/// An order for the leader, from a member's monitor.
+/// An admin request from a member's monitor to the leader.
 struct order_request {
   ticket id = {};
   order what = {};
 };
 
-/// What became of it; sent when it is committed, or at once if it can not be.
+/// The result of an admin request. The leader sends it on commit, or as soon as it refuses.
 struct order_reply {
   ticket id = {};
   expected<log_index> result = {};
@@ -219,68 +220,68 @@ struct survey_reply {
 
 // -- clients and request forwarders --------------------------------------------------------------
 
-/// How fresh a query's answer must be.
+/// The required freshness of a query's reply.
 enum class consistency : std::uint8_t {
   linearizable = 0, ///< reflects every write that was acknowledged before the query began
-  local = 1,        ///< whatever the node asked has applied, with its age
+  local = 1,        ///< the state that the queried node has applied, with its age
   session = 2,      ///< at least everything up to the given commit index (read your writes)
 };
 
-/// A question to the machine.
+/// A read-only request to the state machine.
 struct query {
   bytes body = {};
   enum consistency consistency = consistency::linearizable;
   log_index at_least = {}; ///< for `session`: the commit token of the caller's newest write
-  interval age_max{0};     ///< for `local`: refuse older data with `stale`; 0: any age will do
+  interval age_max{0};     ///< for `local`: refuse older data with `stale`; 0: no limit
 
   friend bool operator==(const query&, const query&) = default;
 };
 
-/// What a caller can ask of a node.
+/// The kinds of request that a node takes.
 using request_body = std::variant<command, query, open_session, close_session, settle>;
 
-/// One request on its way. `id` is the sender's and comes back with the answer.
+/// One request in transit. The sender chooses `id`, and the reply echoes it.
 struct request {
   ticket id = {};
   request_body body = {};
   interval time_left{0}; ///< until the caller stops waiting
 };
 
-/// Requests to a node; from another node (`forwarded`) they are not passed on again (C5).
+/// A batch of requests. The receiver never forwards a batch that is already `forwarded` (C5).
 struct requests {
   bool forwarded = false;
   std::vector<request> batch = {};
 };
 
-/// A successful answer.
+/// The result of a successful request.
 struct reply {
   bytes body = {};
-  log_index index = {};     ///< of the entry applied, or what the query saw: the commit token
-  std::uint32_t copies = 0; ///< on how many nodes a write was stored when it was acknowledged
+  log_index index = {};     ///< commit token: the applied entry, or the last that the query saw
+  std::uint32_t copies = 0; ///< number of nodes that had stored a write when it was acknowledged
   interval age{0};          ///< of a local query's data
 
   friend bool operator==(const reply&, const reply&) = default;
 };
 
-/// What became of one request.
+/// The outcome of one request.
 struct answer {
   ticket id = {};
   expected<reply> result = {};
-  interval retry_after{0}; ///< with `overloaded`: when to come back
+  interval retry_after{0}; ///< with `overloaded`: time to wait before a retry
 };
 
-/// Answers to `requests`, in any order.
+/// Replies to `requests`, in any order.
 struct answers {
   std::vector<answer> batch = {};
 };
 
-/// "Who belongs to the cluster?" Waits at the node asked until that is more than the asker knows.
+/// Requests the member list. The node holds the request until it has a newer list than the sender.
 struct members_request {
-  cluster_id cluster = {}; ///< which the asker knows; none: none yet
-  log_index known = {};    ///< its newest configuration that the asker knows
+  cluster_id cluster = {}; ///< the cluster that the sender knows, if any
+  log_index known = {};    ///< index of the newest configuration that the sender has
 };
 
-/// Where a member is reached.
+/// The address of a member.
 struct member_place {
   member_id id = {};
   std::string address = {};
@@ -295,7 +296,7 @@ struct members_reply {
   std::vector<member_place> members = {};
 };
 
-/// All of the above.
+/// Any message between nodes.
 using peer_message
     = std::variant<request_vote, vote_reply, append_entries, append_reply, install_snapshot,
                    snapshot_reply, timeout_now, pull_request, pull_reply, census_request,

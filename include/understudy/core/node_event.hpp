@@ -27,25 +27,25 @@ struct event_member {
 struct node_event {
   enum class kind : std::uint8_t {
     founded,            ///< this node founded the cluster
-    entered,            ///< this node stands in the committed roster
+    entered,            ///< this node is in the committed roster
     role_changed,       ///< this node began or ceased to lead or to campaign
-    leader_changed,     ///< `who` leads now; none: nobody known
-    roster_changed,     ///< the committed roster is another
-    voters_changed,     ///< the committed voters are others
+    leader_changed,     ///< `who` leads now; none: no leader is known
+    roster_changed,     ///< the committed roster has changed
+    voters_changed,     ///< the committed voters have changed
     settings_differ,    ///< the cluster runs with other settings than given here
     source_changed,     ///< the puller pulls from `who` now
-    copies_changed,     ///< writes are stored on another number of nodes when answered
-    machine_failed,     ///< the machine stopped applying
-    enter_failed,       ///< the node can not enter; `detail` says why
+    copies_changed,     ///< the number of nodes that store a write before its reply has changed
+    machine_failed,     ///< the state machine stopped applying
+    enter_failed,       ///< the node cannot enter; `detail` has the reason
     node_stopped,       ///< an invariant broke, or storage failed: the node is down
-    protocol_violation, ///< a peer sent what no correct peer sends
+    protocol_violation, ///< a peer sent a message that breaks the protocol
     decided,            ///< a decision about seats was made here; `detail` has reason and inputs
-    evicted,            ///< this node was sent away; it takes part no more
+    evicted,            ///< this node was evicted, and no longer takes part
     leaving,            ///< this node has reached `step` of its leave
     left,               ///< this node has left, or given up leaving, with `outcome`
     reconciled,    ///< calls taken before a seat or a leader were settled; `detail` counts them
-    storage_full,  ///< nothing more can be stored until there is room; nothing is lost
-    storage_ready, ///< there is room again, and all that waited is stored
+    storage_full,  ///< writes wait until the disk has space; nothing is lost
+    storage_ready, ///< the disk has space again, and all waiting writes are stored
   };
   kind what = kind::founded;
   member_id who = {};

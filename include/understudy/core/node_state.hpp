@@ -5,7 +5,7 @@
 
 namespace understudy {
 
-/// What this node's place in the cluster is.
+/// The role of a node in the cluster.
 enum class role : std::uint8_t {
   joining = 0,            ///< has not entered, or does not know yet that it has
   listener = 1,           ///< in the roster, without a vote
@@ -39,11 +39,11 @@ enum class leave_step : std::uint8_t {
   ended = 5,
 };
 
-/// How a node left.
+/// The result of a leave.
 enum class leave_outcome : std::uint8_t {
-  left = 0,        ///< its seat is passed on, its calls are answered, the roster is without it
+  left = 0,        ///< it has passed on its seat, answered its calls and left the roster
   last_member = 1, ///< it only stops: no member would be left in the cluster
-  timed_out = 2,   ///< the limit passed first; `detail` says what was left undone
+  timed_out = 2,   ///< the time limit passed; `detail` names the unfinished step
   kept_seat = 3,   ///< it only stops: a durable node resumes its place when it starts again
 };
 

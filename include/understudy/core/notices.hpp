@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// What the components of one node tell each other.
+/// The messages between the components of one node.
 ///
 /// Raft core, log writer, replica, listener puller, membership monitor and request forwarder share
-/// nothing but these messages. Between two of them the order is kept; an own actor that speaks them
-/// can stand in for any of ours.
+/// only these messages. Messages between two components arrive in order. An application's actor
+/// that handles them can replace any built-in component.
+///
+/// Ids such as R3: tests/scenarios/README.md.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/messages.hpp>
@@ -27,15 +29,15 @@ namespace understudy {
 
 // -- raft core <-> log writer --------------------------------------------------------------------
 
-/// All writes up to `write` are durable. The generation, not an index, is what is confirmed: after
-/// a truncation the same index may hold something else (R3).
+/// Confirms that all writes up to `write` are durable. It names a generation, because after a
+/// truncation the same index may hold another entry (R3).
 struct store_written {
   generation write = {};
-  generation ballots = {}; ///< if further on: the disk is full, but ballots are durable up to here
-  log_index left_out = {}; ///< a snapshot up to here had no room: the log that it covers stays
+  generation ballots = {}; ///< if beyond `write`: the disk is full, but these ballots are durable
+  log_index left_out = {}; ///< a snapshot up to here did not fit, so the log that it covers stays
 };
 
-/// A write failed. The node stops at once: what a retry would report can not be trusted (D4).
+/// A write failed. The node stops immediately, because a retry's result cannot be trusted (D4).
 struct store_failed {
   std::string why;
 };
@@ -46,15 +48,15 @@ struct store_failed {
 struct apply_entries {
   std::vector<entry> entries = {};
   bool answer = false;      ///< this node leads: callers wait here for the outcomes
-  std::uint32_t copies = 1; ///< on how many nodes the entries are stored
+  std::uint32_t copies = 1; ///< number of nodes that have stored the entries
 };
 
-/// Put `image` in the place of all state.
+/// Replaces all state with `image`.
 struct restore_snapshot {
   std::shared_ptr<const snapshot> image;
 };
 
-/// Write down the state as it is after all that was handed over so far.
+/// Requests a snapshot of the state after all entries that the replica has received so far.
 struct take_snapshot {};
 
 /// Everything up to here is applied.
@@ -63,7 +65,7 @@ struct applied_through {
   std::optional<log_time> tick_at = {}; ///< the state machine needs a `no_op` with this time
 };
 
-/// The state at `at`, written down.
+/// The serialized state at `at`.
 struct snapshot_taken {
   log_position at = {};
   log_time stamp = {};
@@ -71,15 +73,15 @@ struct snapshot_taken {
   std::uint64_t digest = 0; ///< of `image`
 };
 
-/// The machine threw, or met what it can not decode. It stays where it was, before `index`; the
-/// node keeps log and vote, and gives up leadership.
+/// The state machine threw, or could not decode its input. It stays at the state before `index`.
+/// The node keeps its log and its vote, and gives up leadership.
 struct machine_failed {
   log_index index = {};
   std::string why = {};
   bool torn = false; ///< it threw halfway, so its state is wrong until it gets a `rebuild_state`
 };
 
-/// All that leads to the state before the entry at which the machine threw.
+/// The snapshot and entries that restore the state before the entry that threw.
 struct rebuild_state {
   std::shared_ptr<const snapshot> base = {};
   std::vector<entry> entries = {};
@@ -87,38 +89,38 @@ struct rebuild_state {
 
 // -- snapshot writer <-> replica and raft core ---------------------------------------------------
 
-/// The state at `at`, frozen: `image` writes it down, on whatever thread, and may throw.
+/// The frozen state at `at`. `image` serializes it on any thread, and may throw.
 struct write_down {
   log_position at = {};
   log_time stamp = {};
   std::function<bytes()> image = {};
 };
 
-/// Writing down threw.
+/// Serializing a frozen state threw an exception.
 struct not_written {
   std::string why = {};
 };
 
-/// Put a snapshot of this node's own log where the log writer will find it, while that goes on.
+/// Stores a snapshot of this node's own log for the log writer, which keeps running meanwhile.
 struct stage_snapshot {
   std::shared_ptr<const snapshot> what;
 };
 
-/// It is there, or `code` says why not.
+/// The snapshot is staged, unless `code` is an error.
 struct snapshot_staged {
   snapshot_key what = {};
   errc code = errc::none;
 };
 
-// -- raft core -> everyone -----------------------------------------------------------------------
+// -- raft core -> all components -----------------------------------------------------------------
 
-/// What the leader knows of one peer.
+/// The leader's view of one peer.
 struct peer_progress {
   member_id id = {};
-  log_index match = {};    ///< stored there for certain
-  bool caught_up = false;  ///< holds this term's entries, is close behind, fit, and answers
+  log_index match = {};    ///< the peer has confirmed the log up to here
+  bool caught_up = false;  ///< has this term's entries, lags little, is fit and replies
   bool in_contact = false; ///< answered within `suspect_after`
-  bool unfit = false;      ///< its machine has stopped
+  bool unfit = false;      ///< its state machine has stopped
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.
@@ -130,34 +132,34 @@ struct founding_view {
   friend bool operator==(const founding_view&, const founding_view&) = default;
 };
 
-/// The raft core's state as the other components may know it. Sent when something in it that they
-/// act on changed; indexes may trail by a heartbeat.
+/// The raft core's state, for the other components. The core sends it after each change that they
+/// act on. Indexes may trail by a heartbeat.
 struct core_view {
   term_number term = {};
   member_id leader = {};     ///< none: not known
-  instant leader_heard = {}; ///< when the leader last gave a sign to this node itself
-  instant leader_known = {}; ///< or to a node that told this one
-  instant fresh_at = {}; ///< all that a leader had committed then, as far as it said, is applied
+  instant leader_heard = {}; ///< time of this node's last direct contact with the leader
+  instant leader_known = {}; ///< time of the last contact with the leader, also second-hand
+  instant fresh_at = {};     ///< all commits that a leader reported as of this time are applied
   bool leads = false;
   bool campaigning = false;
   bool term_committed = false;    ///< this node leads, and has committed an entry of its term
-  bool unfit = false;             ///< this node's machine has stopped
+  bool unfit = false;             ///< this node's state machine has stopped
   confirmed_state confirmed = {}; ///< durable: other nodes may count on it
   log_index led_from = {};        ///< the first entry of this node's term; 0: it does not lead
   log_position last = {};
   log_index commit = {};
   log_index applied = {};
-  log_index leader_commit = {};          ///< what a leader has said itself to be committed
+  log_index leader_commit = {};          ///< commit index received directly from a leader
   placed_configuration committed = {};   ///< the newest committed one: ranks and claims
   placed_configuration newest = {};      ///< the newest in the log: quorums
   std::vector<peer_progress> peers = {}; ///< leading: voters and tracked claimants
-  std::uint32_t copies = 1;              ///< on how many nodes a write is when it is answered
+  std::uint32_t copies = 1;              ///< number of nodes that store a write before its reply
   founding_view founding = {};
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
 
-/// Entries that a source sent: committed there, a gapless chain behind `previous`.
+/// Committed entries from a source. They follow `previous` without a gap.
 struct pulled_entries {
   log_position previous = {};
   std::vector<entry> entries = {};
@@ -168,31 +170,31 @@ struct pulled_entries {
 /// A piece of a snapshot that a source sent.
 struct pulled_chunk {
   snapshot_chunk chunk = {};
-  term_number term = {}; ///< the source's: likewise
+  term_number term = {}; ///< the source's: the snapshot's entries were committed in it or before
 };
 
-/// A source showed that this log's end is not what was committed: go back to what is certain.
+/// A source has a different entry at a committed index. The core emits `protocol_violation`.
 struct pulled_divergence {};
 
-/// Where the log stands after what was pulled: the next question starts here.
+/// The last committed entry after a pull. The next pull starts here.
 struct stored_through {
   log_position last = {}; ///< stored and durable
   log_index commit = {};
-  snapshot_key resume = {}; ///< a snapshot half received
+  snapshot_key resume = {}; ///< a partly received snapshot
   std::uint64_t received = 0;
 };
 
-/// Who leads, as a source has told; a hint.
+/// The leader that a source reported. It is only a hint.
 struct leader_hint {
   member_id leader = {};
   term_number term = {};
-  instant heard = {};    ///< when the source heard that leader
-  log_index commit = {}; ///< what the source knows to be committed
+  instant heard = {};    ///< time of the source's last contact with that leader
+  log_index commit = {}; ///< the source's commit index
 };
 
 // -- membership monitor <-> raft core ------------------------------------------------------------
 
-/// Start a cluster of one: this node.
+/// Founds a cluster with this node as its only member.
 struct found_cluster {
   configuration first = {};
 };
@@ -205,34 +207,34 @@ struct found_together {
   bool all_stored = false;           ///< every member has stored it, so a leader can be elected
 };
 
-/// This node's own enter entry, as the leader said: no campaign before it is in the log.
+/// Reports the entry that admitted this node. The node campaigns only once its log has that entry.
 struct entered_cluster {
   cluster_id cluster = {};
   log_index entered = {};
-  placed_configuration roster = {}; ///< as the answering node knew it: whom to pull from first
+  placed_configuration roster = {}; ///< from the reply; it provides the first sources to pull from
 };
 
-/// Replicate to these members too, though they do not vote: they asked for a seat.
+/// Makes the leader also replicate to these listeners, which may get a seat.
 struct track_members {
   std::vector<member_id> claimants = {};
 };
 
-/// Append a configuration that differs in the roster or the settings; the voters are copied.
+/// Appends a configuration with another roster or other settings, and the same voters.
 struct change_roster {
   roster_change what = {};
   ticket id = {};
-  member_id heir = {}; ///< only if this one could take a seat at once; none: whatever
+  member_id heir = {}; ///< if set, the change requires that this successor is ready for a seat
 };
 
-/// Make `voters` the raft group by joint consensus; only if `base` is still the newest
-/// configuration, is committed, and an entry of the leader's term is committed (M1).
+/// Makes `voters` the raft group by joint consensus. `base` must be committed and still be the
+/// newest configuration. An entry of the leader's term must be committed (M1).
 struct change_voters {
   log_index base = {};
   std::vector<member_id> voters = {};
   ticket id = {};
 };
 
-/// What became of a change: refused at once, or standing in the log at `index`.
+/// The result of a change: its log index, or the reason why the core refused it.
 struct change_taken {
   ticket id = {};
   expected<log_index> index = {};
@@ -247,7 +249,7 @@ struct propose {
   bool urgent = true; ///< a caller at another node may read its write next: see `commit_delay`
 };
 
-/// The first `count` of a batch stand in the log from `first` on; the rest was refused with `why`.
+/// The core appended the first `count` payloads from index `first`. It refused the rest with `why`.
 struct proposed {
   generation batch = {};
   log_index first = {};
@@ -255,14 +257,13 @@ struct proposed {
   failure why = {};
 };
 
-/// Up to which index must a linearizable read wait? Answered once this node has shown that it
-/// leads.
+/// Requests the index that a linearizable read must wait for. The core replies once it has
+/// confirmed its leadership.
 struct read_request {
   generation ask = {};
 };
 
-/// Every question up to `ask` may be answered from a state that has applied `index`, if `code` is
-/// none.
+/// Allows all reads up to `ask` on a state that has applied `index`, unless `code` is an error.
 struct read_ready {
   generation ask = {};
   log_index index = {};
@@ -271,13 +272,13 @@ struct read_ready {
 
 // -- request forwarder <-> replica ---------------------------------------------------------------
 
-/// What the entry at `index` did.
+/// The result of the entry at `index`.
 struct outcome {
   log_index index = {};
   expected<bytes> result = {};
 };
 
-/// The outcomes of applied entries, in index order, sent where the entries were to be answered.
+/// The outcomes of applied entries, in index order. Sent if `apply_entries::answer` was set.
 struct applied_outcomes {
   std::vector<outcome> batch = {};
   std::uint32_t copies = 1;
@@ -291,7 +292,7 @@ struct ask_replica {
   instant until = {};
 };
 
-/// The answer, and up to where the replica had applied.
+/// The reply to `ask_replica`, with the index that the replica had applied.
 struct replica_answer {
   ticket id = {};
   expected<bytes> result = {};
@@ -307,7 +308,7 @@ struct local_call {
   instant deadline = {};
 };
 
-/// What became of a local call.
+/// The outcome of a local call.
 struct local_answer {
   ticket id = {};
   expected<reply> result = {};
@@ -319,62 +320,62 @@ struct nodes_known {
   std::vector<member_id> nodes = {};
 };
 
-/// An operator's order, given at this node; answered with an `order_done` for the same ticket once
-/// it is committed, or refused.
+/// An admin request made at this node. An `order_done` with the same ticket follows once it is
+/// committed or refused.
 struct local_order {
   ticket id = {};
   order what = {};
-  instant deadline = {}; ///< then the answer is `outcome_unknown`; none given: the monitor's own
+  instant deadline = {}; ///< a sent request then fails with `outcome_unknown`; none: the default
 };
 
-/// Have a snapshot written of all that is applied by now; answered with an `order_done` for the
-/// same ticket once it is stored.
+/// Requests a snapshot of all applied entries. An `order_done` with the same ticket follows once
+/// the snapshot is stored.
 struct order_snapshot {
   ticket id = {};
 };
 
-/// What became of an order: the index of the configuration that shows it, or of the last entry that
-/// the snapshot covers.
+/// The result of an admin request: the index of the configuration with the change, or of the last
+/// entry that the snapshot covers.
 struct order_done {
   ticket id = {};
   expected<log_index> result = {};
 };
 
-/// Leave the cluster, within `limit`; ends with a `leave_ended`.
+/// Makes the node leave the cluster within `limit`. A `leave_ended` follows.
 struct leave_cluster {
-  interval limit{0};      ///< none given: the monitor's own
+  interval limit{0};      ///< 0: the monitor's `leave_limit`
   bool keep_seat = false; ///< only stop: hand over leadership and answer the open calls
 };
 
-/// The node has left as far as it could: what remains is to stop it.
+/// The leave has ended, complete or not. The driver can now stop the node.
 struct leave_ended {
   leave_outcome how = leave_outcome::left;
   std::string detail = {};
 };
 
-/// This node is no member any more. The roster as it has it need not show that.
+/// This node is no longer a member, even if its copy of the roster still lists it.
 struct sent_away {
   member_id leader = {}; ///< of the cluster that this node belonged to
 };
 
-/// Whether this node may lead a group in which nobody else votes. A node that resumes such a group
-/// does not lead until it receives this.
+/// Allows or forbids this node to lead a group in which it is the only voter. A node that resumes
+/// such a group does not lead until it receives this notice.
 struct lead_alone {
   bool allowed = true;
 };
 
-/// Take no more calls, and say so when the open ones are answered.
+/// Makes the forwarder reject new calls, and send `calls_drained` once the open calls are answered.
 struct drain_calls {};
 
-/// No call is open any more.
+/// All open calls are answered.
 struct calls_drained {};
 
-/// Who else can be reached, and where, as a client has heard from the node that it calls.
+/// The members and their addresses, as a client has received them from its node.
 struct members_heard {
   std::vector<member_place> members = {};
 };
 
-/// All of the above.
+/// Any notice between the components of a node.
 using sibling_message = std::variant<
     store_write, store_written, store_failed, apply_entries, restore_snapshot, take_snapshot,
     applied_through, snapshot_taken, write_down, not_written, stage_snapshot, snapshot_staged,

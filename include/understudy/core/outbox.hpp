@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// How a component says what it wants done.
+/// Collects the output of a component.
 ///
-/// Components do no I/O: they are handed a message and the time, and write into an outbox. Whoever
-/// drives them (an actor, the simulator, a test) carries it out. So one and the same core runs in
-/// all three.
+/// Components do no I/O. They receive a message and the time, and write to an outbox. The driver
+/// (an actor, the simulator or a test) acts on its content. So the same core runs in all three.
+///
+/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
@@ -25,19 +26,20 @@ struct letter {
   peer_message what = {};
 };
 
-/// What a component wants done, in the order in which it said so.
+/// The letters and notices of a component, each in the order written, and its wake time.
 class outbox {
 public:
-  /// Sends to another node. May be lost, doubled, delayed or overtaken on the way; even by the end
-  /// of the other process, so that another one under its id gets it. That must not be for
-  /// `requests`, since the first process may have said that it did nothing (C4): they are for the
-  /// process that ran when they were sent, as with any link between processes.
+  /// Sends a message to another node. It may be lost, duplicated, delayed or reordered. It may even
+  /// reach a later process with the same id.
+  ///
+  /// `requests` must reach only the process that ran when they were sent, as any connection between
+  /// processes ensures. That process may have reported that it did not apply them (C4).
   void send(member_id to, peer_message what) { letters.push_back({to, std::move(what)}); }
 
-  /// Tells whichever component of this node handles that kind of message. Arrives once, in order.
+  /// Sends a notice to the components of this node that handle its kind. It arrives once, in order.
   void tell(sibling_message what) { notices.push_back(std::move(what)); }
 
-  /// Asks to be called at `when` or soon after; the earliest wish counts, and one call answers it.
+  /// Asks to be called at `when` or soon after. The driver calls once, for the earliest time.
   void wake(instant when) {
     if (!wake_at || when < *wake_at)
       wake_at = when;
@@ -69,14 +71,14 @@ public:
 /// A list of message types.
 template <class... Ts> struct type_list {};
 
-/// What every driver needs of a component.
+/// The interface that every driver requires of a component.
 ///
-/// - `peer_messages` and `notices` list what it handles: `on(member_id from, M&, instant,
-///   outbox&)` for messages from other nodes, `on(N&, instant, outbox&)` for those of its siblings.
-///   Messages are handed over as lvalues, to be moved from.
-/// - `wake(now, out)` is called at or after the time asked for, and once at the start.
-/// - `settle(now, out)` is called after one or more of the above, when nothing else is waiting: the
-///   place to send one message for all that has queued up.
+/// - `peer_messages` and `notices` list the types that it handles. `on(member_id from, M&, instant,
+///   outbox&)` takes messages from other nodes, and `on(N&, instant, outbox&)` takes notices.
+///   The component may move from the message.
+/// - `wake(now, out)` is called at or after the requested time, and once at the start.
+/// - `settle(now, out)` follows one or more calls of `on` or `wake`, when no input is waiting.
+///   There the component can send one message for all work that has queued up.
 template <class C>
 concept component = requires(C c, instant now, outbox& out) {
   typename C::peer_messages;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node's connections report to its components.
+/// The notices that a node's connections send to its components.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -18,8 +18,8 @@ struct peer_lost {
   bool gone = false; ///< its process is known to have ended, not only out of reach
 };
 
-/// A node answered at `contact`, a seed or a place of it: its id is `who`. At an address of this
-/// node itself that is its own id.
+/// The node `who` answered at `contact`, which is a seed or one of its addresses. If the address is
+/// this node's, `who` is its own id.
 struct seed_met {
   member_id contact = {};
   member_id who = {};
@@ -33,8 +33,8 @@ struct seed_places {
   std::vector<member_id> places = {};
 };
 
-/// The node at `contact`, a seed or a place of it, belongs to another service. It is called again
-/// when something is sent to it.
+/// The node at `contact`, a seed or one of its addresses, belongs to another service. The next
+/// message to it opens a new connection.
 struct seed_refused {
   member_id contact = {};
   failure why = {};
@@ -46,8 +46,8 @@ struct peer_reached {
   std::string address = {};
 };
 
-/// A node of another cluster with the same service answered at `address`, or has connected to this
-/// node; then the address is empty.
+/// A node of another cluster with the same service answered at `address`. The address is empty if
+/// that node opened the connection.
 struct cluster_met {
   cluster_id cluster = {};
   std::string address = {};

@@ -7,14 +7,14 @@
 
 namespace understudy {
 
-/// A seeded source of random numbers (splitmix64), the same on every platform: a run of the
-/// simulator must repeat bit for bit, and the standard library's distributions do not promise that.
-/// Not for secrets.
+/// A seeded source of random numbers (splitmix64) that is identical on every platform. Simulator
+/// runs must repeat bit for bit, which the standard library's distributions do not guarantee. Not
+/// for secrets.
 class random_source {
 public:
   explicit random_source(std::uint64_t seed) : state_{seed} {}
 
-  /// 64 bits.
+  /// Returns 64 random bits.
   std::uint64_t next() {
     state_ += 0x9e3779b97f4a7c15u;
     auto mixed = state_;
@@ -23,11 +23,11 @@ public:
     return mixed ^ (mixed >> 31);
   }
 
-  /// A number from 0 up to, and without, `limit`; 0 for a limit of 0. The bias is below 2^-32 for
-  /// limits below 2^32.
+  /// Returns a number in [0, `limit`), or 0 if `limit` is 0. The bias is below 2^-32 for limits
+  /// below 2^32.
   std::uint64_t below(std::uint64_t limit) { return limit == 0 ? 0 : next() % limit; }
 
-  /// A length of time from `least` to `most`, both included.
+  /// Returns a duration from `least` to `most`, both included.
   interval between(interval least, interval most) {
     if (most <= least)
       return least;
@@ -35,7 +35,7 @@ public:
     return least + interval{static_cast<std::int64_t>(below(width))};
   }
 
-  /// `base`, off by at most a tenth in either direction.
+  /// Returns `base`, changed by at most a tenth in either direction.
   interval jittered(interval base) { return between(base - base / 10, base + base / 10); }
 
 private:

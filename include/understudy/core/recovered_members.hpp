@@ -3,6 +3,8 @@
 
 /// \file
 /// Finds the configurations and members that a recovered log names.
+///
+/// Ids such as B4: tests/scenarios/README.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
@@ -15,7 +17,7 @@
 
 namespace understudy {
 
-/// The configuration that was in force at the end of the log; none if the log is of no cluster.
+/// Returns the configuration in force at the end of the log, or none if the log has none.
 [[nodiscard]] inline placed_configuration newest_configuration(const recovered_state& found) {
   auto newest = found.base ? found.base->members : placed_configuration{};
   for (const auto& e : found.entries)
@@ -31,9 +33,9 @@ namespace understudy {
          && last.value == newest.content->members.size();
 }
 
-/// The newest configuration in the log that lists `id`. A node whose log does not show it has
-/// nothing to come back to, and starts as a new incarnation: nobody can tell any more whether the
-/// roster had it and dropped it (B4).
+/// Returns the record of `id` from the newest configuration in the log that lists it. A node
+/// without a record starts as a new incarnation, because the cluster may have admitted and dropped
+/// it (B4).
 [[nodiscard]] inline std::optional<own_record> find_own_record(const recovered_state& found,
                                                                member_id id) {
   std::optional<own_record> newest;
@@ -50,7 +52,7 @@ namespace understudy {
   return newest;
 }
 
-/// All members that the configurations in `found` name, those of newer configurations first.
+/// Returns all members of the configurations in `found`, those of newer configurations first.
 [[nodiscard]] inline std::vector<member> members_named_in(const recovered_state& found) {
   std::vector<configuration_ptr> all;
   if (found.base && found.base->members.content)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node that starts finds of its earlier life.
+/// The state that a node recovers from its store at startup.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
@@ -16,7 +16,7 @@
 
 namespace understudy {
 
-/// Under which name a node is known: a store keeps it, too, for the next start.
+/// The identity of a node. The store keeps it for the next start.
 struct node_identity {
   member_id id = {};
   std::uint64_t start = 0; ///< as in `member`
@@ -24,14 +24,14 @@ struct node_identity {
   friend bool operator==(const node_identity&, const node_identity&) = default;
 };
 
-/// Ballot, snapshot and entries, as a log store kept them; nothing at all for a new incarnation.
+/// The ballot, snapshot and entries that a log store kept. Empty for a new incarnation.
 struct recovered_state {
   ballot vote = {};
   std::shared_ptr<const snapshot> base = nullptr;
   std::vector<entry> entries = {}; ///< follow `base`, or start at index 1
 };
 
-/// A node as the log shows it that came back with the node.
+/// A node's cluster and roster record, from its recovered log.
 struct own_record {
   cluster_id cluster = {};
   member self = {};

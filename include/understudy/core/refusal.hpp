@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// How a state machine refuses a command that it cannot apply in its present state.
+/// Lets a state machine refuse a command that it cannot apply in its present state.
 ///
 /// \code
 ///   int apply(const withdraw& c) {
@@ -15,10 +15,10 @@
 /// The caller receives `errc::rejected` with the reason. The node stores the reason like a reply,
 /// so a retry of the command receives it too, on every node and after a restart.
 ///
-/// A state machine refuses before it changes anything, because a change stays: every node makes it.
+/// A state machine must refuse before it changes anything, because the change stays on every node.
 /// `check_all()` of the simulator finds state machines that refuse after a change.
 ///
-/// A build may refuse what an earlier one applies from a new machine version on
+/// Refusing a command that an earlier build applies requires a new state machine version
 /// (core/machine_version.hpp). Earlier releases of this library store a refused number as used up.
 
 #include <stdexcept>

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What can become of the roster without touching the voters, and what an operator can order.
+/// Defines admin requests, and the changes of a configuration that keep the voters.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -23,8 +23,8 @@ struct enter_member {
 struct mark_member {
   member_id who = {};
   standing status = standing::leaving;
-  /// An operator wants it so. The member is pinned as well, by which members tell this mark from
-  /// one that the cluster set by itself. Only the leader sets this; it is not part of an order.
+  /// An operator requested the mark. The member is also pinned, which distinguishes this mark from
+  /// an automatic mark. Only the leader sets this field. It is not part of an admin request.
   bool by_operator = false;
 };
 
@@ -55,30 +55,31 @@ struct set_rules {
   settings rules = {};
 };
 
-/// Says what the build knows with which a member has come back.
+/// Records the versions that the build of a restarted member supports.
 struct declare_versions {
   member_id who = {};
   std::uint32_t protocol_version = 1;
   std::uint32_t machine_version = 1;
 };
 
-/// Lets the commands of a newer version of the machine be used, for good.
+/// Enables the commands of a newer state machine version. This cannot be undone.
 struct use_machine_version {
   std::uint32_t version = 1;
 };
 
-/// What can change without touching the voters.
+/// Any change of a configuration that keeps the voters.
 using roster_change
     = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules, declare_versions,
                    use_machine_version, reinstate_member, move_member>;
 
-/// Hand leadership to `to`, if it is caught up (thesis §3.10); to whoever has most if it is none.
+/// Transfers leadership to `to`, if it is caught up (thesis §3.10). Without `to`, the leader
+/// chooses the voter with the newest log.
 struct transfer_leadership {
   member_id to = {};
 };
 
-/// What the leader can be asked to do by an operator at any node, or by a node on its way out.
-/// A kind's place here is part of the wire format: it is only ever added to.
+/// An admin request to the leader, from an operator at any node or from a node itself. The order of
+/// the alternatives is part of the wire format: append only.
 using order = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
                            declare_versions, use_machine_version>;
 

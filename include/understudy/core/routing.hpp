@@ -2,12 +2,11 @@
 #pragma once
 
 /// \file
-/// Which component gets which message.
+/// Routes messages to components.
 ///
-/// A component lists what it handles in its `peer_messages` and `notices`; the lists are the whole
-/// routing table. Every driver reads it here, at compile time, so that the actor shell and the
-/// simulator can not deliver differently, and a type that a component lists but has no `on` for
-/// does not compile.
+/// The lists `peer_messages` and `notices` of the components are the whole routing table. Every
+/// driver reads it here at compile time, so the actor shell and the simulator deliver alike. A
+/// listed type without a matching `on` is a compile error.
 
 #include <understudy/core/outbox.hpp>
 
@@ -20,7 +19,7 @@
 
 namespace understudy {
 
-/// For each kind of notice a bit, at its place in `sibling_message`.
+/// One bit for each kind of notice, at its index in `sibling_message`.
 using notice_set = std::bitset<std::variant_size_v<sibling_message>>;
 
 namespace detail {
@@ -32,10 +31,10 @@ struct is_listed<T, type_list<Ts...>> : std::bool_constant<(std::is_same_v<T, Ts
 
 } // namespace detail
 
-/// Whether `T` stands in the type_list `List`.
+/// True if the type_list `List` contains `T`.
 template <class T, class List> inline constexpr bool is_listed = detail::is_listed<T, List>::value;
 
-/// Whether component `C` takes the notice `N` from its siblings or its driver.
+/// True if component `C` takes the notice `N` from the node's other components or its driver.
 template <class C, class N>
 inline constexpr bool handles_notice = is_listed<N, typename C::notices>;
 
@@ -69,21 +68,22 @@ template <class... Cs, class... Ms> constexpr auto peer_table(const std::variant
 
 } // namespace detail
 
-/// For a node of the components `Cs`: at `sibling_message::index()` a mask of those that take that
-/// notice; bit k is the k-th component. A row of zeros is for the driver (`node_event`, say).
+/// Maps `sibling_message::index()` to a mask of the components `Cs` that take the notice. Bit k is
+/// the k-th component. A notice with mask 0, such as `node_event`, is for the driver.
 template <class... Cs>
 inline constexpr auto notice_routes
     = detail::notice_table<Cs...>(static_cast<const sibling_message*>(nullptr));
 
-/// The same for `peer_message::index()`. A row of zeros is not understood by this node.
+/// Maps `peer_message::index()` to a mask of the components `Cs` that take the message. Mask 0
+/// means that the node does not handle it.
 template <class... Cs>
 inline constexpr auto peer_routes
     = detail::peer_table<Cs...>(static_cast<const peer_message*>(nullptr));
 
 namespace detail {
 
-// Only what is listed is looked for: a visit of all alternatives would be built for each component.
-// One without a list has no `on`.
+// Tests only the listed types, because a visit would instantiate all alternatives for each
+// component. A component with an empty list may have no `on`.
 
 template <class C>
 bool deliver_listed(type_list<>, C&, member_id, peer_message&, instant, outbox&) {
@@ -119,15 +119,15 @@ bool deliver_listed(type_list<Ns...>, C& c, sibling_message& what, instant now, 
 
 } // namespace detail
 
-/// Hands a message from another node to `c` if it takes that kind. Returns whether it did.
+/// Passes a message from another node to `c`. Returns true if `c` takes that kind.
 ///
-/// `what` may have been moved from afterwards: who delivers to several hands each its own copy.
+/// `c` may move from `what`, so each receiver needs its own copy.
 template <class C>
 bool deliver(C& c, member_id from, peer_message& what, instant now, outbox& out) {
   return detail::deliver_listed(typename C::peer_messages{}, c, from, what, now, out);
 }
 
-/// Hands a notice to `c` if it takes that kind. Returns whether it did. See above about moving.
+/// Passes a notice to `c`, which may move from it. Returns true if `c` takes that kind.
 template <class C> bool deliver(C& c, sibling_message& what, instant now, outbox& out) {
   return detail::deliver_listed(typename C::notices{}, c, what, now, out);
 }

@@ -4,9 +4,9 @@
 /// \file
 /// The seam between an application and the engine.
 ///
-/// What applications include only declares the functions that lead into the engine. Headers that
-/// are named *_engine.hpp define them. A program that links `understudy::compiled` finds them in
-/// the library. Others get the definitions with the declarations, and compile them in each file.
+/// The headers that applications include only declare the engine's functions. Headers named
+/// *_engine.hpp define them. A program that links `understudy::compiled` finds them in the library.
+/// Other programs get the definitions with the declarations, and compile them in each file.
 
 #ifdef UNDERSTUDY_COMPILED
 #define UNDERSTUDY_SEAM

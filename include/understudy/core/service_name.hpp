@@ -2,18 +2,18 @@
 #pragma once
 
 /// \file
-/// Names the service that a machine type belongs to.
+/// Names the service that a state machine type belongs to.
 ///
-/// A node would apply the commands of another machine type as something else. So both ends of a
-/// connection compare the names of their services, and a node compares its own with the one that
-/// its directory holds.
+/// A node would misread the commands of another state machine type. So the peers of a connection
+/// compare their service names. A node also compares its service name with the name stored in its
+/// directory.
 ///
 /// \code
 ///   static constexpr std::string_view service_name = "inventory"; // absent: the name of the type
 /// \endcode
 ///
-/// The name of the type includes its namespaces. If either is renamed, the machine has to declare
-/// the old name.
+/// The name of the type includes its namespaces. If either is renamed, the state machine has to
+/// declare the old name.
 
 #include <understudy/core/seam.hpp>
 
@@ -39,7 +39,7 @@ inline constexpr std::size_t declared_name_bytes = [] {
     return std::size_t{0};
 }();
 
-/// Returns the name of a type as it stands in its source. All compilers that share the Itanium ABI
+/// Returns the name of a type as written in its source. All compilers that share the Itanium ABI
 /// return the same text. A name that is too long ends in its digest.
 [[nodiscard]] UNDERSTUDY_SEAM std::string readable_name(const std::type_info& type);
 

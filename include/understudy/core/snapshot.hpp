@@ -3,6 +3,8 @@
 
 /// \file
 /// A node's applied state at one index, in place of the log up to there (§7).
+///
+/// Ids such as N1: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
@@ -14,7 +16,7 @@
 
 namespace understudy {
 
-/// Tells one snapshot from another, also across nodes: transfers resume only within the same key.
+/// Identifies a snapshot, also across nodes. A transfer resumes only with the same key.
 struct snapshot_key {
   log_position at = {};
   std::uint64_t digest = 0;
@@ -24,8 +26,8 @@ struct snapshot_key {
   template <class Archive> void serialize(Archive& archive) { archive(at, digest); }
 };
 
-/// All of the state at `at`: the machine and the session table in `image`, and the configuration
-/// that was in force at exactly that index (N1). Never covers an uncommitted entry (M9).
+/// The whole state at `at`. `image` has the state machine and the session table. `members` is the
+/// configuration in force at exactly that index (N1). Never covers an uncommitted entry (M9).
 struct snapshot {
   log_position at = {};
   log_time stamp = {};
@@ -37,7 +39,7 @@ struct snapshot {
   [[nodiscard]] bool intact() const { return digest_of(image.view()) == digest; }
 };
 
-/// A piece of a snapshot on its way.
+/// A piece of a snapshot in transit.
 struct snapshot_chunk {
   snapshot_key key = {};
   log_time stamp = {};
@@ -49,7 +51,7 @@ struct snapshot_chunk {
   [[nodiscard]] bool last() const { return offset + data.size() == size; }
 };
 
-/// The piece of `whole` that starts at `offset`; shares its bytes.
+/// Returns the piece of `whole` that starts at `offset`, without copying its bytes.
 [[nodiscard]] inline snapshot_chunk chunk_of(const snapshot& whole, std::uint64_t offset,
                                              std::size_t bytes_max) {
   return {.key = whole.key(),

@@ -95,7 +95,7 @@ struct start_list {
     forgotten += old;
   }
 
-  /// The number of all starts.
+  /// Returns the number of all starts, listed or not.
   [[nodiscard]] std::uint64_t count() const { return forgotten + listed.size(); }
 
   /// Returns start `place`, counted from 0; null if it is not listed.

@@ -96,7 +96,7 @@ inline void unify_lines(std::string& text) {
   text.resize(to);
 }
 
-/// Returns what is wrong with a byte, and how to correct the file.
+/// Returns an error text for an invalid byte, with advice on how to correct the file.
 [[nodiscard]] inline std::string complaint_about_byte(char byte, bool was_utf16) {
   if (byte == '\0')
     return "a NUL byte, which text does not contain; if this is a text file, save it as UTF-8";

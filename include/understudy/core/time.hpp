@@ -2,12 +2,15 @@
 #pragma once
 
 /// \file
-/// Three times that must not be confused.
+/// Defines local time, durations and replicated time.
 ///
-/// An `instant` is what the driver hands to a component with every message: the monotonic clock of
-/// this process, or the simulator's. It means nothing on another node. A `log_time` is replicated:
-/// the leader stamps it on an entry, so every node reads the same one, and it alone may decide what
-/// a replicated table does (session expiry, for one: C9). No component reads a wall clock.
+/// The driver passes an `instant` to a component with every message. It comes from the monotonic
+/// clock of this process or of the simulator, and has no meaning on another node.
+///
+/// The leader stamps a `log_time` on each entry, so every node reads the same value. Only this time
+/// may affect replicated state, such as session expiry (C9). No component reads a wall clock.
+///
+/// Ids such as C9: tests/scenarios/README.md.
 
 #include <chrono>
 #include <compare>
@@ -21,9 +24,9 @@ using instant = std::chrono::steady_clock::time_point;
 /// A length of time.
 using interval = std::chrono::nanoseconds;
 
-/// Time as the log tells it: how long leaders have led since the cluster was founded.
+/// Replicated time: the total time for which the cluster has had a leader since its founding.
 ///
-/// It never jumps and never goes back; it stands still while there is no leader.
+/// It never jumps and never goes back. It pauses while there is no leader.
 struct log_time {
   interval since_founding{0};
 
