@@ -4,11 +4,11 @@
 /// \file
 /// Decides whether a node may lead a group in which no other node votes.
 ///
-/// Such a node needs no other node's vote, so Raft does not keep it from leading while its service
-/// runs elsewhere: its data may be an old copy, or two nodes may have founded a cluster each. A
-/// node that resumes as the only voter therefore asks its seeds and all members that its log names.
-/// It leads when all of them have answered, or after two seconds: here silence is consent. The only
-/// member of a cluster stops leading when it meets another cluster of its service.
+/// The only voter needs no other vote, so Raft lets it lead even while its service runs elsewhere.
+/// Its data may be an old copy, or two nodes may each have founded a cluster. A node that resumes
+/// as the only voter therefore asks its seeds and all members that its log names. It leads when all
+/// of them have replied, or after two seconds. The only member of a cluster stops leading when it
+/// meets another cluster of its service.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
@@ -26,14 +26,14 @@
 
 namespace understudy {
 
-/// The only voter's side of it; does nothing at any other node.
+/// Allows or forbids the only voter to lead. Has no effect on other nodes.
 class lone_voter {
 public:
   explicit lone_voter(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)}, seeds_{options_->contacts},
         asks_{options_->returning.has_value()} {}
 
-  /// Asks the other nodes when that is due, and says when this node may lead.
+  /// Asks the other nodes when that is due, and notifies the core when this node may lead.
   void pump(const core_view& view, instant now, outbox& out) {
     if (!asks_ || stopped_by_ || !view.newest.content)
       return;
@@ -56,8 +56,8 @@ public:
   void met(const seed_met& m) { seeds_.met(m); }
   void learn(const seed_places& m) { seeds_.learn(m); }
 
-  /// A node has answered. This one waits as long as another leader of its cluster answers, or a
-  /// member whose roster is newer: then its own log is an old copy.
+  /// Takes a node's reply. This node keeps waiting while another leader of its cluster or a member
+  /// with a newer roster replies. In both cases its own log is an old copy.
   void heard(member_id from, const census_reply& reply, const core_view& view, instant now,
              outbox& out) {
     const auto own = view.newest.content ? view.newest.content->cluster : cluster_id{};
@@ -73,8 +73,8 @@ public:
     }
   }
 
-  /// Another cluster of this service is there. The only member of a cluster takes no writes from
-  /// then on: an operator has to decide which data to keep.
+  /// Handles contact with another cluster of this service. The only member of a cluster then
+  /// refuses writes, because an operator has to decide which data to keep.
   void met(const cluster_met& other, const core_view& view, outbox& out) {
     const auto& own = view.newest.content;
     if (!own || own->members.size() != 1)
@@ -88,7 +88,7 @@ public:
                         .detail = obstacle().detail});
   }
 
-  /// Why this node takes no writes; `none` if it does.
+  /// Returns the reason why this node refuses writes, or `none`.
   [[nodiscard]] failure obstacle() const {
     if (!stopped_by_)
       return {};
@@ -101,7 +101,7 @@ public:
               "to keep, restart it"};
   }
 
-  /// Time after which silence counts as consent.
+  /// Time after which the node leads without the missing replies.
   static constexpr interval patience = std::chrono::seconds{2};
 
 private:
@@ -121,8 +121,8 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   seeds seeds_;
-  std::set<member_id> answered_ = {}; ///< and know of nobody else who leads
-  bool asks_;                         ///< has not said yet that this node may lead
+  std::set<member_id> answered_ = {}; ///< nodes that replied, and neither lead nor are ahead
+  bool asks_;                         ///< has not yet allowed this node to lead
   instant until_ = {};
   instant next_ = {};
   cluster_id stopped_by_ = {};

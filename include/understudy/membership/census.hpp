@@ -25,8 +25,8 @@ struct census_facts {
 
 namespace detail {
 
-/// Returns any cluster that this node has heard of. A founder must know it, even if this node is
-/// not in it yet.
+/// Returns any cluster that this node knows. A founder must learn of it, even if this node is not a
+/// member yet.
 [[nodiscard]] inline cluster_id known_cluster(const census_facts& facts) {
   for (const auto& known : {facts.view.committed.content, facts.view.newest.content})
     if (known)
@@ -38,8 +38,8 @@ namespace detail {
 
 /// Returns the reply to another node.
 ///
-/// A cluster whose first entry is not committed may yet be forgotten: its founder starts again and
-/// founds another one. Only founders receive it, with `founding` set, and wait.
+/// A cluster whose first entry is not committed may still vanish, if its founder restarts and
+/// founds another cluster. Only founders receive its id, with `founding` set, and they wait.
 [[nodiscard]] inline census_reply reply_to_census(const census_facts& facts, bool for_founder) {
   const bool uncommitted = !facts.view.committed.content;
   const bool may_vanish

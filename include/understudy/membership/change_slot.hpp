@@ -8,8 +8,8 @@
 
 namespace understudy {
 
-/// Room for one change that the core was asked for. The next is asked for when the view shows the
-/// last one; one that the core refused is tried again later, not in a loop.
+/// Tracks one change that was sent to the core. The next change waits until the view shows it.
+/// After a refusal the slot stays blocked for a while, to avoid a busy loop.
 class change_slot {
 public:
   [[nodiscard]] bool is_free(const core_view& view, instant now, outbox& out) const {
@@ -18,14 +18,14 @@ public:
     return now >= hold_until_ && !is_open(view);
   }
 
-  /// Asked for, and not answered by the core yet, or not shown by the view.
+  /// Returns true while the core has not replied to the change, or the view does not show it.
   [[nodiscard]] bool is_open(const core_view& view) const {
     return asked_ || view.newest.index < expected_;
   }
 
   [[nodiscard]] ticket begin(ticket_line& tickets) { return asked_ = tickets.next(); }
 
-  /// The core said what became of a change; whether it was this one.
+  /// Takes the core's result of a change. Returns true if it is the change of this slot.
   [[nodiscard]] bool taken(const change_taken& what, instant hold_until) {
     if (!asked_ || what.id != asked_)
       return false;
@@ -39,8 +39,8 @@ public:
 
 private:
   ticket asked_ = {};
-  log_index expected_ = {}; ///< the last one stands in the log from here on
-  instant hold_until_ = {}; ///< the core refused: not before then
+  log_index expected_ = {}; ///< log index of the last change
+  instant hold_until_ = {}; ///< earliest retry after a refusal
 };
 
 } // namespace understudy

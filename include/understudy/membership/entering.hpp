@@ -11,6 +11,8 @@
 ///
 /// A member without contact to a leader asks in the same way, because the members that it knows may
 /// have been replaced. It receives the current roster, or learns that it was evicted.
+///
+/// Ids such as S8: docs/rows.md. Ids such as B12: tests/scenarios/README.md.
 
 #include <understudy/core/backoff.hpp>
 #include <understudy/core/errors.hpp>
@@ -68,7 +70,7 @@ public:
 
   void met(const seed_met& m) { seeds_.met(m); }
 
-  /// A node has replied. When no seed is a member any more, the cluster is lost: its members have
+  /// Records a node's reply. If no seed is a member any more, the cluster is lost. Its members have
   /// restarted without their data before they admitted this node.
   void saw(member_id from, const census_reply& reply) {
     if (accepted_ || !cluster_ || is_from_member(reply))

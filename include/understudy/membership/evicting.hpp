@@ -13,6 +13,8 @@
 /// successor must have been ready for `evict_after_ms`. If one fault stops all voters, no successor
 /// is ready and all of them stay. The leader's view may be old, so the core checks again that the
 /// successor is ready.
+///
+/// Ids such as S3: docs/rows.md. Ids such as M18: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>

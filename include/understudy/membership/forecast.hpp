@@ -9,10 +9,10 @@
 
 namespace understudy {
 
-/// What is supposed to happen to a member.
+/// The event that a forecast assumes for a member.
 enum class fate : std::uint8_t {
-  dies = 0,   ///< its process ends, and is seen to have ended
-  leaves = 1, ///< it is marked, and helps until it is replaced
+  dies = 0,   ///< its process ends, and the leader detects that
+  leaves = 1, ///< it is marked, and takes part until it is replaced
 };
 
 struct supposed {
@@ -20,12 +20,12 @@ struct supposed {
   enum fate fate = fate::dies;
 };
 
-/// How it would go on, if nothing else happened and whoever is ready stayed so.
+/// The predicted voters, if nothing else happens and ready members stay ready.
 struct forecast {
-  std::vector<plan_result> steps = {}; ///< what plan() would say, one after the other, to the end
-  std::vector<member_id> voters = {};  ///< in the end
-  bool majority = false;               ///< a majority of them answers
-  bool complete = false;               ///< nobody in line could sit on a seat that is open
+  std::vector<plan_result> steps = {}; ///< the successive results of plan()
+  std::vector<member_id> voters = {};  ///< after the last step
+  bool majority = false;               ///< a majority of `voters` replies
+  bool complete = false;               ///< all seats are taken, and a member is in line
 };
 
 } // namespace understudy

@@ -9,10 +9,12 @@
 /// all nodes for their vote in a new term. Then it makes the first configuration, with all of them
 /// as members, and each node stores it. No leader is elected before all have stored it.
 ///
-/// Reports contain only durable state, so a node can repeat, lose or delay them. If a node loses
+/// Reports contain only durable state, so they may be repeated, lost or delayed. If a node loses
 /// its data meanwhile, the founder makes another configuration in a newer term. If too many nodes
-/// lose their data, they may have taken a write to the grave. Then the others wait for an operator.
+/// lose their data, a committed write may be lost. Then the remaining nodes wait for an operator.
 /// docs/model/founding_together.pml checks these rules.
+///
+/// Ids such as B1: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
@@ -98,7 +100,7 @@ public:
   /// Returns true while the node waits for the first leader of its cluster.
   [[nodiscard]] bool active() const { return active_; }
 
-  /// Returns what the node waits for, for status.
+  /// Returns the reason why the node waits, for status.
   [[nodiscard]] const failure& obstacle() const { return obstacle_; }
 
 private:
@@ -108,10 +110,10 @@ private:
   };
 
   static constexpr interval report_every = std::chrono::milliseconds{200};
-  static constexpr interval lasts = std::chrono::seconds{2}; ///< a report without a newer one
+  static constexpr interval lasts = std::chrono::seconds{2}; ///< lifetime of a report
   static constexpr std::size_t others_max = 4 * contacts_limit;
 
-  // -- who is here --------------------------------------------------------------------------------
+  // -- nodes in contact ---------------------------------------------------------------------------
 
   /// Returns why the nodes cannot found a cluster; no error if exactly the expected nodes are here.
   /// A node that has stored a configuration need not ask again whether a seed knows a cluster.
@@ -168,8 +170,8 @@ private:
     return std::ranges::all_of(others_, [&](const auto& one) { return check(one.second.last); });
   }
 
-  /// Emits an event with the reason for the wait, each time it has lasted long. A node without a
-  /// place does so as it enters.
+  /// Emits an event with the reason for the wait, each time it has lasted long. For a node without
+  /// a place, `entering` emits the event.
   void complain(bool has_place, instant now, outbox& out) {
     if (!has_place || complain_at_ == instant{})
       complain_at_ = now + options_->entering_patience;
@@ -208,7 +210,7 @@ private:
 
   // -- as the founder -----------------------------------------------------------------------------
 
-  /// All expected nodes are here.
+  /// Takes the next step, once all expected nodes are in contact.
   void proceed(const core_view& view, member_id rival, random_source& random, outbox& out) {
     const auto own = own_vote(view);
     const auto& stored = view.newest.content;
@@ -247,7 +249,7 @@ private:
     out.tell(found_together{.vote = {claim_, options_->self.id}});
   }
 
-  /// Makes the first configuration, once all nodes have voted for this one.
+  /// Makes the first configuration, once all nodes have voted for this node.
   void make(const core_view& view, member_id rival, random_source& random, outbox& out) {
     founding_report self{.self = options_->self, .stored = view.last.term, .first = view.newest};
     std::vector<const founding_report*> all{&self};

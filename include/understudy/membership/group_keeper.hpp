@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The leader's care for the group: who is marked, dropped, reinstated and seated.
+/// Marks, drops, reinstates, relocates and seats members on the leader.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
@@ -24,31 +24,30 @@
 
 namespace understudy {
 
-/// Makes one change of the roster or the voters at a time. Does nothing where the node does not
-/// lead.
+/// Makes one change of the roster or the voters at a time; active only on the leader.
 class group_keeper {
 public:
   explicit group_keeper(const std::shared_ptr<const monitor_options>& options)
       : giver_{options}, evictor_{options}, dropper_{options}, reinstater_{options},
         relocator_{options}, hand_back_{options} {}
 
-  /// A member asked for a seat.
+  /// Records a member's request for a seat.
   void asked_for_seat(member_id from, const core_view& view) { giver_.asked(from, view); }
 
-  /// A marked voter asked for its rank.
+  /// Records a marked voter's request for its rank.
   void asked_for_rank(member_id from, const core_view& view) { reinstater_.asked(from, view); }
 
-  /// A member was reached at an address that the roster does not have.
+  /// Records that a member was reached at an address that the roster does not have.
   void reached(const peer_reached& m, const core_view& view) { relocator_.reached(m, view); }
 
-  /// The core said what became of a change; whether it was one of these.
+  /// Takes the core's result of a change. Returns true if this component asked for the change.
   bool taken(const change_taken& what, instant now) {
     return giver_.taken(what, now) || evictor_.taken(what, now) || dropper_.taken(what, now)
            || reinstater_.taken(what, now) || relocator_.taken(what, now);
   }
 
-  /// `leaves`: this node is on its way out. `hands_over`: it is passing leadership on, and leaves
-  /// the voters to the next leader.
+  /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
+  /// transfers leadership, so that the next leader changes the voters.
   void pump(scene s, bool leaves, bool hands_over) {
     evictor_.pump(s);
     dropper_.pump(s);
@@ -60,7 +59,7 @@ public:
     hand_back_.pump(s, giver_.last());
   }
 
-  /// The newest plan; none unless this node leads.
+  /// Returns the newest plan; none unless this node leads.
   [[nodiscard]] const std::optional<plan_result>& plan() const { return giver_.last(); }
 
   /// Predicts the voters. Only a leader can do so.
@@ -69,7 +68,7 @@ public:
     return plan_if(giver_.supposed_input(view, signs, now), what);
   }
 
-  /// Whether the group can do without `who`; `removed` for a member that is not there.
+  /// Returns true if the group can do without `who`. Fails with `removed` if it is not a member.
   [[nodiscard]] expected<bool> safe_to_stop(member_id who, const core_view& view,
                                             const signs_of_life& signs, instant now) const {
     if (!find(*view.newest.content, who))

@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// To whom leadership goes, and when a leader that should not lead gives it back (S5).
+/// Chooses the next leader, and hands leadership back if this node should not lead (S5).
+///
+/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/claimants.hpp>
@@ -19,8 +21,8 @@
 
 namespace understudy {
 
-/// The voter in line that answers and has most of the log, of those that are caught up if any is;
-/// none if there is no such voter. One whose machine has stopped is none.
+/// Returns the voter in line with the longest log, preferring voters that are caught up. It must be
+/// in contact and have a running state machine. Returns none if no voter qualifies.
 [[nodiscard]] inline member_id best_successor(const core_view& view, member_id self) {
   const auto worth = [](const peer_progress& p) { return std::pair{p.caught_up, p.match}; };
   const peer_progress* best = nullptr;
@@ -33,14 +35,14 @@ namespace understudy {
   return best ? best->id : member_id{};
 }
 
-/// Gives leadership back: a listener that won an election does once all voters are well and there
-/// is no seat for it, an evicted node as soon as it can.
+/// Hands leadership back. An evicted leader does so as soon as it can. A listener that won an
+/// election does so once all voters are in contact and there is no seat for it.
 class hand_back {
 public:
   explicit hand_back(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// `planned` is what plan() came to.
+  /// `planned` is the newest result of plan().
   void pump(scene s, const std::optional<plan_result>& planned) {
     if (!s.is_firm()) {
       told_ = {};
@@ -62,7 +64,7 @@ public:
   }
 
 private:
-  /// Why to hand back now; empty: no reason.
+  /// Returns the reason to hand back now, or an empty text.
   [[nodiscard]] static std::string reason(const scene& s,
                                           const std::optional<plan_result>& planned) {
     const auto& now = *s.view.newest.content;
@@ -71,10 +73,10 @@ private:
     if (has_vote(now, s.self) || !planned || !is_at_rest(planned->reason))
       return {};
     if (detail::is_among(claimants(now), s.self))
-      return {}; // its seat may still come
+      return {}; // this node may still get a seat
     for (auto id : detail::sitting(now))
       if (!detail::is_in_contact(s.view, id))
-        return {}; // it may become free
+        return {}; // this voter's seat may become free
     return "this node does not vote, and every voter answers";
   }
 

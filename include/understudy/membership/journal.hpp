@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node decided about seats, and why: the first thing to read after a night in which the
-/// voters changed.
+/// Records a node's decisions about seats, so that operators can see why the voters changed.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/journal_line.hpp>
@@ -15,7 +14,7 @@
 
 namespace understudy {
 
-/// The newest decisions, oldest first. Each is told as an event too, when it is made.
+/// The newest decisions, oldest first. Each new decision is also emitted as an event.
 class journal {
 public:
   static constexpr std::size_t lines_max = 256;

@@ -43,10 +43,10 @@ inline std::ostream& operator<<(std::ostream& out, decision d) {
 struct journal_line {
   instant when = {};
   term_number term = {};
-  log_index base = {}; ///< the newest configuration that it was made on
+  log_index base = {}; ///< index of the newest configuration at that time
   decision what = decision::plan;
   member_id who = {};       ///< the member it is about; none: the voters as a whole
-  std::string text = {};    ///< the reason, with what went into it
+  std::string text = {};    ///< the reason and its inputs
   std::string summary = {}; ///< of a plan, as a plain sentence
 };
 

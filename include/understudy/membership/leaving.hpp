@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// Takes a node out of service, step by step and within a limit: for good, or only until it starts
-/// again (docs/membership.md).
+/// Takes a node out of service, permanently or until it restarts. The steps have a common time
+/// limit (docs/membership.md).
 ///
-/// At no step do the remaining members lack anything that they need. A node that leaves gives up
-/// its seat and its place in the roster. A node that only stops hands over leadership, answers its
-/// open calls and keeps both.
+/// The remaining members can continue at every step. A node that leaves gives up its seat and its
+/// place in the roster. A node that only stops keeps both, but hands over leadership and answers
+/// its open calls.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/handing_over.hpp>
@@ -26,27 +26,27 @@
 
 namespace understudy {
 
-/// Whether nobody could take over from `self`: no other votes, or stands in line.
+/// Returns true if no member other than `self` votes or is in line.
 [[nodiscard]] inline bool is_last_member(const configuration& in, member_id self) {
   return std::ranges::none_of(in.members, [&](const member& m) {
     return m.id != self && (in_line(m) || has_vote(in, m.id));
   });
 }
 
-/// Whether others are on their way out as well. They need whoever is last, to answer what they have
-/// open and to take them from the roster.
+/// Returns true if other members are leaving too. They need the last member to answer their open
+/// calls and to remove them from the roster.
 [[nodiscard]] inline bool is_needed_by_leavers(const configuration& in, member_id self) {
   return std::ranges::any_of(
       in.members, [&](const member& m) { return m.id != self && m.status == standing::leaving; });
 }
 
-/// The leaving node's side.
+/// Runs the steps of a leave on the leaving node.
 class leaver {
 public:
   explicit leaver(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
 
-  /// Begins to leave, or with `keep_seat` only to stop. A second call joins the first, and one that
-  /// comes after the end gets the result.
+  /// Begins to leave, or with `keep_seat` only to stop. A second call joins the first. A call after
+  /// the end gets the result.
   void start(interval limit, bool keep_seat, scene s) {
     if (step_ == leave_step::ended)
       return s.out.tell(end_);
@@ -58,20 +58,20 @@ public:
     show(keep_seat ? leave_step::hand_over : leave_step::announce, s);
   }
 
-  /// All calls of this node are answered.
+  /// Records that all calls of this node are answered.
   void drained() { drained_ = true; }
 
-  /// The connection to `who` has ended.
+  /// Records that the connection to `who` has ended.
   void lost(member_id who, const core_view& view, instant now) {
     if (who == view.leader)
       leader_lost_ = now;
   }
 
-  /// Takes all steps that can be taken now. `outside`: this node is not in the roster.
-  /// `marked_before`: its mark is from an earlier process.
+  /// Takes all steps that are possible now. `outside` is true if this node is not in the roster.
+  /// `marked_before` is true if its mark is from an earlier process.
   void pump(scene s, order_desk& desk, bool outside, bool marked_before = false) {
     if (step_ == leave_step::none && !marked_before && is_marked(s))
-      start({}, false, s); // an operator ordered it at another node
+      start({}, false, s); // an operator requested it at another node
     if (has_leader(s.view))
       leader_known_ = s.now;
     while (is_under_way() && (keeps_seat_ ? retreat(s, desk) : advance(s, desk, outside)))
@@ -85,8 +85,8 @@ public:
     s.out.wake(until_);
   }
 
-  /// Whether leadership is being handed over: the change of the voters is better left to whoever
-  /// leads then. Not for ever: it is the way out if nobody can be brought to lead.
+  /// Returns true while this node transfers leadership, so that the next leader changes the voters.
+  /// After `tries_max` attempts it returns false, and this node changes them itself.
   [[nodiscard]] bool is_handing_over() const { return tries_ > 0 && tries_ <= tries_max; }
 
   [[nodiscard]] leave_step step() const { return step_; }
@@ -95,14 +95,14 @@ public:
 
 private:
   static constexpr int tries_max = 5;
-  /// Time without a leader after which a durable node stops waiting for one: the other members have
-  /// probably stopped as well, and its place and its data are there when they return.
+  /// Time without a leader after which a durable node stops waiting. The other members have
+  /// probably stopped too. The node keeps its place and its data for their return.
   static constexpr interval stranded_after = std::chrono::seconds{1};
-  /// The same for a node that only stops, which has to end within 2 s.
+  /// Replaces `stranded_after` for a node that only stops, which has to end within 2 s.
   static constexpr interval stops_after = std::chrono::milliseconds{500};
 
-  /// After the loss of the connection, other nodes may still name the leader for more than a
-  /// second. It counts again only when it has given a sign that is certainly later.
+  /// Returns true if a leader is known. Other nodes may still report a disconnected leader for more
+  /// than a second. So it counts again only after contact that is certainly later than the loss.
   [[nodiscard]] bool has_leader(const core_view& view) const {
     return view.leader
            && (leader_lost_ == instant{}
@@ -161,7 +161,7 @@ private:
     s.out.tell(end_);
   }
 
-  /// Takes the open step of a node that only stops. Returns whether another one follows.
+  /// Takes the open step of a node that only stops. Returns true if another step follows.
   bool retreat(scene& s, order_desk& desk) {
     if (step_ == leave_step::hand_over) {
       if (s.view.leads && tries_ <= tries_max && hand_over(s))
@@ -176,10 +176,10 @@ private:
     return false;
   }
 
-  /// Takes the open step, if that can be done now. Whether there is another one to look at.
+  /// Takes the open step of a leave, if possible now. Returns true if another step follows.
   bool advance(scene& s, order_desk& desk, bool outside) {
     const auto* own = own_entry(s);
-    if (step_ <= leave_step::hand_over && outside) { // nothing to give away
+    if (step_ <= leave_step::hand_over && outside) { // nothing to hand over
       enter(leave_step::drain, s, desk);
       return true;
     }
@@ -217,8 +217,8 @@ private:
     }
   }
 
-  /// Asks the leader for the mark, which the roster then shows. The leader refuses if all members
-  /// leave: then this one only stops. Returns whether it does.
+  /// Asks the leader for the `leaving` mark. The leader refuses if all members leave, and this node
+  /// then only stops. Returns true in that case.
   bool ask_for_mark(scene& s, order_desk& desk) {
     const auto outcome = order_.pump(mark_member{s.self}, until_, options_->seat_retry, desk, s);
     if (!outcome || *outcome || outcome->error().code != errc::invalid_option)
@@ -228,15 +228,15 @@ private:
     return true;
   }
 
-  /// Gives an order again and again; whether it was carried out just now. A node that the roster
-  /// does not show any more has nothing left to be marked or dropped.
+  /// Repeats an admin request. Returns true if it has just succeeded. `removed` counts as success,
+  /// because a node outside the roster needs no mark or drop.
   bool ordered(order what, scene& s, order_desk& desk) {
     const auto outcome = order_.pump(std::move(what), until_, options_->seat_retry, desk, s);
     return outcome && (*outcome || outcome->error().code == errc::removed);
   }
 
-  /// Whether others have leadership and vote. Until then, a leader hands over if there is somebody
-  /// to lead; one that votes alone is replaced first, and its core hands over then.
+  /// Returns true once this node neither leads nor votes. Until then, a leader hands over if it has
+  /// a successor. The only voter is replaced first, and its core then hands over.
   bool is_relieved(scene& s) {
     if (s.view.leads) {
       hand_over(s);
@@ -248,7 +248,7 @@ private:
            && !has_vote(*newest.content, s.self);
   }
 
-  /// Passes leadership on. Returns whether there is a member to pass it to.
+  /// Transfers leadership. Returns true if there is a successor.
   bool hand_over(scene& s) {
     const auto to = best_successor(s.view, s.self);
     if (!to) {
@@ -283,12 +283,12 @@ private:
   leave_step step_ = leave_step::none;
   instant until_ = {};
   own_order order_ = {};      ///< for the open step
-  instant retry_at_ = {};     ///< leadership is handed over
-  int tries_ = 0;             ///< to do so
-  instant leader_known_ = {}; ///< when there was a leader last
+  instant retry_at_ = {};     ///< time of the next attempt to transfer leadership
+  int tries_ = 0;             ///< attempts to transfer leadership
+  instant leader_known_ = {}; ///< last time at which a leader was known
   instant leader_lost_ = {};
-  bool keeps_seat_ = false; ///< it only stops
-  bool is_refused_ = false; ///< since all others leave as well
+  bool keeps_seat_ = false; ///< the node only stops
+  bool is_refused_ = false; ///< the leader refused the mark, because all members leave
   bool drained_ = false;
   leave_ended end_ = {};
 };

@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// The membership monitor (S12): how a node founds or enters a cluster, takes others in, sees to it
-/// that the right members vote, and leaves.
+/// The membership monitor (S12) founds or enters a cluster, admits nodes, assigns seats and leaves.
 ///
 /// The monitor acts on the configurations that the raft core shows it, and sends its changes to the
 /// core, which appends or refuses them. Each task is a class of its own.
+///
+/// Ids such as S12: docs/rows.md. Ids such as B5: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
@@ -43,7 +44,7 @@
 
 namespace understudy {
 
-/// The component.
+/// The component that runs all membership tasks of a node.
 class monitor {
 public:
   using peer_messages
@@ -52,7 +53,7 @@ public:
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
 
-  /// `options` must be valid; the cluster id of a founder, and all jitter, come from `random`.
+  /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
         founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
@@ -98,7 +99,7 @@ public:
     if (what.founding || (undecided() && !is_from_member(what))) // the cluster may be lost
       return founding_.heard(from, what, now);
     if (undecided())
-      state_ = membership::entering; // and asks for a cluster that is certain
+      state_ = membership::entering; // a member replied, so the cluster exists
     else if (may_ask_seeds())
       give_up(entering_.heard(from, what), out);
   }
@@ -210,7 +211,7 @@ public:
   void on(calls_drained&, instant, outbox&) { leaver_.drained(); }
   void wake(instant, outbox&) {}
 
-  /// All that depends on the time happens here, once for everything that arrived together.
+  /// Runs all time-dependent work, once for each batch of messages.
   void settle(instant now, outbox& out) {
     settled_ = now;
     signs_.refresh(view_, now);
@@ -255,18 +256,18 @@ public:
     return result;
   }
 
-  /// The newest decisions about seats that were made here, with their reasons.
+  /// Returns this node's newest decisions about seats, with their reasons.
   [[nodiscard]] const class journal& journal() const { return journal_; }
 
-  /// What would become of the voters, as things stand; `not_leader` elsewhere than at the leader.
+  /// Predicts the voters after `what`. Fails with `not_leader` unless this node leads.
   [[nodiscard]] expected<forecast> what_if(const std::vector<supposed>& what) const {
     if (!leads())
       return fail(errc::not_leader, {}, view_.leader);
     return group_.what_if(what, view_, signs_, settled_);
   }
 
-  /// Whether `who` can leave and the rest be no worse off than it must be; `not_leader` elsewhere
-  /// than at the leader, `removed` for a member that is not there.
+  /// Returns true if a majority replies and all seats are taken after `who` has left. Fails with
+  /// `not_leader` unless this node leads, and with `removed` if `who` is not a member.
   [[nodiscard]] expected<bool> safe_to_stop(member_id who) const {
     if (!leads())
       return fail(errc::not_leader, {}, view_.leader);
@@ -274,19 +275,18 @@ public:
   }
 
 private:
-  /// Told to found, and has neither done so nor given up.
+  /// Returns true if the node was started with `found` set, and has neither founded nor given up.
   [[nodiscard]] bool undecided() const { return state_ == membership::founding && !founded_; }
 
-  /// As a newcomer, or as a member that may have lost sight of its cluster.
+  /// Returns true for a newcomer, and for a member, which may lose contact with its cluster.
   [[nodiscard]] bool may_ask_seeds() const {
     return !leaver_.has_begun() && (state_ == membership::entering || state_ == membership::member);
   }
 
-  /// Whether the committed roster, as far as this node has it, shows this node. Configurations from
-  /// before its own entry are history, and nothing is done on account of them (B5).
+  /// Returns true if this node's copy of the committed roster lists it. The node never acts on
+  /// configurations from before its own entry (B5).
   ///
-  /// A node that was sent away may still have a vote, and even lead: it does what it must until the
-  /// roster is without it.
+  /// An evicted node may still vote and even lead. It counts as a member until the roster drops it.
   [[nodiscard]] bool is_member() const {
     return (state_ != membership::failed || sent_away_) && is_listed();
   }
@@ -295,14 +295,14 @@ private:
     return view_.committed.content && find(*view_.committed.content, options_->self.id);
   }
 
-  /// Not in the roster, and not on the way into it.
+  /// Returns true if this node is neither in the roster nor about to appear in it.
   [[nodiscard]] bool is_outside() const {
     const bool expected = founded_ || entering_.accepted();
     return !is_listed() && (has_been_listed() || !expected);
   }
 
-  /// Whether this node's own log has come to where the committed roster shows it, or beyond: a
-  /// slow newcomer may have been evicted in the meantime.
+  /// Returns true if this node's log has reached or passed a committed roster that lists it. A slow
+  /// newcomer may have been evicted in the meantime.
   [[nodiscard]] bool has_been_listed() const {
     return shown_
            || (entering_.accepted() && view_.committed.content
@@ -311,7 +311,8 @@ private:
 
   [[nodiscard]] bool leads() const { return view_.leads && is_member(); }
 
-  /// Whom to tell that this node is alive; before the own log shows anything, whoever took it in.
+  /// Returns the receiver of `presence`. Until this node knows a leader or its log lists it, that
+  /// is the leader that admitted it.
   [[nodiscard]] member_id leader() const {
     return view_.leader || is_listed() ? view_.leader : entering_.leader();
   }
@@ -320,7 +321,7 @@ private:
     return {options_->self.id, view_, signs_, now, tickets_, journal_, out};
   }
 
-  /// The committed roster may show that this node has lost its place without having asked for it.
+  /// Checks the committed roster for a removal that this node did not request.
   void look_for_own_place(instant now, outbox& out) {
     if (has_been_listed() && !leaver_.has_begun())
       if (const auto why = mark_.loss(*view_.committed.content))
@@ -337,7 +338,7 @@ private:
                           .detail = why.detail});
     }
     if (view_.leads || state_ == membership::failed)
-      return; // as the leader, it has to find itself a successor first
+      return; // a leader has to transfer leadership first
     state_ = membership::failed;
     failure_ = why;
     desk_.abandon(why, scene_at(now, out));
@@ -354,11 +355,11 @@ private:
                         .detail = why->detail});
   }
 
-  /// The committed roster shows this node for the first time.
+  /// Handles the first committed roster that lists this node.
   void arrive(outbox& out) {
     const auto& known = *view_.committed.content;
     const auto* self = find(known, options_->self.id);
-    if (state_ == membership::entering && !entering_.accepted()) // the answer was lost
+    if (state_ == membership::entering && !entering_.accepted()) // the reply was lost
       out.tell(entered_cluster{
           .cluster = known.cluster, .entered = self->entered, .roster = view_.committed});
     entering_.arrived(*self, known.cluster);
@@ -392,9 +393,9 @@ private:
   core_view view_ = {};
   membership state_ = membership::entering;
   failure failure_ = {};
-  cluster_id founded_ = {}; ///< the cluster that this node made
+  cluster_id founded_ = {}; ///< the cluster that this node founded
   bool shown_ = false;      ///< the committed roster has shown this node
-  bool sent_away_ = false;  ///< and then that it was evicted, or it no more
+  bool sent_away_ = false;  ///< this node has learned that it was evicted or removed
 };
 
 } // namespace understudy

@@ -14,34 +14,49 @@
 
 namespace understudy {
 
-/// What one node's membership monitor is told at its start.
+/// The options of a node's membership monitor.
+///
+/// Ids such as S8: docs/rows.md. Ids such as B1: tests/scenarios/README.md.
 struct monitor_options {
   member self = {};   ///< this incarnation, as the roster is to show it
   bool found = false; ///< makes a new cluster, unless a seed knows one (S8, B1)
-  /// Makes a new cluster together with other nodes, once exactly so many nodes with the same number
-  /// are there and know none; at most `contacts_limit`. 0: it waits for a cluster.
+  /// Number of nodes that found a cluster together, at most `contacts_limit`. Exactly that many
+  /// nodes with the same number must be in contact and know no cluster. 0: wait for a cluster.
   std::uint32_t expect = 0;
-  /// The node's log came back with it, and shows it so; `self` has the same id and start.
+  /// The node's record in its recovered log, if it resumes. `self` must have the same id and start.
   std::optional<own_record> returning = {};
   cluster_id cluster = {};              ///< the only cluster to enter; none: the one the seeds know
-  settings rules = {};                  ///< for a founder; others compare them with the cluster's
-  std::vector<member_id> contacts = {}; ///< the seeds, or the driver's names for links to them
+  settings rules = {};                  ///< used by a founder; other nodes report differences
+  std::vector<member_id> contacts = {}; ///< the seeds, or the driver's ids for connections to them
 
-  interval retry = std::chrono::milliseconds{50}; ///< to the next question; doubles each time; > 0
-  interval retry_max = std::chrono::seconds{1};   ///< and up to this; at least `retry`
-  interval founding_patience = std::chrono::seconds{1}; ///< for seeds that do not answer; > 0
-  interval entering_patience = std::chrono::seconds{5}; ///< then an event says what is wrong; > 0
-  interval seat_retry = std::chrono::milliseconds{100}; ///< from one seat request to the next; > 0
-  interval catch_up_limit = std::chrono::seconds{10};   ///< then the next in line may ask; > 0
-  interval suspect_after = std::chrono::milliseconds{300}; ///< silence that raises suspicion; > 0
-  interval presence_every = std::chrono::seconds{1};  ///< a sign to the leader; > 0, < evict_after
-  interval order_patience = std::chrono::seconds{10}; ///< for an order without a deadline; > 0
-  interval leave_limit = std::chrono::seconds{10};    ///< for a leave without a limit; > 0
-  std::size_t entering_max = 256;  ///< newcomers whose entries are not committed yet; > 0
-  admission_policy admission = {}; ///< who is let in while this node leads; none: everybody
+  /// Time before the first retry of a request to enter. It doubles with each retry; > 0.
+  interval retry = std::chrono::milliseconds{50};
+  /// Maximum time between retries; at least `retry`.
+  interval retry_max = std::chrono::seconds{1};
+  /// Time after which a waiting founder first emits an event with the reason; > 0.
+  interval founding_patience = std::chrono::seconds{1};
+  /// Time after which a node that cannot enter emits an event with the reason. A member without
+  /// contact to a leader asks its seeds again after this time; > 0.
+  interval entering_patience = std::chrono::seconds{5};
+  /// Time between retries of seat requests, admin requests and refused changes; > 0.
+  interval seat_retry = std::chrono::milliseconds{100};
+  /// Time for a claimant to catch up, after which the next in line may ask for the seat; > 0.
+  interval catch_up_limit = std::chrono::seconds{10};
+  /// Time after which a silent member is suspected to have failed; > 0.
+  interval suspect_after = std::chrono::milliseconds{300};
+  /// Time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
+  interval presence_every = std::chrono::seconds{1};
+  /// Timeout of an admin request without a deadline; > 0.
+  interval order_patience = std::chrono::seconds{10};
+  /// Timeout of a leave without its own limit; > 0.
+  interval leave_limit = std::chrono::seconds{10};
+  /// Maximum number of newcomers whose entries are not committed yet; > 0.
+  std::size_t entering_max = 256;
+  /// Decides on newcomers while this node leads. Without a policy, all are admitted.
+  admission_policy admission = {};
 };
 
-/// The most seeds a node asks.
+/// Maximum number of seeds.
 inline constexpr std::size_t contacts_limit = 64;
 
 } // namespace understudy

@@ -219,7 +219,7 @@ public:
   [[nodiscard]] std::vector<result> take_own() { return std::exchange(own_, {}); }
 
 private:
-  /// One command that stops several processes reaches them one shortly after the other.
+  /// Time to hold a leave. A command that stops several processes reaches them at different times.
   static constexpr interval leaves_held = std::chrono::milliseconds{500};
   static constexpr interval leaves_held_max = std::chrono::milliseconds{1'200};
 

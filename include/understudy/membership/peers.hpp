@@ -8,7 +8,7 @@
 
 namespace understudy::detail {
 
-/// What the leader's core says of `id`, or null.
+/// Returns the leader's view of the peer `id`, or null.
 [[nodiscard]] inline const peer_progress* peer_of(const core_view& view, member_id id) {
   const auto found = std::ranges::find(view.peers, id, &peer_progress::id);
   return found == view.peers.end() ? nullptr : &*found;

@@ -14,6 +14,8 @@
 /// - The group keeps `min_voters` votes if no successor is ready (M10, M11).
 ///
 /// One joint change may add and remove several voters.
+///
+/// Ids such as M4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
@@ -159,8 +161,8 @@ private:
     }
   }
 
-  /// Returns the largest odd number of voters up to `max_voters`. With an even number more, the
-  /// group would need one more reply for each decision, and survive no more failures.
+  /// Returns the largest odd number of voters up to `max_voters`. With one more voter, the group
+  /// would need one more reply for each decision, and survive no more failures.
   [[nodiscard]] std::uint32_t seats_max() const { return (now_.rules.max_voters - 1) / 2 * 2 + 1; }
 
   [[nodiscard]] plan_reason why_unchanged() const {

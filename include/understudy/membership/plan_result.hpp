@@ -11,17 +11,17 @@
 
 namespace understudy {
 
-/// Why the voters change, or why they stay.
+/// The reason why the voters change or stay.
 enum class plan_reason : std::uint8_t {
-  settled = 0,          ///< the voters are the ones that the roster calls for
-  change = 1,           ///< they should be others
-  under_way = 2,        ///< a change is being made
+  settled = 0,          ///< the voters match the roster
+  change = 1,           ///< the voters should change
+  under_way = 2,        ///< a change is in progress
   uncommitted = 3,      ///< the newest configuration, or the leader's own term, is not committed
-  awaits_claimants = 4, ///< a seat is open; nobody who may take it is ready
-  awaits_pair = 5,      ///< one is ready, but two must go together: the group would become even
-  keeps_floor = 6,      ///< an evicted member keeps its vote, or fewer than `min_voters` were left
+  awaits_claimants = 4, ///< a seat is open, but no claimant is ready
+  awaits_pair = 5,      ///< a ready claimant waits for a second, to keep the group odd
+  keeps_floor = 6,      ///< an evicted member keeps its vote, to maintain `min_voters`
   no_majority = 7,      ///< too few of the old or the new voters are in contact
-  last_member = 8,      ///< nobody would be left to vote
+  last_member = 8,      ///< no voter would be left
 };
 
 [[nodiscard]] constexpr std::string_view to_string(plan_reason reason) {
@@ -52,17 +52,17 @@ inline std::ostream& operator<<(std::ostream& out, plan_reason r) {
   return out << to_string(r);
 }
 
-/// Whether a plan has nothing left to do, as things stand.
+/// Returns true if the plan has nothing left to do at present.
 [[nodiscard]] constexpr bool is_at_rest(plan_reason reason) {
   return reason == plan_reason::settled || reason == plan_reason::awaits_pair
          || reason == plan_reason::keeps_floor || reason == plan_reason::last_member;
 }
 
-/// What to do, and why.
+/// The result of plan().
 struct plan_result {
   plan_reason reason = plan_reason::settled;
-  std::vector<member_id> voters = {}; ///< with `change`: the new ones, in join order; else empty
-  std::string detail = {};            ///< for people
+  std::vector<member_id> voters = {}; ///< with `change`: the new voters in join order; else empty
+  std::string detail = {};            ///< human-readable
 
   friend bool operator==(const plan_result&, const plan_result&) = default;
 };

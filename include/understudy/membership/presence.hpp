@@ -12,14 +12,14 @@
 
 namespace understudy {
 
-/// Tells the leader that this member is alive, for a listener has no other reason to write to it.
+/// Sends heartbeats to the leader, which may otherwise receive nothing from a listener.
 class presence_sender {
 public:
   explicit presence_sender(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// At once when another leads, and then every `presence_every`; more often in a cluster that
-  /// waits less long than this node was told.
+  /// Sends to a new leader immediately, and then every `presence_every`. The pause is at most a
+  /// quarter of the cluster's `evict_after_ms`.
   void pump(member_id leader, const configuration_ptr& known, instant now, outbox& out) {
     if (!leader || leader == options_->self.id) {
       told_ = {};
@@ -42,8 +42,8 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  member_id told_ = {}; ///< the leader that was told last
-  instant last_ = {};   ///< and when
+  member_id told_ = {}; ///< receiver of the last heartbeat
+  instant last_ = {};   ///< time of the last heartbeat
 };
 
 } // namespace understudy

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Detects members that a newer one at the same address has replaced.
+/// Detects members that a newer member with the same name or address has replaced.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
@@ -26,8 +26,8 @@ namespace understudy {
   });
 }
 
-/// How long a member with a successor may be silent before it counts as gone. One without a vote is
-/// heard every `presence_every` at best.
+/// Returns the time after which a silent member with a successor counts as gone. A listener gets
+/// more time, because it contacts the leader only every `presence_every`.
 [[nodiscard]] inline interval suspect_replaced_after(const monitor_options& o, const scene& s,
                                                      const member& who) {
   return o.suspect_after

@@ -13,7 +13,9 @@
 
 namespace understudy {
 
-/// What every task of the monitor is handed: how things stand, and where to say what it wants.
+/// The current state and the outputs that the monitor passes to each of its tasks.
+///
+/// Ids such as M1: tests/scenarios/README.md.
 struct scene {
   member_id self;
   const core_view& view;
@@ -23,8 +25,8 @@ struct scene {
   journal& notes;
   outbox& out;
 
-  /// Whether a leader may decide on the ground of the newest configuration: it can not be taken
-  /// back any more, and is no step between two others (M1).
+  /// Returns true if this node leads and may act on the newest configuration. That configuration
+  /// must be committed and not joint, and an entry of the leader's term must be committed (M1).
   [[nodiscard]] bool is_firm() const {
     return view.leads && view.term_committed && view.newest.index == view.committed.index
            && !view.newest.content->joint();
@@ -44,7 +46,7 @@ struct scene {
   }
 };
 
-/// A length of time, for people.
+/// Returns a duration as a text such as `250 ms`.
 [[nodiscard]] inline std::string in_ms(interval time) {
   return std::to_string(time / std::chrono::milliseconds{1}) + " ms";
 }

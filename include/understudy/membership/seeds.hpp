@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Lists where a node asks for its cluster.
+/// Lists the addresses at which a node asks for its cluster.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -20,11 +20,10 @@ class seeds {
 public:
   explicit seeds(std::vector<member_id> contacts) : contacts_{std::move(contacts)} {}
 
-  /// The name of a seed was looked up.
+  /// Records the addresses that the name of a seed resolves to.
   void learn(const seed_places& m) { places_[m.contact] = m.places; }
 
-  /// A process answers at a seed. Returns the process that answered there before, if it was another
-  /// one.
+  /// Records the process at a seed. Returns the previous process there, if it differs.
   member_id met(const seed_met& m) {
     const auto before = std::exchange(names_[m.contact], m.who);
     return before == m.who ? member_id{} : before;
@@ -36,8 +35,8 @@ public:
     return found == names_.end() ? place : found->second;
   }
 
-  /// Returns every place once. A contact without places is asked itself: it may be an address, and
-  /// a name is looked up again as long as it is asked.
+  /// Returns every place once. A contact without places is returned itself. It may be an address,
+  /// or a name that is looked up again while the node sends to it.
   [[nodiscard]] std::vector<member_id> places() const {
     std::vector<member_id> all;
     const auto add = [&](member_id place) {

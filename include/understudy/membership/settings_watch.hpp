@@ -14,14 +14,14 @@
 
 namespace understudy {
 
-/// The cluster's settings count. Other ones that a node was given are reported, each time the
-/// cluster's change.
+/// Emits an event if the node's configured settings differ from the cluster's, which take
+/// precedence. It compares them again whenever the cluster's settings change.
 class settings_watch {
 public:
   explicit settings_watch(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// `committed` is in force; it has a content.
+  /// Compares the node's settings with those of `committed`, whose content must not be null.
   void see(const placed_configuration& committed, outbox& out) {
     const auto& rules = committed.content->rules;
     if (seen_ == rules)

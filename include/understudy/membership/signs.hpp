@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node knows of the others' being alive.
+/// Tracks which members are alive.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
@@ -16,11 +16,10 @@
 
 namespace understudy {
 
-/// When each member last gave a sign, and whose process has ended.
+/// Records the last contact with each member, and the processes that have ended.
 ///
-/// Signs are counted by the leader only, afresh in each term: what a new leader has not heard yet
-/// is no silence. An end is remembered on every node at all times, for the node that saw it may be
-/// the next to lead.
+/// Only the leader records contact. It restarts all clocks in each term, so time before the term
+/// does not count as silence. Every node records ended processes, because it may lead next.
 ///
 /// An end can be a false alarm, for example if a firewall refused one connection. So a later
 /// message of the member disproves it.
@@ -30,7 +29,7 @@ public:
   /// only if the member has also been silent under this leader for as long.
   static constexpr interval certain = std::chrono::seconds{1};
 
-  /// Something arrived from `who`.
+  /// Records a message from `who`.
   void saw(member_id who, instant now) {
     const auto found = seen_.find(who);
     if (found != seen_.end())
@@ -45,7 +44,7 @@ public:
       gone_.insert_or_assign(what.who, now);
   }
 
-  /// Once for all that arrived together, before anybody asks.
+  /// Updates the records from the view. Call it once per batch of messages, before reading them.
   void refresh(const core_view& view, instant now) {
     if (!view.leads || view.term != term_) {
       seen_.clear();
@@ -69,21 +68,21 @@ public:
            && (now - end->second < certain || now - last(who.id) >= certain);
   }
 
-  /// When a member of the newest roster last gave a sign; leading only.
+  /// Returns the time of the last contact with a member of the newest roster; only on the leader.
   [[nodiscard]] instant last(member_id who) const {
     const auto found = seen_.find(who);
     UNDERSTUDY_ASSERT(found != seen_.end(), "every member of a leader's roster has a clock");
     return found->second;
   }
 
-  /// When this leader first saw the committed mark of a leaving member.
+  /// Returns the time at which this leader first saw the committed mark of a leaving member.
   [[nodiscard]] std::optional<instant> leaving_since(member_id who) const {
     const auto found = leaving_.find(who);
     return found == leaving_.end() ? std::nullopt : std::optional{found->second};
   }
 
 private:
-  /// The roster is another one.
+  /// Adapts the records to a changed roster.
   void meet(const core_view& view, instant now) {
     const auto& newest = *view.newest.content;
     shown_ = view.newest.index;
@@ -100,12 +99,12 @@ private:
       std::erase_if(gone_, is_stranger);
   }
 
-  log_index shown_ = {};     ///< the newest configuration that was looked through
-  log_index committed_ = {}; ///< and the newest committed one
+  log_index shown_ = {};     ///< the newest configuration that `meet` has processed
+  log_index committed_ = {}; ///< the newest committed configuration that `meet` has processed
   term_number term_ = {};
   std::map<member_id, instant> seen_ = {};
   std::map<member_id, instant> leaving_ = {};
-  std::map<member_id, instant> gone_ = {}; ///< soon no more than the roster can have members
+  std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`
 };
 
 } // namespace understudy

@@ -12,12 +12,12 @@
 
 namespace understudy {
 
-/// How far a node is.
+/// The membership state of a node.
 enum class membership : std::uint8_t {
-  founding = 0, ///< was told to make a cluster, and has not yet
-  entering = 1, ///< asks to be taken in, or catches up to its own enter entry
-  member = 2,   ///< stands in a committed roster
-  failed = 3,   ///< can not found or enter, or was sent away; the next start may do better
+  founding = 0, ///< started with `found` set, and has not founded a cluster yet
+  entering = 1, ///< asks for admission, or catches up to the entry that admitted it
+  member = 2,   ///< is in a committed roster
+  failed = 3,   ///< cannot found or enter, or was evicted; a restart may succeed
 };
 
 [[nodiscard]] constexpr std::string_view to_string(membership state) {
@@ -38,12 +38,12 @@ inline std::ostream& operator<<(std::ostream& out, membership m) {
   return out << to_string(m);
 }
 
-/// What the monitor can say of itself.
+/// The status of the membership monitor.
 struct membership_status {
   membership state = membership::entering;
-  failure obstacle = {}; ///< `failed`: why; `entering`: what is in the way
+  failure obstacle = {}; ///< the reason why the node has failed or still waits
   leave_step leaving = leave_step::none;
-  std::optional<plan_result> plan = {}; ///< leading: who should vote, and what it waits for
+  std::optional<plan_result> plan = {}; ///< the newest plan; only on the leader
 };
 
 } // namespace understudy

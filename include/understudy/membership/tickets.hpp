@@ -7,13 +7,13 @@
 
 namespace understudy {
 
-/// Draws the numbers by which answers are told apart.
+/// Issues the numbers that match replies to requests.
 ///
-/// Those that leave the process begin at random: a node that came back under its id must not be
-/// given the answers of its earlier life.
+/// Numbers that leave the process start at a random value. A node that restarts under its id must
+/// not accept replies meant for its previous process.
 class ticket_line {
 public:
-  /// The first number is the one behind `drawn`.
+  /// The first number is `drawn` + 1.
   explicit ticket_line(std::uint64_t drawn = 0) : drawn_{drawn} {}
 
   [[nodiscard]] ticket next() { return {++drawn_}; }

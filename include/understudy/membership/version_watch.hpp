@@ -13,16 +13,15 @@
 
 namespace understudy {
 
-/// Sees to it that the roster shows what this node's build knows. A durable node may come back as a
-/// newer build than the one it left as, or as an older one; until the roster says so, the cluster
-/// would count on something that is not there.
+/// Updates the roster with the versions that this node's build supports. A durable node may restart
+/// with a newer or older build. Until the roster shows that, the cluster relies on wrong versions.
 class version_watch {
 public:
   explicit version_watch(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// `s` has a committed configuration, which shows this node. One that is too old for what is used
-  /// would be refused for as long as it runs.
+  /// Declares the versions if they differ. The committed configuration must list this node. A build
+  /// that is too old for the version in use sends nothing, because the leader would always refuse.
   void pump(scene s, order_desk& desk) {
     const auto& own = options_->self;
     const auto& known = *s.view.committed.content;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// plan() asked in advance: what would become of the voters if some members died or left?
+/// Uses plan() to predict the voters after members have failed or left.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -20,7 +20,7 @@ namespace understudy {
 
 namespace detail {
 
-/// `content` after `what`, and what the leader would know of that member.
+/// Applies `what` to `content`, and to the leader's view of that member.
 inline void suppose(plan_input& in, configuration& content, const supposed& what) {
   const auto who = std::ranges::find(content.members, what.who, &member::id);
   if (who == content.members.end())
@@ -36,8 +36,8 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   return id == in.self || (found != in.outlooks.end() && found->in_contact);
 }
 
-/// Who leads while `self` is on its way out, or gone: a voter in line that answers. One that leaves
-/// and votes alone leads until it is replaced.
+/// Returns the leader for the forecast. If `self` is leaving or gone, that is a voter in line that
+/// replies. Without such a voter, a leaving `self` leads until it is replaced.
 [[nodiscard]] inline member_id next_leader(const plan_input& in, const configuration& content) {
   const auto* own = find(content, in.self);
   if (own && own->status == standing::present)
@@ -50,8 +50,8 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
 
 } // namespace detail
 
-/// What plan() would come to, step by step, after all of `what`. Changes that are under way are
-/// taken to succeed.
+/// Returns the successive results of plan() after all events in `what`. Assumes that changes in
+/// progress succeed.
 [[nodiscard]] inline forecast plan_if(plan_input in, const std::vector<supposed>& what) {
   auto content = in.newest->joint() ? finish_joint(*in.newest) : *in.newest;
   in.committed = in.term_committed = true;
@@ -78,8 +78,7 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   return result;
 }
 
-/// Whether `who` can leave, and the rest be no worse off than it must be: with a majority that
-/// answers, and every seat taken.
+/// Returns true if `who` can leave, so that a majority still replies and every seat is taken.
 [[nodiscard]] inline bool is_safe_to_stop(const plan_input& in, member_id who) {
   const auto then = plan_if(in, {{who, fate::leaves}});
   return then.majority && then.complete && !detail::is_among(then.voters, who);
