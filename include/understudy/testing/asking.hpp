@@ -15,26 +15,26 @@
 
 namespace understudy::testing {
 
-/// The calls of a run; `Run` has a `tell(member_id, sibling_message)`.
+/// Makes the calls of a run. `Run` must have `tell(member_id, sibling_message)`.
 template <class Run> class asking {
 public:
-  /// What becomes of a call: its answer, or `outcome_unknown` where the node that took it crashed.
+  /// Receives the reply to a call, or `outcome_unknown` if the called node crashed.
   using then = call_book::then;
 
-  /// Asks a node or a client for something.
+  /// Sends a request to a node or a client.
   ticket call(member_id at, request_body what, then next = {}) {
     const auto id = calls_.open(at, std::move(next));
     static_cast<Run*>(this)->tell(at, local_call{.id = id, .body = std::move(what)});
     return id;
   }
 
-  /// What became of a call; nothing: not answered yet.
+  /// Returns the result of a call, or nothing if the call is open or had a callback.
   [[nodiscard]] std::optional<expected<reply>> answer(ticket id) const {
     const auto* known = calls_.answer(id);
     return known ? std::optional{*known} : std::nullopt;
   }
 
-  /// The encoded reply to a call, which must have been answered.
+  /// Returns the encoded reply to a call, which must have been answered.
   [[nodiscard]] expected<bytes> encoded_result(ticket id) const {
     const auto* known = calls_.answer(id);
     UNDERSTUDY_ASSERT(known, "the call has been answered");

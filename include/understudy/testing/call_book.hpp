@@ -15,10 +15,11 @@
 
 namespace understudy::testing {
 
-/// The calls of a run: who was asked, and what came back.
+/// Tracks the open calls of a run and their results.
+/// Ids such as I8: docs/testing.md.
 class call_book {
 public:
-  /// What to do with an answer.
+  /// Callback for the result of a call.
   using then = std::function<void(const expected<reply>&)>;
 
   ticket open(member_id at, then next) {
@@ -27,7 +28,7 @@ public:
     return id;
   }
 
-  /// A call ends once, and only if it was open (I8). The answer is kept if nobody takes it.
+  /// Ends a call, which must be open (I8). Stores the result if the call has no callback.
   void close(ticket id, expected<reply> result) {
     const auto found = open_.find(id);
     if (found == open_.end())
@@ -40,7 +41,7 @@ public:
       answers_.emplace(id, std::move(result));
   }
 
-  /// Whoever called a node that crashed learns nothing more.
+  /// Ends all open calls to a crashed node with `outcome_unknown`.
   void lose(member_id at) {
     std::vector<ticket> lost;
     for (const auto& [id, c] : open_)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The configurations that a search has met at one return, but for those that others make useless.
+/// Stores the configurations that a search has reached at one return, except dominated ones.
 
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/search_configuration.hpp>
@@ -15,19 +15,19 @@
 
 namespace understudy::testing {
 
-/// Configurations of one width, each to be looked at once.
+/// Configurations of equal width. Each is taken at most once.
 class configuration_pool {
 public:
   explicit configuration_pool(std::size_t width) : width_{width} {}
 
-  /// False if there was one before that is as good. The new one takes the place of all that it is
-  /// as good as. `comparisons` grows by the number of those it was compared with.
+  /// Returns false if a known configuration dominates the new one (`is_as_good`). Otherwise the new
+  /// one replaces all that it dominates. Adds the number of comparisons to `comparisons`.
   bool add(std::span<const std::uint64_t> words, std::uint64_t& comparisons) {
     auto& known = of_state(words[0]);
     std::size_t kept = 0;
     for (const auto number : known) {
       ++comparisons;
-      // If one is as good as the new one, none before it was worse than the new one.
+      // If this entry dominates the new configuration, the loop has not removed any entry.
       if (is_as_good(entry(number), words))
         return false;
       if (is_as_good(words, entry(number)))
@@ -44,7 +44,7 @@ public:
     return true;
   }
 
-  /// The newest that was not looked at; false if there is none.
+  /// Takes the newest unvisited configuration. Returns false if there is none.
   bool take(std::span<std::uint64_t> into) {
     while (!waiting_.empty()) {
       const auto number = waiting_.back();
@@ -57,7 +57,7 @@ public:
     return false;
   }
 
-  /// What one takes, in bytes, about.
+  /// Returns the approximate size of an entry in bytes.
   static std::size_t entry_size(std::size_t width) {
     return width * sizeof(std::uint64_t) + 2 * sizeof(std::uint32_t) + 1;
   }

@@ -2,12 +2,11 @@
 #pragma once
 
 /// \file
-/// What a power failure leaves of the steps that were not synced: one choice of the many that a
-/// disk has.
+/// Chooses which unsynced disk operations survive a power failure.
 ///
-/// A choice is a function, so that a test can add its own. It sees all un-synced steps, in order,
-/// and says of each what is left. Those that are left take effect in their order; one that builds
-/// upon a lost one, as the renaming of a file that never came to be, has no effect.
+/// A choice is a function, so a test can add its own. It receives all unsynced operations in order,
+/// and returns the surviving part of each. These parts take effect in order. An operation that
+/// depends on a lost operation has no effect, such as renaming a file whose creation was lost.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/testing/disk_operation.hpp>
@@ -22,17 +21,17 @@
 
 namespace understudy::testing {
 
-/// One remnant for each un-synced step.
+/// Returns one remnant for each unsynced operation.
 using crash_choice = std::function<std::vector<remnant>(std::span<const disk_operation>)>;
 
-/// All is lost that was not synced.
+/// Loses all unsynced operations.
 [[nodiscard]] inline crash_choice lose_unsynced() {
   return [](std::span<const disk_operation> unsynced) {
     return std::vector<remnant>(unsynced.size());
   };
 }
 
-/// The disk was quick: nothing is lost, except what a failed sync had lost already.
+/// Keeps all unsynced operations, except those that a failed sync has already lost.
 [[nodiscard]] inline crash_choice keep_unsynced() {
   return [](std::span<const disk_operation> unsynced) {
     return std::vector<remnant>(unsynced.size(), remnant::all());
@@ -41,7 +40,7 @@ using crash_choice = std::function<std::vector<remnant>(std::span<const disk_ope
 
 namespace detail {
 
-/// Nothing, a beginning, or some sectors of a write; now and then the file has grown all the same.
+/// Keeps nothing, a prefix or some sectors of a write. The file may still grow to the write's end.
 inline remnant any_part(const disk_operation& write, random_stream& random) {
   auto left = remnant::nothing();
   const auto kind = random.below(4);
@@ -59,8 +58,8 @@ inline remnant any_part(const disk_operation& write, random_stream& random) {
 
 } // namespace detail
 
-/// Any subset. How much survives is drawn once for the whole crash: else long journals would never
-/// be kept, or lost, nearly whole.
+/// Keeps a random subset. The survival rate is drawn once per crash. Otherwise long journals would
+/// never be almost completely kept or lost.
 [[nodiscard]] inline crash_choice any_subset(random_stream& random) {
   return [&random](std::span<const disk_operation> unsynced) {
     std::vector<remnant> left;
@@ -76,8 +75,8 @@ inline remnant any_part(const disk_operation& write, random_stream& random) {
   };
 }
 
-/// A disk that works in order stopped at this byte: the first `bytes` that were written and not
-/// synced are there, and no later write or change of a size. Names are all there.
+/// Models a disk that writes in order and stops after the first `bytes` unsynced bytes. Later
+/// writes and size changes are lost. All name changes survive.
 [[nodiscard]] inline crash_choice torn_at(std::uint64_t bytes) {
   return [bytes](std::span<const disk_operation> unsynced) {
     std::vector<remnant> left;
@@ -101,10 +100,10 @@ inline remnant any_part(const disk_operation& write, random_stream& random) {
   };
 }
 
-/// What becomes of the steps that a choice is not about.
+/// The outcome for the operations that a choice does not select.
 enum class the_others : std::uint8_t { kept, lost };
 
-/// Of the un-synced step `which` this is left.
+/// Keeps the part `left` of the unsynced operation with index `which`.
 [[nodiscard]] inline crash_choice step_left(std::size_t which, remnant left, the_others others) {
   return [which, left = std::move(left), others](std::span<const disk_operation> unsynced) {
     UNDERSTUDY_ASSERT(which < unsynced.size(), "there are not as many un-synced steps");
@@ -114,8 +113,7 @@ enum class the_others : std::uint8_t { kept, lost };
   };
 }
 
-/// Of the step that was last this is left, and the others are kept or lost: what the power failure
-/// in the middle of a write leaves.
+/// Keeps the part `left` of the last operation, like a power failure in the middle of a write.
 [[nodiscard]] inline crash_choice last_step_left(remnant left, the_others others) {
   return [left = std::move(left), others](std::span<const disk_operation> unsynced) {
     UNDERSTUDY_ASSERT(!unsynced.empty(), "there is no un-synced step");

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Which calls to a disk are going to fail.
+/// Schedules failures of disk calls.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>
@@ -29,7 +29,7 @@ enum class disk_call : std::uint8_t {
   rename,
   remove,
   sync_directory,
-  // These change nothing, and are not among "any call".
+  // These calls only read. A `call_fault` without `call` ignores them.
   read,
   size,
   open,
@@ -38,12 +38,12 @@ enum class disk_call : std::uint8_t {
 
 inline constexpr std::size_t disk_call_count = static_cast<std::size_t>(disk_call::list) + 1;
 
-/// Whether it is meant to change the disk. A sync is.
+/// Returns true if the call changes the disk. A sync counts as a change.
 [[nodiscard]] constexpr bool is_change(disk_call call) {
   return call <= disk_call::sync_directory;
 }
 
-/// As errors name it: "write to".
+/// Returns the name of the call in error texts, such as "write to".
 [[nodiscard]] constexpr std::string_view to_string(disk_call call) {
   constexpr std::string_view names[disk_call_count] = {"write to",
                                                        "allocate space for",
@@ -63,16 +63,16 @@ inline constexpr std::size_t disk_call_count = static_cast<std::size_t>(disk_cal
 
 /// A call that will fail.
 struct call_fault {
-  std::uint64_t nth = 1;              ///< the first to come is number 1
-  std::optional<disk_call> call = {}; ///< none: any that is a change
-  std::string name = {};              ///< only calls about this file; empty: about any
-  errc code = errc::storage_failed;   ///< or `storage_full`
-  std::uint64_t written = 0;          ///< a write that fails first has written so much of its data
-  bool lasts = false;                 ///< all that come after it fail as well
-  bool is_kill = false;               ///< the process ended in it: the disk has not failed
+  std::uint64_t nth = 1;              ///< 1 is the next matching call
+  std::optional<disk_call> call = {}; ///< none: any call that changes the disk
+  std::string name = {};              ///< only calls on this file; empty: any file
+  errc code = errc::storage_failed;   ///< `storage_failed` or `storage_full`
+  std::uint64_t written = 0;          ///< bytes that the first failing write still writes
+  bool lasts = false;                 ///< all later matching calls fail too
+  bool is_kill = false;               ///< the process ends during the call; the disk is intact
 };
 
-/// The faults to come, and how many calls there were.
+/// Holds the scheduled faults and counts calls.
 class disk_faults {
 public:
   void add(call_fault fault) {
@@ -84,7 +84,7 @@ public:
 
   void clear() { faults_.clear(); }
 
-  /// Counts the call. Returns the fault that it meets, if there is one.
+  /// Counts the call. Returns the fault that it triggers, if any.
   std::optional<call_fault> meet(disk_call call, std::string_view name) {
     ++calls_[static_cast<std::size_t>(call)];
     std::optional<call_fault> met;
@@ -97,13 +97,13 @@ public:
         return false;
       }
       met = f;
-      f.written = 0; // of the call that fails first
+      f.written = 0; // only the first failing call writes data
       return !f.lasts;
     });
     return met;
   }
 
-  /// How many calls of this kind there were so far; of all that are changes, if none is given.
+  /// Returns the number of calls of this kind. Without a kind, counts all changing calls.
   [[nodiscard]] std::uint64_t calls(std::optional<disk_call> call) const {
     if (call)
       return calls_[static_cast<std::size_t>(*call)];

@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// What is on a disk at one moment, as a value: names, and the files behind them.
+/// Holds the names and files of a disk at one moment, as a value.
 ///
-/// A sweep over every point at which the power may fail copies one of these for each of them. So a
-/// copy shares the blocks of its files, and pays for those that are written afterwards alone. The
-/// copies share them within one thread.
+/// A sweep copies an image for every point at which the power may fail. So copies share file blocks
+/// until they are written (copy-on-write). All copies must stay within one thread.
 
 #include <understudy/testing/disk_operation.hpp>
 
@@ -26,12 +25,12 @@
 
 namespace understudy::testing {
 
-/// The bytes of a file. A block that nobody wrote is zeros, and takes no memory.
+/// The bytes of a file. An unwritten block reads as zeros and takes no memory.
 class file_content {
 public:
   [[nodiscard]] std::uint64_t size() const { return size_; }
 
-  /// Returns how much there was.
+  /// Returns the number of bytes read.
   std::size_t read(std::uint64_t offset, std::span<std::byte> into) const {
     if (offset >= size_)
       return 0;
@@ -49,7 +48,7 @@ public:
     return there;
   }
 
-  /// Grows where it has to.
+  /// Extends the file if necessary.
   void write(std::uint64_t offset, std::span<const std::byte> data) {
     if (data.empty())
       return;
@@ -62,7 +61,7 @@ public:
     }
   }
 
-  /// Cuts, or grows by zeros.
+  /// Truncates the file, or extends it with zeros.
   void resize(std::uint64_t size) {
     const auto end = place_of(size);
     if (size < size_ && end.within != 0 && (*blocks_)[end.block])
@@ -115,10 +114,10 @@ private:
   std::uint64_t size_ = 0;
 };
 
-/// Names and files. A file is there before its name and stays after it: the two are synced apart.
+/// Names and files. They are synced separately, so a file can exist before and after its name.
 class disk_image {
 public:
-  /// What a name stands for.
+  /// The file or directory that a name refers to.
   struct entry {
     inode_id inode;
     bool is_directory;
@@ -129,7 +128,7 @@ public:
     return found == entries_.end() ? std::nullopt : std::optional{found->second};
   }
 
-  /// Whether there is a directory for something of this name.
+  /// Returns true if the parent directory of `name` exists.
   [[nodiscard]] bool has_room_for(std::string_view name) const {
     const auto slash = name.rfind('/');
     if (slash == std::string_view::npos)
@@ -138,14 +137,14 @@ public:
     return parent && parent->is_directory;
   }
 
-  /// Whether something is in this directory.
+  /// Returns true if the directory has entries.
   [[nodiscard]] bool has_within(std::string_view directory) const {
     const auto prefix = std::string{directory} + '/';
     const auto next = entries_.lower_bound(prefix);
     return next != entries_.end() && next->first.starts_with(prefix);
   }
 
-  /// All names, sorted, those in subdirectories too; a directory bears a '/' at its end.
+  /// Returns all names, sorted, including those in subdirectories. Directories end with '/'.
   [[nodiscard]] std::vector<std::string> names() const {
     std::vector<std::string> found;
     for (const auto& [name, e] : entries_)
@@ -159,13 +158,13 @@ public:
     return found == files_.end() ? nullptr : &found->second;
   }
 
-  /// To damage it; null if there is none.
+  /// Returns the file so that a test can damage it, or null if it does not exist.
   [[nodiscard]] file_content* file(inode_id inode) {
     const auto found = files_.find(inode);
     return found == files_.end() ? nullptr : &found->second;
   }
 
-  /// The sizes of all files together.
+  /// Returns the total size of all files.
   [[nodiscard]] std::uint64_t bytes_taken() const {
     std::uint64_t sum = 0;
     for (const auto& [inode, content] : files_)
@@ -173,7 +172,7 @@ public:
     return sum;
   }
 
-  /// Does what is left of the operation. One that builds upon what is not there does nothing.
+  /// Applies the surviving part of an operation. Skips it if it depends on a lost operation.
   void apply(const disk_operation& what, const remnant& left = remnant::all()) {
     switch (what.what) {
     case disk_change::write:
@@ -189,11 +188,11 @@ public:
     case disk_change::remove:
       return left.whole() ? remove(what) : void();
     default:
-      return; // a sync changes nothing that can be seen
+      return; // a sync has no visible effect
     }
   }
 
-  /// Forgets the files that have no name and that nobody `needs`.
+  /// Removes the unnamed files for which `needs` returns false.
   template <class Needs> void collect(Needs needs) {
     std::erase_if(files_,
                   [&](const auto& one) { return !is_named(one.first) && !needs(one.first); });

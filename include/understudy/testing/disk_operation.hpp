@@ -2,10 +2,11 @@
 #pragma once
 
 /// \file
-/// What a process does to a disk, one step at a time, and what a power failure leaves of a step.
+/// Describes disk operations, and the part of an operation that survives a power failure.
 ///
-/// Names and files are apart, as they are on a disk: what is written belongs to the file (its
-/// inode), wherever its name is meanwhile, and is made durable by another call than the name.
+/// Names and files are separate, as on a real disk. Written data belongs to the file (its inode),
+/// even after a rename. Different calls make the data and the name durable.
+/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 
@@ -20,10 +21,10 @@
 
 namespace understudy::testing {
 
-/// A file or directory, whatever it is called.
+/// Identifies a file or directory independently of its name.
 enum class inode_id : std::uint64_t {};
 
-/// The kinds of steps.
+/// The kinds of disk operations.
 enum class disk_change : std::uint8_t {
   write,
   allocate,
@@ -34,8 +35,8 @@ enum class disk_change : std::uint8_t {
   remove,
   sync_file,
   sync_directory,
-  lose_file,      ///< a sync failed: what was dirty counts as clean, and is never written (D4)
-  lose_directory, ///< the same of names
+  lose_file,      ///< a sync failed: dirty data counts as clean, and is never written (D4)
+  lose_directory, ///< a directory sync failed: unsynced name changes are never written
 };
 
 [[nodiscard]] constexpr std::string_view to_string(disk_change what) {
@@ -45,23 +46,23 @@ enum class disk_change : std::uint8_t {
   return names[static_cast<std::size_t>(what)];
 }
 
-/// One step.
+/// One change to a disk, or one sync.
 struct disk_operation {
   disk_change what;
   inode_id inode = {};
-  std::uint64_t offset = 0; ///< where a write begins; the size that the file is to have
+  std::uint64_t offset = 0; ///< the start of a write, or the requested file size
   bytes data = {};
   std::string name = {};
   std::string to = {};
 
   [[nodiscard]] bool is_write() const { return what == disk_change::write; }
 
-  /// Of names, which `directory::sync` makes durable.
+  /// Returns true if the operation changes names, which `directory::sync` makes durable.
   [[nodiscard]] bool is_metadata() const {
     return what >= disk_change::create && what <= disk_change::remove;
   }
 
-  /// "write segment-1 4096+512"
+  /// Prints a text such as "write segment-1 4096+512".
   friend std::ostream& operator<<(std::ostream& out, const disk_operation& o) {
     out << to_string(o.what) << ' ' << o.name;
     if (o.what == disk_change::rename)
@@ -72,10 +73,10 @@ struct disk_operation {
   }
 };
 
-/// What a disk writes whole or not at all. Sectors are aligned to the beginning of the file.
+/// The unit that a disk writes atomically. Sectors are aligned to the beginning of the file.
 inline constexpr std::uint64_t sector_bytes = 512;
 
-/// How many sectors the write touches.
+/// Returns the number of sectors that the write touches.
 [[nodiscard]] inline std::size_t sectors_of(const disk_operation& write) {
   if (write.data.empty())
     return 0;
@@ -83,20 +84,20 @@ inline constexpr std::uint64_t sector_bytes = 512;
   return static_cast<std::size_t>(last - write.offset / sector_bytes + 1);
 }
 
-/// Where in the data of the write its `i`-th sector begins.
+/// Returns the offset in the write's data at which its `i`-th sector begins.
 [[nodiscard]] inline std::uint64_t sector_begin(const disk_operation& write, std::size_t i) {
   const auto begin = (write.offset / sector_bytes + i) * sector_bytes;
   return std::min<std::uint64_t>(std::max(begin, write.offset) - write.offset, write.data.size());
 }
 
-/// What is left of one step after the power failed. Only a write can be left in part.
+/// The part of an operation that survives a power failure. Only a write can survive in part.
 struct remnant {
   enum class extent : std::uint8_t { nothing, all, prefix, sectors };
 
   extent what = extent::nothing;
-  std::uint64_t bytes = 0;        ///< of a prefix
-  std::vector<bool> sectors = {}; ///< one for each that the write touches
-  bool sized = false;             ///< the file grew as far as the write reached, by zeros
+  std::uint64_t bytes = 0;        ///< length of the prefix
+  std::vector<bool> sectors = {}; ///< one flag for each sector that the write touches
+  bool sized = false;             ///< the file was extended with zeros to the end of the write
 
   [[nodiscard]] bool whole() const { return what == extent::all; }
 
@@ -109,7 +110,7 @@ struct remnant {
     return {.what = extent::sectors, .sectors = std::move(which)};
   }
 
-  /// The sectors whose bits are set, from the lowest bit on: for going through all subsets.
+  /// Keeps the sectors whose bits are set, lowest bit first. Used to enumerate all subsets.
   [[nodiscard]] static remnant sector_mask(std::uint64_t mask) {
     std::vector<bool> which(64);
     for (std::size_t i = 0; i < which.size(); ++i)
@@ -117,7 +118,7 @@ struct remnant {
     return some_sectors(std::move(which));
   }
 
-  /// The same, with the file grown as far as the write reached.
+  /// Returns a copy in which the file is extended to the end of the write.
   [[nodiscard]] remnant grown() const {
     auto copy = *this;
     copy.sized = true;

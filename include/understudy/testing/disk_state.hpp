@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// A disk with what is not on it yet, and the record of how it came to be so.
+/// Models a disk with its unsynced operations, and records its history.
 ///
-/// The state is a value and changes by operations alone. So a recorded run can be taken up at any
-/// of its points, and the power can fail there in any manner, without running the program again.
+/// The state is a value that operations change. So a test can simulate any power failure at any
+/// point of a recorded run, without running the program again.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/testing/crash_choice.hpp>
@@ -21,22 +21,22 @@
 
 namespace understudy::testing {
 
-/// What is durable, what is not, and what a process sees: both together.
+/// The durable image, the unsynced operations, and the image that a process sees.
 class disk_state {
 public:
   disk_state() = default;
 
-  /// A disk on which all is durable.
+  /// Creates a disk on which everything is durable.
   disk_state(disk_image image, inode_id next)
       : durable_{std::move(image)}, visible_{durable_}, next_{next} {}
 
   [[nodiscard]] const disk_image& durable() const { return durable_; }
   [[nodiscard]] const disk_image& visible() const { return visible_; }
 
-  /// What may be lost, in order.
+  /// Returns the operations that may be lost, in order.
   [[nodiscard]] const std::vector<disk_operation>& unsynced() const { return unsynced_; }
 
-  /// The length of all writes among them.
+  /// Returns the total length of all unsynced writes.
   [[nodiscard]] std::uint64_t unsynced_bytes() const {
     std::uint64_t sum = 0;
     for (const auto& o : unsynced_)
@@ -69,7 +69,7 @@ public:
     }
   }
 
-  /// The power fails.
+  /// Returns the state after a power failure.
   [[nodiscard]] disk_state crashed(const crash_choice& choice) const {
     auto image = durable_;
     const auto left = choice(unsynced_);
@@ -80,7 +80,7 @@ public:
     return {std::move(image), next_};
   }
 
-  /// The process is killed; the machine goes on. All is seen as before, and may be lost as before.
+  /// Returns the state after a process kill. Unsynced data stays visible, and may still be lost.
   [[nodiscard]] disk_state killed() const {
     auto copy = *this;
     copy.held_.clear();
@@ -90,7 +90,7 @@ public:
 
   [[nodiscard]] inode_id next_inode() const { return next_; }
 
-  /// A file that is open outlives its last name.
+  /// Marks a file as open, so that it outlives its last name.
   void hold(inode_id inode) { held_.insert(inode); }
 
   void release(inode_id inode) {
@@ -99,20 +99,20 @@ public:
     collect();
   }
 
-  /// Changes what is on the disk behind the back of everybody: `change(image)` for both images.
+  /// Changes the disk from outside: calls `change(image)` for the durable and the visible image.
   template <class Change> void tamper(Change change) {
     change(durable_);
     change(visible_);
     collect();
   }
 
-  /// A number for what is made while tampering.
+  /// Allocates an inode for a file or directory that is created by `tamper`.
   [[nodiscard]] inode_id take_inode() { return std::exchange(next_, after(next_)); }
 
 private:
   static inode_id after(inode_id i) { return inode_id{static_cast<std::uint64_t>(i) + 1}; }
 
-  /// Those are durable from now on, or lost and forgotten.
+  /// Makes the selected operations durable, or discards them.
   template <class Which> void settle(bool durable, Which which) {
     if (durable)
       for (const auto& o : unsynced_)
@@ -121,7 +121,7 @@ private:
     std::erase_if(unsynced_, which);
   }
 
-  /// Forgets files that nobody can come to any more, whatever is kept or lost.
+  /// Removes files that are unreachable, whichever operations survive.
   void collect() {
     visible_.collect([&](inode_id i) { return held_.contains(i); });
     durable_.collect([&](inode_id i) { return visible_.file(i) != nullptr || may_be_named(i); });
@@ -135,19 +135,19 @@ private:
   disk_image durable_;
   disk_image visible_;
   std::vector<disk_operation> unsynced_;
-  std::multiset<inode_id> held_; ///< the open files, once for each time
+  std::multiset<inode_id> held_; ///< the open files, once per handle
   inode_id next_{1};
 };
 
-/// All that was done to a disk, in order.
+/// Records all operations on a disk, in order.
 class disk_recording {
 public:
   explicit disk_recording(disk_state start) : start_{std::move(start)}, now_{start_} {}
 
   void add(disk_operation what) { operations_.push_back(std::move(what)); }
 
-  /// How many operations there are so far: a point of the run, to be noted with what was promised
-  /// to others at that point.
+  /// Returns the number of operations so far. It identifies a point of the run, which a test can
+  /// note together with the promises made until then.
   [[nodiscard]] std::size_t size() const { return operations_.size(); }
 
   [[nodiscard]] const disk_operation& operator[](std::size_t i) const {
@@ -155,7 +155,7 @@ public:
     return operations_[i];
   }
 
-  /// The disk after the first `operations` of them. Cheap when asked for in ascending order.
+  /// Returns the state after the first `operations` operations. Cheap in ascending order.
   [[nodiscard]] const disk_state& after(std::size_t operations) {
     UNDERSTUDY_ASSERT(operations <= size(), "not as many operations were recorded");
     if (operations < done_) {

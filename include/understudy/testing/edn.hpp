@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// Reads EDN, as far as histories of operations are written in it.
+/// Reads the subset of EDN that histories of operations use.
 ///
 /// Values are nil, booleans, numbers, strings, characters, keywords, symbols, lists, vectors, sets
-/// and maps. Commas and no-break spaces are space; `;` begins a comment, `#_` takes a value away,
-/// and any other tag, such as `#jepsen.history.Op`, is passed over and its value read.
+/// and maps. Commas and no-break spaces are whitespace. `;` begins a comment, and `#_` discards a
+/// value. The reader skips any other tag, such as `#jepsen.history.Op`, and reads its value.
 
 #include <cstddef>
 #include <stdexcept>
@@ -17,13 +17,13 @@
 
 namespace understudy::testing {
 
-/// A place in a text: both count from 1.
+/// A position in a text. Lines and columns count from 1.
 struct text_position {
   std::size_t line = 1;
   std::size_t column = 1;
 };
 
-/// A text is not what it should be, and where.
+/// A parse error and its position.
 class unreadable_text : public std::runtime_error {
 public:
   unreadable_text(text_position at, const std::string& what)
@@ -36,21 +36,21 @@ private:
   text_position at_;
 };
 
-/// A value, and where it was read.
+/// A value and its position in the text.
 struct edn_value {
   enum class kind : unsigned char { atom, text, sequence, set, map };
 
   kind what = kind::atom;
-  /// Of a string, what it says; of another atom, how it is written: `nil`, `-4`, `:invoke`.
+  /// The content of a string, or the spelling of an atom: `nil`, `-4`, `:invoke`.
   std::string text = {};
-  /// What a collection holds; of a map, keys and values in turn.
+  /// The elements of a collection. In a map, keys and values alternate.
   std::vector<edn_value> items = {};
   text_position at = {};
 
   [[nodiscard]] bool is_nil() const { return what == kind::atom && text == "nil"; }
   [[nodiscard]] bool is_keyword() const { return what == kind::atom && text.starts_with(':'); }
 
-  /// The value of a map under a keyword, or null.
+  /// Returns the value of a map under a keyword, or null.
   [[nodiscard]] const edn_value* find(std::string_view keyword) const {
     for (std::size_t i = 0; what == kind::map && i + 1 < items.size(); i += 2)
       if (items[i].what == kind::atom && items[i].text == keyword)
@@ -58,7 +58,7 @@ struct edn_value {
     return nullptr;
   }
 
-  /// The value as EDN, always the same for equal values written alike.
+  /// Returns the value as EDN, with normalized spacing. Strings are not escaped.
   [[nodiscard]] std::string written() const {
     if (what == kind::atom)
       return text;
@@ -71,12 +71,12 @@ struct edn_value {
   }
 };
 
-/// Takes one value after the other from a text, which must outlive it.
+/// Reads successive values from a text, which must outlive the reader.
 class edn_reader {
 public:
   explicit edn_reader(std::string_view text, text_position at = {}) : text_{text}, at_{at} {}
 
-  /// Whether nothing but space is left.
+  /// Returns true if only whitespace is left.
   [[nodiscard]] bool at_end() {
     skip_space();
     return left().empty();
@@ -84,10 +84,10 @@ public:
 
   [[nodiscard]] text_position position() const { return at_; }
 
-  /// The next character, after space; 0 at the end.
+  /// Skips whitespace and returns the next character, or 0 at the end.
   [[nodiscard]] char peek() { return at_end() ? '\0' : left().front(); }
 
-  /// Passes over the next character.
+  /// Skips the next character.
   void skip() {
     if (left().front() == '\n')
       at_ = {at_.line + 1, 1};
@@ -96,7 +96,7 @@ public:
     ++next_;
   }
 
-  /// The next value. Throws `unreadable_text`, also at the end.
+  /// Returns the next value. Throws `unreadable_text` if it is malformed or missing.
   [[nodiscard]] edn_value read() { return read_within(0); }
 
 private:
@@ -166,7 +166,7 @@ private:
     if (left().starts_with("#{"))
       return collection(edn_value::kind::set, '}', 2, depth);
     if (left().starts_with("#[") || left().starts_with("#("))
-      skip(); // how some Clojure objects are printed
+      skip(); // Clojure prints some objects this way
     else
       static_cast<void>(atom());
     return read_within(depth + 1);
@@ -224,7 +224,7 @@ private:
 
   edn_value atom() {
     edn_value all{edn_value::kind::atom, {}, {}, at_};
-    if (left().front() == '\\') { // a character, which may be one that ends an atom
+    if (left().front() == '\\') { // a character literal, which may be a delimiter
       all.text += left().front();
       skip();
       if (left().empty())

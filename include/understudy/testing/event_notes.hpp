@@ -12,11 +12,11 @@
 
 namespace understudy::testing {
 
-/// What the nodes of a run tell of themselves, as far as it is of use later.
+/// Keeps the information from node events that a run needs later.
 class event_notes {
 public:
-  /// Counts an event; whether a leader sends a node away. Throws `invariant_violated` for what must
-  /// never be told.
+  /// Counts an event. Returns true if it reports a leader's decision to evict a node. Throws
+  /// `invariant_violated` for events that must never occur.
   [[nodiscard]] bool note(member_id who, const node_event& e, node_counters& counters) {
     counters.count(e);
     switch (e.what) {
@@ -38,10 +38,10 @@ public:
     return e.decision == decision::eviction;
   }
 
-  /// Another process, if any, begins with another source.
+  /// Forgets the pull source of an ended process, because the next process chooses its own.
   void ended(member_id who) { sources_.erase(who); }
 
-  /// What a node said last when it could not enter.
+  /// Returns the error of the node's last failed attempt to enter.
   [[nodiscard]] errc obstacle(member_id node) const {
     const auto found = obstacles_.find(node);
     return found == obstacles_.end() ? errc::none : found->second;

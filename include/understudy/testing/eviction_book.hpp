@@ -7,12 +7,13 @@
 
 namespace understudy::testing {
 
-/// Who may only be sent away where somebody is there to take the seat (I12): whoever runs, and whom
-/// a leader wants to go of its own accord. What it decides may come too late to be written down,
-/// and holds good only if it is.
+/// Tracks the nodes that may be evicted only if a successor can take their seat (I12). These are
+/// running nodes that a leader evicts without an admin request. A decision takes effect only if it
+/// reaches the log, and may come too late for that.
+/// Ids such as I12: docs/testing.md.
 class eviction_book {
 public:
-  /// A leader has decided it. `runs`: the process of `whom` has not ended.
+  /// Records a leader's decision to evict `whom`. `runs` is true if that node's process is running.
   void decided(member_id whom, bool runs) {
     if (runs && !ordered_.contains(whom))
       decided_.insert(whom);
@@ -20,7 +21,7 @@ public:
       decided_.erase(whom);
   }
 
-  /// An operator wants it, and may have whom it likes sent away.
+  /// Records an admin request to evict `whom`. An operator may evict any node.
   void ordered(member_id whom) {
     ordered_.insert(whom);
     decided_.erase(whom);

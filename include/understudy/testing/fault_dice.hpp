@@ -12,25 +12,24 @@
 
 namespace understudy::testing {
 
-/// What the faults of a random run have in common: whom they strike, for how long, and that they
-/// end.
+/// Chooses the targets and durations of the faults in a random run, and schedules their actions.
 class fault_dice {
 public:
-  /// `patience`: the longest election timeout of the group.
+  /// `patience` is the longest election timeout of the group.
   fault_dice(typed_cluster<tally>& run, interval patience, random_stream random)
       : run_{run}, patience_{patience}, random_{random} {}
 
   fault_dice(const fault_dice&) = delete;
   fault_dice& operator=(const fault_dice&) = delete;
 
-  /// Nothing that was to happen later happens any more.
+  /// Cancels all actions that `later` has scheduled.
   void stop() { over_ = true; }
   [[nodiscard]] bool over() const { return over_; }
 
   [[nodiscard]] random_stream& random() { return random_; }
   [[nodiscard]] interval patience() const { return patience_; }
 
-  /// A node that runs; the leader more often than others, since there is most to lose.
+  /// Returns a random running node. Prefers the leader, where a fault does the most harm.
   [[nodiscard]] member_id somebody() {
     const auto nodes = run_.nodes();
     const auto any = random_.pick(nodes);
@@ -38,13 +37,13 @@ public:
     return leader && random_.chance(0.3) ? leader : any;
   }
 
-  /// How long something lasts: mostly about as long as nodes are patient, at times far longer.
+  /// Returns a random duration: usually about one election timeout, sometimes far longer.
   [[nodiscard]] interval some_time() {
     const auto much = random_.chance(0.2) ? (random_.chance(0.2) ? 40 : 8) : 2;
     return random_.between(std::chrono::milliseconds{1}, patience_ * much);
   }
 
-  /// Later, unless all faults are over by then: who ended them has seen to it.
+  /// Schedules `what`. It is skipped after `stop`, whose caller undoes the faults itself.
   template <class F> void later(interval after, F what) {
     run_.schedule(after, [this, what = std::move(what)] {
       if (!over_)

@@ -54,7 +54,7 @@ inline constexpr std::size_t fault_count = 24;
   return names[static_cast<std::size_t>(what)];
 }
 
-/// The fault of that name, if there is one.
+/// Returns the fault with that name, if any.
 [[nodiscard]] constexpr std::optional<fault> fault_named(std::string_view name) {
   for (std::size_t i = 0; i < fault_count; ++i)
     if (to_string(static_cast<fault>(i)) == name)
@@ -62,7 +62,7 @@ inline constexpr std::size_t fault_count = 24;
   return std::nullopt;
 }
 
-/// A number for each kind.
+/// A number for each kind of fault.
 class fault_table {
 public:
   [[nodiscard]] std::uint64_t& operator[](fault what) {
@@ -76,8 +76,7 @@ public:
     return std::accumulate(values_.begin(), values_.end(), std::uint64_t{0});
   }
 
-  /// The kind on which the `ticket`-th of `sum()` tickets falls, if a kind has as many as its
-  /// number says.
+  /// Maps `ticket`, which is below `sum()`, to a kind. The numbers in the table are the weights.
   [[nodiscard]] fault drawn(std::uint64_t ticket) const {
     std::size_t i = 0;
     while (i + 1 < fault_count && ticket >= values_[i])

@@ -2,12 +2,11 @@
 #pragma once
 
 /// \file
-/// The directory of a process whose disk may lose, tear, refuse and damage what it holds.
+/// Provides a directory on a disk that may lose, tear, refuse and damage data.
 ///
-/// Here is only what the calls do; what can happen to the disk, and what a power failure leaves of
-/// it, is asked of the `faulty_disk`. One process has one `faulty_directory`. After the disk's
-/// `crash` or `kill` it, and the files that it opened, refuse every call: a new process makes its
-/// own.
+/// This file implements only the calls. `faulty_disk` controls faults and power failures. Each
+/// process has one `faulty_directory`. After the disk's `crash` or `kill`, the directory and its
+/// open files refuse every call. A new process creates its own `faulty_directory`.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
@@ -95,7 +94,7 @@ public:
     return {};
   }
 
-  /// A sync that fails may do so here already.
+  /// Counts as a sync call, so a sync fault can already trigger here.
   expected<void> begin_sync(std::uint64_t, std::uint64_t) override {
     const auto no = disk_->refuses(owner_, disk_call::sync, name_);
     if (!no)
@@ -125,7 +124,7 @@ private:
   std::string name_;
 };
 
-/// The directory as a process has it.
+/// One process's access to a `faulty_disk`.
 class faulty_directory final : public storage::directory {
 public:
   explicit faulty_directory(std::shared_ptr<faulty_disk> disk, std::string path = "faulty")
@@ -156,8 +155,8 @@ public:
     return opened(found->inode, name);
   }
 
-  /// The name of a file that is there already stays as durable as it was, and so does what it held:
-  /// emptying it is a change of its size.
+  /// Truncates an existing file, which counts as a size change. Its name and its old content stay
+  /// as durable as they were.
   expected<std::unique_ptr<storage::file>> create(std::string_view name) override {
     check(name);
     if (auto no = disk_->refuses(owner_, disk_call::create, name))
@@ -211,7 +210,7 @@ public:
     return {};
   }
 
-  /// A directory has to be empty.
+  /// Removes a file or an empty directory.
   expected<void> remove(std::string_view name) override {
     check(name);
     if (auto no = disk_->refuses(owner_, disk_call::remove, name))

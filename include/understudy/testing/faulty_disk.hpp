@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// A disk in memory that loses, tears, refuses and damages whatever a real one may.
+/// Provides an in-memory disk that loses, tears, refuses and damages data like a real disk.
 ///
-/// It outlives the processes that use it, which come to it through a `faulty_directory`. The power
-/// can fail in two ways: in place (`crash`), for a simulated machine that starts again on its disk,
-/// or by making a disk as it would be found then (`after_crash`, `image_after`), for a sweep over
-/// many ways and points of one run. The same calls and choices always give the same disk.
+/// The disk outlives the processes that use it through a `faulty_directory`. `crash` simulates a
+/// power failure in place, for a host that restarts on its disk. `after_crash` and `image_after`
+/// return a crashed copy, for a sweep over many outcomes and points of one run. The same calls and
+/// choices always give the same disk.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
@@ -32,20 +32,20 @@
 
 namespace understudy::testing {
 
-/// Counts the processes that the disk has seen: one that is gone can do nothing to it any more.
+/// Numbers the processes that use a disk. The disk refuses calls from earlier processes.
 enum class disk_owner : std::uint64_t {};
 
-/// Why a call does not take place.
+/// The reason why a call is refused.
 struct call_refusal {
   std::string_view why;
   errc code = errc::storage_failed;
-  bool is_fault = false;     ///< the disk failed; else the call never came to it
-  std::uint64_t written = 0; ///< see `call_fault`
+  bool is_fault = false;     ///< the disk failed; otherwise the call never reached it
+  std::uint64_t written = 0; ///< bytes that a failing write still writes
 };
 
 inline constexpr call_refusal no_room_left{"no space left", errc::storage_full};
 
-/// The disk.
+/// An in-memory disk with fault injection.
 class faulty_disk {
 public:
   faulty_disk() = default;
@@ -55,35 +55,35 @@ public:
 
   // --- Crashes --------------------------------------------------------------------------------
 
-  /// What may be lost now, in order.
+  /// Returns the operations that may be lost now, in order.
   [[nodiscard]] const std::vector<disk_operation>& unsynced() const { return state_.unsynced(); }
 
-  /// The length of all writes among them: `torn_at` takes from 0 to so many.
+  /// Returns the total length of all unsynced writes. `torn_at` takes values from 0 to this.
   [[nodiscard]] std::uint64_t unsynced_bytes() const { return state_.unsynced_bytes(); }
 
-  /// The disk as it would be if the power failed now. It has no faults of its own.
+  /// Returns the disk as it would be if the power failed now. The copy has no faults.
   [[nodiscard]] std::shared_ptr<faulty_disk> after_crash(const crash_choice& choice) const {
     return std::make_shared<faulty_disk>(state_.crashed(choice));
   }
 
-  /// A second disk with the same on it, what is not synced included: what a killed process leaves
-  /// behind, or what somebody copied. It has no faults of its own.
+  /// Returns a copy that includes unsynced data, as after a process kill or a manual copy. The copy
+  /// has no faults.
   [[nodiscard]] std::shared_ptr<faulty_disk> clone() const {
     return std::make_shared<faulty_disk>(state_.killed());
   }
 
-  /// The power fails, in place. Faults to come still come.
+  /// Simulates a power failure in place. Scheduled faults remain.
   void crash(const crash_choice& choice) {
     UNDERSTUDY_ASSERT(!recording_, "a recording does not go on over a crash");
     become(state_.crashed(choice));
   }
 
-  /// The process is killed, in place: its open files and directories refuse every call from now on.
+  /// Simulates a process kill in place. Open files and directories then refuse every call.
   void kill() { become(state_.killed()); }
 
   // --- Recording ------------------------------------------------------------------------------
 
-  /// Notes all that happens from now on.
+  /// Starts to record all operations.
   void record() { recording_.emplace(state_.killed()); }
 
   [[nodiscard]] const disk_recording& recording() const {
@@ -91,13 +91,13 @@ public:
     return *recording_;
   }
 
-  /// The disk's state after that many recorded operations.
+  /// Returns the disk's state after that many recorded operations.
   [[nodiscard]] const disk_state& state_after(std::size_t operations) {
     UNDERSTUDY_ASSERT(recording_, "nothing is being recorded");
     return recording_->after(operations);
   }
 
-  /// The disk as it would be if the power had failed after that many recorded operations.
+  /// Returns the disk as a power failure after that many recorded operations would leave it.
   [[nodiscard]] std::shared_ptr<faulty_disk> image_after(std::size_t operations,
                                                          const crash_choice& choice) {
     return std::make_shared<faulty_disk>(state_after(operations).crashed(choice));
@@ -107,46 +107,45 @@ public:
 
   void fail_call(call_fault fault) { faults_.add(std::move(fault)); }
 
-  /// The `nth` call from now fails: of this kind, or of all that are changes.
+  /// Makes the `nth` call of this kind from now fail. Without a kind, all changing calls count.
   void fail_call(std::uint64_t nth, errc code, std::optional<disk_call> call = {}) {
     fail_call({.nth = nth, .call = call, .code = code});
   }
 
-  /// Takes back all faults that have not come yet.
+  /// Cancels all scheduled faults.
   void clear_faults() { faults_.clear(); }
 
-  /// How many calls of this kind there were so far; of all that are changes, if none is given.
+  /// Returns the number of calls of this kind. Without a kind, counts all changing calls.
   [[nodiscard]] std::uint64_t calls(std::optional<disk_call> call = {}) const {
     return faults_.calls(call);
   }
 
-  /// All files together take at most so much. A write that needs more writes what has room, and
-  /// fails.
+  /// Limits the total size of all files. A write beyond the limit writes what fits, and fails.
   void limit_room(std::uint64_t bytes) { room_bytes_ = bytes; }
 
   [[nodiscard]] std::uint64_t bytes_taken() const { return state_.visible().bytes_taken(); }
 
-  /// Whether changes other than syncs are refused.
+  /// Sets whether the disk refuses all changes except syncs.
   void be_read_only(bool read_only) { read_only_ = read_only; }
 
-  /// Whether syncs do nothing and say that they did: all stays un-synced.
+  /// Sets whether syncs report success but leave everything unsynced.
   void lie(bool lying) { lying_ = lying; }
 
-  // --- From outside: at once and durable, with no process knowing -------------------------------
+  // --- Access from outside a process: changes are immediate and durable -------------------------
 
-  /// All names, those in subdirectories too; a directory bears a '/' at its end.
+  /// Returns all names, including those in subdirectories. Directories end with '/'.
   [[nodiscard]] std::vector<std::string> names() const { return state_.visible().names(); }
 
   [[nodiscard]] bool has(std::string_view name) const {
     return state_.visible().find(name).has_value();
   }
 
-  /// What a process would read.
+  /// Returns the content that a process would read.
   [[nodiscard]] std::vector<std::byte> contents(std::string_view name) const {
     return state_.visible().file(file_named(name))->all();
   }
 
-  /// Places a whole file, and its subdirectory; or replaces what is in it.
+  /// Creates a file and its subdirectory, or replaces the content of an existing file.
   void put(std::string_view name, std::span<const std::byte> content) {
     if (!has(name)) {
       if (const auto slash = name.rfind('/'); slash != std::string_view::npos)
@@ -159,7 +158,7 @@ public:
     });
   }
 
-  /// Takes a file away.
+  /// Removes a file.
   void erase(std::string_view name) {
     const auto inode = file_named(name);
     tamper([&](disk_image& image) {
@@ -178,7 +177,7 @@ public:
     });
   }
 
-  /// Two blocks, counted in blocks of this size, take each other's place: writes that went astray.
+  /// Swaps two blocks to simulate misdirected writes. `a` and `b` count in units of `block_bytes`.
   void swap_blocks(std::string_view name, std::uint64_t a, std::uint64_t b,
                    std::size_t block_bytes) {
     edit(name, [&](file_content& file) {
@@ -193,12 +192,12 @@ public:
     });
   }
 
-  /// May reach beyond the end.
+  /// Extends the file if the data reaches beyond its end.
   void overwrite(std::string_view name, std::uint64_t offset, std::span<const std::byte> data) {
     edit(name, [&](file_content& file) { file.write(offset, data); });
   }
 
-  /// Cuts, or grows by zeros.
+  /// Truncates the file, or extends it with zeros.
   void resize(std::string_view name, std::uint64_t size) {
     edit(name, [&](file_content& file) { file.resize(size); });
   }
@@ -209,7 +208,7 @@ public:
   [[nodiscard]] const disk_image& visible() const { return state_.visible(); }
   [[nodiscard]] bool is_lying() const { return lying_; }
 
-  /// Every call asks here first.
+  /// Returns the reason to refuse a call, if any. Every call checks this first.
   [[nodiscard]] std::optional<call_refusal> refuses(disk_owner who, disk_call call,
                                                     std::string_view name) {
     if (who != owner_)
@@ -227,7 +226,7 @@ public:
     return std::nullopt;
   }
 
-  /// "write to segment-1: no space left (simulated)"
+  /// Returns an error such as "write to segment-1: no space left (simulated)".
   [[nodiscard]] static tl::unexpected<failure> refused(disk_call call, std::string_view name,
                                                        const call_refusal& no) {
     return fail(no.code, std::string{to_string(call)} + ' ' + std::string{name} + ": "
@@ -240,7 +239,7 @@ public:
       recording_->add(std::move(what));
   }
 
-  /// How large the file can be with the room that is left.
+  /// Returns the maximum size that the file can reach with the remaining space.
   [[nodiscard]] std::uint64_t size_limit(inode_id inode) const {
     const auto taken = bytes_taken();
     const auto left = room_bytes_ > taken ? room_bytes_ - taken : 0;
@@ -251,7 +250,7 @@ public:
 
   [[nodiscard]] inode_id next_inode() const { return state_.next_inode(); }
 
-  /// A file is opened: it is there until it is closed, with or without a name.
+  /// Marks a file as open. It exists until it is closed, even without a name.
   void hold(inode_id inode) { state_.hold(inode); }
 
   void release(disk_owner who, inode_id inode) {
@@ -281,7 +280,7 @@ private:
     tamper([&](disk_image& image) { image.apply(made); });
   }
 
-  /// Both what is durable and what a process sees change, as far as they have the file.
+  /// Changes the file in the durable and the visible image, where it exists.
   template <class Change> void edit(std::string_view name, Change change) {
     const auto inode = file_named(name);
     tamper([&](disk_image& image) {

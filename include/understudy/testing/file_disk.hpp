@@ -22,13 +22,14 @@
 
 namespace understudy::testing {
 
-/// The disk of a node that keeps its log in a `durable_store`: the very code, on files in memory
-/// that lose and tear whatever was not synced.
+/// A node's disk that runs the real `durable_store` on in-memory files, which lose and tear
+/// unsynced data.
+/// Ids such as D4: tests/scenarios/README.md.
 class file_disk final : public node_disk {
 public:
-  /// A crash stops the store at one of its next so many calls, with up to so many bytes written by
-  /// it. To put a snapshot in the place of a log and drop the log takes some twenty, to store a few
-  /// entries or a vote only a few.
+  /// Limits for the number of the call at which a crash stops the store, and for the bytes that
+  /// this call still writes. Replacing a log with a snapshot takes about twenty calls. Storing a
+  /// few entries or a vote takes only a few.
   static constexpr std::uint64_t calls_to_stop = 40;
   static constexpr std::uint64_t calls_of_a_batch = 3;
   static constexpr std::uint64_t bytes_at_stop = 4'096;
@@ -41,7 +42,7 @@ public:
 
   void begin(const store_write& what) override { begun_.push_back(what); }
 
-  /// The store is handed it by the next sync: so it is at work when a crash comes, and not between.
+  /// Queues the write until the next sync, so that a crash interrupts the store while it works.
   expected<void> write(const store_write& what) override {
     if (!begun_.empty() && begun_.front().write == what.write)
       begun_.pop_front();
@@ -71,15 +72,14 @@ public:
 
   [[nodiscard]] snapshot_stager stager() override { return store_->stager(); }
 
-  /// What is preallocated can still be written.
+  /// Preallocated space stays writable on a full disk.
   void be_full(bool full) override {
     files_->limit_room(full ? files_->bytes_taken() : std::numeric_limits<std::uint64_t>::max());
   }
 
-  /// The store is stopped at some call of a sync that nobody is told of, or by a disk that fails
-  /// there (D4). Then the process alone ends, or the power fails: in that case any part may be lost
-  /// of what the files have not synced, writes and changes of names alike. The next process finds
-  /// room.
+  /// Interrupts an unreported sync at a random call, by a kill or a disk failure (D4). Then either
+  /// only the process ends, or the power fails. A power failure may lose any part of the unsynced
+  /// writes and name changes. The next process has free space.
   bool crash(random_stream& random) override {
     stop_at_work(random);
     const auto last = store_->last();
@@ -97,7 +97,7 @@ public:
 
   void begin_with(const recovered_state& what) override {
     static_cast<void>(write({.base = what.base, .entries = what.entries, .vote = what.vote}));
-    static_cast<void>(sync()); // it has room
+    static_cast<void>(sync()); // the disk has space
     files_->kill();
     open();
   }
@@ -110,11 +110,11 @@ public:
 
   [[nodiscard]] const stored_state& stored() const override { return stored_; }
 
-  /// For who damages them.
+  /// Returns the files so that a test can damage them.
   [[nodiscard]] faulty_disk& files() { return *files_; }
 
 private:
-  /// Hands the store what was written.
+  /// Passes the queued writes to the store.
   expected<void> hand_over() {
     for (; !written_.empty(); written_.pop_front())
       if (auto done = store_->write(written_.front()); !done)
@@ -124,7 +124,7 @@ private:
 
   void stop_at_work(random_stream& random) {
     for (auto some = random.below(begun_.size() + 1); some > 0; --some)
-      static_cast<void>(write(store_write{begun_.front()})); // takes it out
+      static_cast<void>(write(store_write{begun_.front()})); // removes it from `begun_`
     const auto calls = random.chance(0.5) ? calls_of_a_batch : calls_to_stop;
     const auto bytes = random.chance(0.5) ? bytes_of_a_record : bytes_at_stop;
     files_->fail_call({.nth = random.between(std::uint64_t{1}, calls),
@@ -132,7 +132,7 @@ private:
                        .lasts = true,
                        .is_kill = random.chance(0.5)});
     if (hand_over())
-      static_cast<void>(store_->sync()); // nobody is told
+      static_cast<void>(store_->sync()); // the node never receives the result
     files_->clear_faults();
   }
 
@@ -145,7 +145,7 @@ private:
     return std::move(*store);
   }
 
-  /// Sees what there is to mend.
+  /// Records the damage that opening the store has to repair.
   void look() {
     faulty_directory in{files_};
     remains_ = {};
@@ -154,9 +154,9 @@ private:
                   .unmarked = !found->marked && !found->segments.used.empty()};
   }
 
-  /// Takes up what is on the disk.
+  /// Opens the store and recovers its state from the disk.
   void open() {
-    store_.reset(); // whose files refuse every call by now
+    store_.reset(); // its files already refuse every call
     look();
     ++layout_.seed;
     store_.emplace(opened(files_));
@@ -172,9 +172,9 @@ private:
   std::optional<durable_store> store_;
   recovered_state found_;
   crash_remains remains_;
-  std::deque<store_write> begun_;   ///< that the log writer has not come to
-  std::deque<store_write> written_; ///< that the store was not handed yet
-  ballot newest_;                   ///< of all that was written
+  std::deque<store_write> begun_;   ///< writes that the log writer has not reached
+  std::deque<store_write> written_; ///< writes not yet passed to the store
+  ballot newest_;                   ///< the newest ballot of all writes
   stored_state stored_;
 };
 

@@ -12,12 +12,12 @@
 
 namespace understudy::testing {
 
-/// The machine with which each node of a run starts.
+/// The state machine with which each node of a run starts.
 template <state_machine M> class first_machine {
 public:
   explicit first_machine(M machine) : machine_{std::move(machine)} {}
 
-  /// Does something to the machine of a node before it starts: no two need be the same.
+  /// Modifies a node's state machine before the node starts, so that nodes can differ.
   std::function<void(member_id, M&)> prepare = {};
 
 protected:

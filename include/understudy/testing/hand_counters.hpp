@@ -5,15 +5,14 @@
 
 namespace understudy::testing {
 
-/// What was done for nodes that could not help themselves once all faults were over, by what was
-/// the matter.
+/// Counts the interventions for nodes that could not recover after all faults ended, by cause.
 struct hand_counters {
-  std::uint64_t machine_stopped = 0; ///< started anew,
-  std::uint64_t sent_away = 0;       ///< likewise,
-  std::uint64_t left_alone = 0;      ///< likewise: of all whom they knew nobody was there
-  std::uint64_t outdated = 0;        ///< started again as a newer build
-  std::uint64_t leave_cut_off = 0;   ///< sent away
-  std::uint64_t helpers = 0;         ///< nodes that entered so that another could go
+  std::uint64_t machine_stopped = 0; ///< restarted because the state machine had stopped
+  std::uint64_t sent_away = 0;       ///< restarted after an eviction
+  std::uint64_t left_alone = 0;      ///< restarted because all their known peers were gone
+  std::uint64_t outdated = 0;        ///< restarted as a newer build
+  std::uint64_t leave_cut_off = 0;   ///< evicted because leaving timed out
+  std::uint64_t helpers = 0;         ///< nodes that entered so that another node could leave
 
   hand_counters& operator+=(const hand_counters& other) {
     machine_stopped += other.machine_stopped;

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// What the checker remembers of a cluster: every entry that ever stood in a log, and which of them
-/// were committed.
+/// Records every entry that was ever in a log of a cluster, and which entries were committed.
 ///
-/// Entries are chained: an entry's chain is a number made of its content and the chain before it,
-/// so one comparison tells whether two logs agree all the way down.
+/// An entry's chain is a hash of its content and the previous entry's chain. So one comparison
+/// shows whether two logs agree up to an entry.
+/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
@@ -44,7 +44,7 @@ private:
 
 namespace detail {
 
-/// A number that stands for a payload's content.
+/// Computes a hash of a payload's content.
 struct payload_digest {
   std::uint64_t operator()(const no_op&) const { return 1; }
   std::uint64_t operator()(const open_session&) const { return 2; }
@@ -64,20 +64,20 @@ struct payload_digest {
 
 } // namespace detail
 
-/// An entry that stood in some log.
+/// An entry that was in some node's log.
 struct written_entry {
   term_number term = {};
   std::uint64_t chain = 0;
   std::uint64_t before = 0; ///< the chain of the entry before it
   log_time stamp = {};
-  std::shared_ptr<const payload> what = nullptr; ///< kept, so that its address stays its own
+  std::shared_ptr<const payload> what = nullptr; ///< kept so that its address is not reused
 };
 
-/// An entry that was committed, and how.
+/// A committed entry.
 struct committed_entry {
   term_number term = {};
   std::uint64_t chain = 0;
-  term_number by = {}; ///< the term of the node that was first seen to hold it committed
+  term_number by = {}; ///< the term of the first node on which it was seen committed
 };
 
 /// A committed configuration.
@@ -87,11 +87,11 @@ struct committed_configuration {
   term_number by = {};
 };
 
-/// The memory of one cluster.
+/// The checker's record of one cluster.
 class history {
 public:
-  /// An entry was put into the log of `who`, behind one whose chain is `before`. Returns its own
-  /// chain. Two entries of one term at one index must be the same, and so must all before them.
+  /// Records that `who` appended `e` after an entry with the chain `before`. Returns the chain of
+  /// `e`. Two entries with the same index and term must be equal, as must all entries before them.
   std::uint64_t write(member_id who, const entry& e, std::uint64_t before) {
     auto& here = written_at(e.index);
     const auto known = std::ranges::find(here, e.term, &written_entry::term);
@@ -101,7 +101,7 @@ public:
       voter_changes_ += members && (*members)->joint() ? 1 : 0;
       return here.back().chain;
     }
-    // The very same payload behind the very same log needs no second look: entries are shared.
+    // Entries are shared, so the same payload object after the same log needs no hashing.
     if (known->what == e.what && known->before == before && known->stamp == e.stamp)
       return known->chain;
     if (chained(e, before) != known->chain)
@@ -111,14 +111,14 @@ public:
     return known->chain;
   }
 
-  /// The entries that were committed, the first one at index 1.
+  /// Returns the last committed index. The first entry has index 1.
   [[nodiscard]] log_index committed_through() const { return {committed_.size()}; }
 
   [[nodiscard]] const committed_entry& committed(log_index i) const {
     return committed_.at(i.value - 1);
   }
 
-  /// The committed entry at `i` as it stood in the logs.
+  /// Returns the committed entry at `i` as it was in the logs.
   [[nodiscard]] entry entry_at(log_index i) const {
     const auto& known = committed(i);
     const auto& all = written_.at(i.value);
@@ -126,12 +126,12 @@ public:
     return {i, known.term, found->stamp, found->what};
   }
 
-  /// The chain at `i`, which is committed or 0.
+  /// Returns the chain at `i`, which must be committed or 0.
   [[nodiscard]] std::uint64_t committed_chain(log_index i) const {
     return i.value == 0 ? 0 : committed(i).chain;
   }
 
-  /// The last index that was seen to be committed in a term before `term`.
+  /// Returns the last index that was seen committed in a term before `term`.
   [[nodiscard]] log_index committed_before(term_number term) const {
     const auto end = std::ranges::partition_point(
         committed_, [&](const committed_entry& c) { return c.by < term; });
@@ -146,20 +146,20 @@ public:
 
   void commit(committed_configuration what) { configurations_.push_back(std::move(what)); }
 
-  /// All committed configurations, oldest first.
+  /// Returns all committed configurations, oldest first.
   [[nodiscard]] const std::vector<committed_configuration>& configurations() const {
     return configurations_;
   }
 
-  /// The committed configuration in force at `i`, or null.
+  /// Returns the committed configuration in force at `i`, or null.
   [[nodiscard]] const committed_configuration* configuration_at(log_index i) const {
     const auto after = std::ranges::partition_point(
         configurations_, [&](const committed_configuration& c) { return c.index <= i; });
     return after == configurations_.begin() ? nullptr : &*std::prev(after);
   }
 
-  /// The configurations above the last committed entry that ever stood in a log. One that no log
-  /// has any more may still be on its way in a late message, and so come into force.
+  /// Returns the configurations after the last committed entry that were ever in a log. A
+  /// configuration that all logs have dropped may still arrive in a late message and take effect.
   [[nodiscard]] std::vector<configuration_ptr> pending_configurations() const {
     std::vector<configuration_ptr> pending;
     for (auto i = committed_through().next(); i.value < written_.size(); ++i)
@@ -172,7 +172,7 @@ public:
   /// Returns how many joint configurations were appended, committed or not.
   [[nodiscard]] std::uint64_t voter_changes() const { return voter_changes_; }
 
-  /// Who led in a term; the first to be seen is the only one (I1).
+  /// Records the leader of a term. Throws if the term has another leader (I1).
   void led(term_number term, member_id who) {
     const auto [known, first] = leaders_.try_emplace(term, who);
     if (!first && known->second != who)
@@ -181,7 +181,7 @@ public:
 
   [[nodiscard]] const std::map<term_number, member_id>& leaders() const { return leaders_; }
 
-  /// The state that a replica had at an index; all have the same (I4).
+  /// Records a replica's state at an index. Throws if another replica had a different state (I4).
   void applied(member_id who, log_index index, std::uint64_t digest) {
     if (digests_.size() <= index.value)
       digests_.resize(index.value + 1);
@@ -194,12 +194,12 @@ public:
                                    + " than on another node"};
   }
 
-  /// The state that replicas had after entry `i`; none if no state was looked at there.
+  /// Returns the digest of the state after entry `i`, or nothing if none was recorded.
   [[nodiscard]] std::optional<std::uint64_t> digest_after(log_index i) const {
     return i.value < digests_.size() ? digests_[i.value] : std::nullopt;
   }
 
-  /// Index and term, for people.
+  /// Returns index and term as human-readable text.
   [[nodiscard]] static std::string text(log_index index, term_number term) {
     return std::to_string(index.value) + " of term " + std::to_string(term.value);
   }

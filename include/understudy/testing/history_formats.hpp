@@ -33,7 +33,7 @@
 
 namespace understudy::testing {
 
-/// One line of a history: a client asks, or is told.
+/// One line of a history: a client's request or its result.
 struct written_event {
   enum class kind : std::uint8_t { invoke, ok, fail, info };
 
@@ -41,14 +41,14 @@ struct written_event {
   std::uint64_t process = 0;
   edn_value function = {};                     ///< a keyword, such as `:read`
   edn_value value = {};                        ///< nil if there is none
-  std::optional<edn_value> key = std::nullopt; ///< of what is asked, if the event says so
+  std::optional<edn_value> key = std::nullopt; ///< the operation's key, if the event has one
   text_position at = {};
 };
 
 /// The events of clients, in their order.
 struct written_history {
   std::vector<written_event> events = {};
-  bool nil_is_a_value = false; ///< a read of nil found no value; otherwise nobody knows what
+  bool nil_is_a_value = false; ///< a read of nil found no value; otherwise its result is unknown
 };
 
 namespace detail {
@@ -88,7 +88,7 @@ public:
     written_history all;
     while (!reader_.at_end()) {
       const auto one = reader_.read();
-      // A vector of maps or of tuples holds the history; one of an operation begins with a process.
+      // A vector of maps or tuples is a history. The tuple of an operation begins with a process.
       if (one.what == edn_value::kind::sequence && !is_tuple(one))
         for (const auto& item : one.items)
           add(item, all);
@@ -131,7 +131,7 @@ private:
       throw unreadable_text{type->at, ":type must be :invoke, :ok, :fail or :info, but is "
                                           + type->written()};
     if (process->is_keyword())
-      return; // the nemesis, and its like
+      return; // not a client, for example the nemesis
     const auto number = natural(process->text);
     if (process->what != edn_value::kind::atom || !number)
       throw unreadable_text{process->at,
@@ -184,7 +184,7 @@ private:
   event.process = *process_number;
   event.what = *kind;
   event.function = words.read();
-  event.value = words.read(); // `nil` if there is none: without it, the line is cut
+  event.value = words.read(); // required, even if `nil`: otherwise the line is truncated
   return event;
 }
 

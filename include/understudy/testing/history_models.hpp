@@ -2,9 +2,8 @@
 #pragma once
 
 /// \file
-/// The models whose histories can be checked: a register that is read, written and exchanged, texts
-/// under keys, and any machine that a cluster can replicate. model_rules.hpp says what another one
-/// would have to bring.
+/// Includes the models whose histories can be checked: a compare-and-set register, texts under
+/// keys, and any replicable state machine. model_rules.hpp lists the requirements for a new model.
 
 #include <understudy/testing/key_value_model.hpp> // IWYU pragma: export
 #include <understudy/testing/machine_model.hpp>   // IWYU pragma: export

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// The components of one node in one place, without actors.
+/// Runs the components of one node without actors.
 ///
-/// A host does what the actor shell does for each component: it hands over messages, tells the
-/// siblings, keeps the timers and settles. Notices go round in the order in which they were told
-/// until all is quiet, so one call leaves a node with nothing undone but what was put off.
+/// Like the actor shell, a host delivers messages and notices, keeps the timers and settles each
+/// component. It delivers notices in the order they were sent, until none are left. So after a call
+/// only postponed notices remain.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
@@ -31,12 +31,13 @@ concept overhearing = requires(const C& c) { c.overheard(); };
 
 /// A node of the given components, in the order in which they are settled.
 ///
-/// Every call takes a driver, which carries out what the host can not:
-/// - `send(letter&&)`: a message for another node;
-/// - `observed(sibling_message&&)`: a notice that no component takes, such as a `node_event`;
-/// - `postponed(std::size_t component, sibling_message&)`: may take a notice away and hand it to
-///   `tell_one` later, as a busy actor's mailbox would; returns whether it did. The driver keeps
-///   the order of what it postpones for one component.
+/// Every call takes a driver with these functions:
+/// - `send(letter&&)` sends a message to another node.
+/// - `observed(sibling_message&&)` receives a notice that no component takes, such as a
+///   `node_event`.
+/// - `postponed(std::size_t component, sibling_message&)` returns true if it keeps the notice for a
+///   later `tell_one`, like a busy actor's mailbox. It must preserve the order for each component.
+/// - `stepped(std::size_t component)` is called after each step of a component.
 template <component... Components> class host {
 public:
   static constexpr std::size_t size = sizeof...(Components);
@@ -52,7 +53,7 @@ public:
     each([&]<std::size_t I>(index<I> i) { wake_one(i, now, driver); });
   }
 
-  /// Hands over a message from another node. Returns whether any component takes its kind.
+  /// Delivers a message from another node. Returns true if a component takes its kind.
   template <class Driver>
   bool receive(member_id from, peer_message& what, instant now, Driver& driver) {
     bool taken = false;
@@ -66,7 +67,7 @@ public:
     return taken;
   }
 
-  /// Tells all components that take it. Returns whether there is any.
+  /// Delivers a notice to all components that take it. Returns true if there are any.
   template <class Driver> bool tell(sibling_message what, instant now, Driver& driver) {
     if (notice_routes<Components...>[what.index()] == 0)
       return false;
@@ -75,14 +76,14 @@ public:
     return true;
   }
 
-  /// Hands over a notice that was postponed.
+  /// Delivers a postponed notice.
   template <class Driver>
   void tell_one(std::size_t which, sibling_message what, instant now, Driver& driver) {
     pending_.push_back({which, std::move(what)});
     go_round(now, driver);
   }
 
-  /// Wakes the components whose time has come.
+  /// Wakes the components whose wake time is due.
   template <class Driver> void wake(instant now, Driver& driver) {
     each([&]<std::size_t I>(index<I> i) {
       if (wakes_[I] && *wakes_[I] <= now)
@@ -90,8 +91,8 @@ public:
     });
   }
 
-  /// Settles every component that has been called since it was settled last, and again while that
-  /// gives the others something to do.
+  /// Settles every component that was called since it was last settled. Repeats while that creates
+  /// work for other components.
   template <class Driver> void settle(instant now, Driver& driver) {
     for (int rounds = 0; unsettled_ != 0; ++rounds) {
       UNDERSTUDY_ASSERT(rounds < rounds_max, "the components of a node come to rest");
@@ -109,7 +110,7 @@ public:
 
   [[nodiscard]] bool settled() const { return unsettled_ == 0; }
 
-  /// When the first component wants to be woken.
+  /// Returns the earliest wake time of all components.
   [[nodiscard]] std::optional<instant> next_wake() const {
     std::optional<instant> first;
     for (const auto& w : wakes_)
@@ -127,8 +128,8 @@ private:
     sibling_message what;
   };
 
-  /// What one event can set off inside a node is far below these. A newcomer may get all of a log
-  /// at once, and have it applied entry by entry: that takes a round for each.
+  /// Limits far above the work that one event causes in a node. A new node may receive a whole log
+  /// at once, and need one round to apply each entry.
   static constexpr int rounds_max = 1'000'000;
   static constexpr std::size_t notices_max = 1'000'000;
 
@@ -150,7 +151,7 @@ private:
     go_round(now, driver);
   }
 
-  /// Takes what component I has written into the outbox.
+  /// Processes the outbox after a step of component `I`.
   template <std::size_t I, class Driver> void carry_out(index<I>, Driver& driver) {
     unsettled_ |= bit<I>;
     if (out_.wake_at && (!wakes_[I] || *out_.wake_at < *wakes_[I]))
@@ -171,7 +172,7 @@ private:
     while (mask != 0) {
       const auto which = static_cast<std::size_t>(std::countr_zero(mask));
       mask &= mask - 1;
-      // Who takes a notice may move from it: all but the last get a copy.
+      // A receiver may move from the notice, so all but the last get a copy.
       queue(which, mask == 0 ? std::move(what) : sibling_message{what}, driver);
     }
   }

@@ -26,7 +26,7 @@ struct start_order {
   bool found = false;
   std::uint32_t expect = 0; ///< as in `monitor_options`
   std::optional<own_record> returning = {};
-  cluster_id cluster = {}; ///< the only one to enter; none: any
+  cluster_id cluster = {}; ///< the only cluster that the node may enter; none: any
   std::vector<member_id> contacts = {};
 };
 
@@ -35,7 +35,7 @@ struct start_order {
   return {digest_of(std::as_bytes(std::span{name})) | 1};
 }
 
-/// Returns the order for each of several nodes that found a cluster together.
+/// Returns the start options for each of several nodes that found a cluster together.
 [[nodiscard]] inline start_order expected_with(const std::vector<std::string>& names) {
   start_order how{.expect = static_cast<std::uint32_t>(names.size())};
   for (const auto& name : names)
@@ -43,19 +43,19 @@ struct start_order {
   return how;
 }
 
-/// What outlives the process of a node: who it is, and its disk. Several processes may come and go
-/// under one id, one after the other, as long as the disk is there.
+/// The identity and the disk of a node, which outlive its process. Successive processes can use the
+/// same id as long as the disk exists.
 struct incarnation {
   member self = {};
   std::shared_ptr<node_disk> disk = std::make_shared<simulated_disk>();
-  std::optional<own_record> returns_as = {}; ///< once its process has ended
+  std::optional<own_record> returns_as = {}; ///< set once its process has ended
 
-  start_order order = {}; ///< of its first process
+  start_order order = {}; ///< the start options of its first process
 
-  bool retired = false;  ///< its id is over, and its log the head start of the next one
+  bool retired = false;  ///< the id is no longer used; the next id starts with its log
   bool on_files = false; ///< it keeps its log in a durable store
 
-  /// Before the first start. A durable node gets the durable store, with segments of that size.
+  /// Gives a durable node a durable store with this segment size. Call it before the first start.
   void use_files(std::uint64_t segment_bytes) {
     on_files = self.durable && segment_bytes > 0;
     if (on_files)
@@ -64,13 +64,13 @@ struct incarnation {
           storage::log_layout{.segment_bytes = segment_bytes, .seed = self.start});
   }
 
-  /// Whether another process could take up where this one is, if it ended now.
+  /// Returns true if another process could resume from the disk if this process ended now.
   [[nodiscard]] bool keeps_log() const {
     return self.durable && find_own_record(disk->certain(), self.id);
   }
 
-  /// Returns the order for the next process, which asks `nodes`. A node that founds its cluster
-  /// with others has only their addresses until there is a cluster.
+  /// Returns the start options for the next process, which contacts `nodes`. A node that founds its
+  /// cluster with other nodes has only their addresses until there is a cluster.
   [[nodiscard]] start_order next_order(std::vector<member_id> nodes, bool has_cluster) {
     start_order next{.expect = order.expect,
                      .returning = std::exchange(returns_as, std::nullopt),
@@ -82,7 +82,7 @@ struct incarnation {
     return next;
   }
 
-  /// The process ended.
+  /// Crashes the disk after the process has ended, and counts the damage.
   void crash(random_stream& random, node_counters& counters) {
     counters.writes_lost += disk->crash(random) ? 1 : 0;
     counters.reopened += on_files ? 1 : 0;
@@ -93,8 +93,8 @@ struct incarnation {
       returns_as = find_own_record(disk->recover(), self.id);
   }
 
-  /// Begins with the log of an id that is over, as a node does that has lost its place. Returns the
-  /// cluster that this log names; none if there is no log.
+  /// Starts with the log of a retired id, like a node that has lost its membership. Returns the
+  /// cluster of that log, or none if no log is taken over.
   cluster_id take_over(const incarnation& before) {
     auto begin = before.disk->recover();
     const auto known = newest_configuration(begin).content;
@@ -105,7 +105,7 @@ struct incarnation {
     return known->cluster;
   }
 
-  /// The disk is gone: nobody can take up where this node ended.
+  /// Erases the disk, so that no process can resume under this id.
   void wipe() {
     disk = std::make_shared<simulated_disk>();
     on_files = false;

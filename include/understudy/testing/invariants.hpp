@@ -6,6 +6,7 @@
 ///
 /// The checker keeps its own history and compares the nodes with it. It reads only the data of a
 /// node, never the conclusions that the node draws from them.
+/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/testing/eviction_book.hpp>
@@ -36,7 +37,7 @@ namespace understudy::testing {
 /// Watches all nodes of a run.
 class invariants {
 public:
-  /// Looks at a node after an event in which it sent `sent`. Throws `invariant_violated`.
+  /// Checks a node after an event in which it sent `sent`. Throws `invariant_violated`.
   void check(const observation& o, std::span<const letter> sent = {}) {
     auto& n = nodes_[o.id];
     const auto now = state_of(o);
@@ -66,8 +67,8 @@ public:
       n.before = now;
   }
 
-  /// Another process begins under the id of a node, from what the first one had stored. That much
-  /// it must still have; of the rest it need not know anything (I9).
+  /// Records that a node restarts under its id. It must still have everything that it had stored,
+  /// and may have lost the rest (I9).
   void returned(member_id who) {
     if (auto& n = nodes_[who]; n.cluster)
       n.returned(homes_.at(n.cluster).past);
@@ -75,25 +76,25 @@ public:
       n.returned({});
   }
 
-  /// Who wants whom to be sent away, for the day on which it is written down.
+  /// Returns the record of intended evictions, which is used when an eviction reaches the log.
   [[nodiscard]] eviction_book& evictions() { return evictions_; }
 
-  /// Compares the whole of a node's log with what was seen of it.
+  /// Compares a node's whole log with the checker's copy.
   void verify(const observation& o) {
     if (auto& n = nodes_[o.id]; n.cluster)
       n.log.verify(o.id, o.log, homes_[n.cluster].past);
   }
 
-  /// Compares a node's state with that of all others that had applied the same index.
+  /// Compares a node's state with that of all other nodes at the same applied index.
   void compare_states(const observation& o) {
     if (auto& n = nodes_[o.id]; n.cluster && o.applied_digest)
       homes_[n.cluster].past.applied(o.id, o.applied, *o.applied_digest);
   }
 
-  /// The history of a cluster.
+  /// Returns the history of a cluster.
   [[nodiscard]] const history& past(cluster_id of) const { return homes_.at(of).past; }
 
-  /// All clusters that have committed an entry, in that order.
+  /// Returns all clusters that have committed an entry, in the order of their first commit.
   [[nodiscard]] const std::vector<cluster_id>& clusters() const { return clusters_; }
 
   [[nodiscard]] const seen_counters& counters() const { return counters_; }
@@ -102,19 +103,19 @@ private:
   struct cluster_record {
     history past = {};
     vote_ledger votes = {};
-    std::set<member_id> members = {}; ///< all that any committed roster had
+    std::set<member_id> members = {}; ///< the members of all committed rosters
     std::map<term_number, std::set<member_id>> candidates = {};
   };
 
-  /// At every so many-th look so many entries are compared, one behind the other: a change in the
-  /// middle of a log is found before long.
+  /// Every `verified_every`-th check compares the next `verified_at_once` entries. This soon finds
+  /// a change in the middle of a log.
   static constexpr std::uint64_t verified_every = 64;
   static constexpr std::size_t verified_at_once = 16;
 
   using placed = placed_configuration;
 
-  /// What holds of a node by what has become of it. Most calls of a component leave its node as it
-  /// was, and then so do these rules.
+  /// Checks the rules that depend on a node's state. Most calls of a component leave that state
+  /// unchanged, and need no such check.
   void check_state(node_record& n, const observation& o, cluster_record& home) {
     const auto change = n.look(o, home.past);
     hold_to_promise(n, o);
@@ -141,7 +142,7 @@ private:
     return homes_[cluster];
   }
 
-  /// Keeps the configuration in force for the next look.
+  /// Saves the configuration in force for the next check.
   static void note_newest(node_record& n, const history& past) {
     const auto keep = [&](const auto& in) {
       if (n.newest.index != in.index || n.newest.content != in.content)
@@ -170,7 +171,7 @@ private:
       throw invariant_violated{"I5b", o.id, "the leader truncated its own log"};
   }
 
-  /// I6 for every configuration that was appended, I2b where this node leads and made it.
+  /// Checks I6 for every appended configuration, and I2b and I12 if this leader created it.
   void check_appended(const node_record& n, const observation& o, const log_change& change) const {
     const auto& all = n.log.configurations();
     const auto first = std::ranges::upper_bound(all, change.kept, {}, &placed::index);
@@ -189,7 +190,7 @@ private:
     }
   }
 
-  /// I2b and I12: the leader `o` put `to` behind `from`.
+  /// Checks I2b and I12 for the leader `o`, which appended `to` after `from`.
   void check_change(const node_record& n, const observation& o, const placed& from,
                     const placed& to) const {
     const auto holds_data = [&](member_id id) { return is_ready(n, o.id, id); };
@@ -202,7 +203,7 @@ private:
     for (const auto id : to.content->voters)
       if (!detail::votes_in(*from.content, id) && !holds_data(id))
         throw invariant_violated{"I12", o.id, "a new voter has not caught up"};
-    // Entries that only change the roster copy the voters: where did these voters begin?
+    // Entries that only change the roster copy the voters, so find the entry that set them.
     const auto since = voters_since(n, from);
     const bool own_committed = n.log.term(o.commit) == o.vote.term;
     const bool taken_back = from.content->joint() && to.content->voters == from.content->outgoing
@@ -214,14 +215,14 @@ private:
                                    + " and an entry of the leader's term were committed"};
   }
 
-  /// Whether a node has all that the leader `by` found when it was elected, and what came with it.
+  /// Returns true if node `id` has stored the log of leader `by` through its term's first entry.
   bool is_ready(const node_record& n, member_id by, member_id id) const {
     const auto found = nodes_.find(id);
     return id == by || (found != nodes_.end() && has_stored(found->second, n.log, n.led_from));
   }
 
-  /// The first of the run of configurations up to `from` that all have its voters; the one at the
-  /// log's base counts as well.
+  /// Returns the index of the first of the consecutive configurations up to `from` that have its
+  /// voters. The configuration at the log's base counts too.
   log_index voters_since(const node_record& n, const placed& from) const {
     auto since = from.index;
     const auto& all = n.log.configurations();
@@ -280,7 +281,7 @@ private:
         throw invariant_violated{"I11", o.id,
                                  "entry " + std::to_string(o.commit.value)
                                      + " counts as committed, but no leader has committed it"};
-      // What others have committed a leader may learn by a pull; what it commits itself is its own.
+      // A leader may learn of earlier commits by a pull. Its own commit must end in its own term.
       if (n.before.leads && o.leads && n.log.term(o.commit) != o.vote.term)
         throw invariant_violated{
             "I3b", o.id, "the leader committed an entry of an older term by counting copies"};
@@ -295,7 +296,7 @@ private:
               + " is committed here, but another node committed a different one"};
   }
 
-  /// I3b: a quorum of the configuration that counted has the entry stored.
+  /// I3b: a quorum of the configuration in force has stored the entry.
   void check_copies(const node_record& n, const observation& o) const {
     const auto stored = [&](member_id id) {
       if (id == o.id)
@@ -313,7 +314,7 @@ private:
                                  + " counts as committed, but no quorum has stored it"};
   }
 
-  /// More of the log is committed than before: it never changes again from here on.
+  /// Adds the newly committed entries to the history. They must never change again.
   void extend(const node_record& n, const observation& o, cluster_record& home) {
     auto& past = home.past;
     const auto first = past.committed_through().next();
@@ -347,7 +348,7 @@ private:
     past.commit(committed_configuration{what.index, what.content, o.vote.term});
   }
 
-  /// What a message claims holds, and was stored before it left (I1b, I11, I14).
+  /// Checks that a message reports only true state that was stored before sending (I1b, I11, I14).
   void check_sent(const node_record& n, const observation& o, cluster_record& home,
                   const letter& sent) {
     check_size(o, sent);
@@ -367,7 +368,7 @@ private:
     }
   }
 
-  /// The log of who leads in `term`, if it is known and still does.
+  /// Returns the log of the leader of `term`, or null if it is unknown or no longer leads.
   const log_mirror* log_of_leader(const history& past, term_number term) const {
     const auto known = past.leaders().find(term);
     if (known == past.leaders().end())

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Texts that are set, appended to and got, each under a key of its own.
+/// Models texts under keys, with the operations get, put and append.
 
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/observed_texts.hpp>
@@ -20,25 +20,25 @@
 
 namespace understudy::testing {
 
-/// What can be asked of the text under a key. The key itself is the operation's.
+/// A request for the text under a key. The key is in `operation::key`.
 struct text_call {
   enum class kind : std::uint8_t { get, put, append };
 
   kind what = kind::get;
-  std::string text = {}; ///< to put or to append
+  std::string text = {}; ///< the text to put or append
 
   friend bool operator==(const text_call&, const text_call&) = default;
 };
 
-/// What a get answers. A put and an append answer nothing.
+/// The reply to a get. Puts and appends have empty replies.
 struct text_reply {
   std::string text = {};
 };
 
-/// How the texts under one key lead to each other.
+/// The state transitions of the text under one key.
 ///
-/// A text is a state of its own only while it is the beginning of one that somebody got. All others
-/// are one state: nobody can tell them apart, and whatever is appended, nobody ever will.
+/// A text is a separate state only if it is a prefix of a text that some get returned. All other
+/// texts share one state, because no get distinguishes them, even after more appends.
 class text_rules {
 public:
   using call = text_call;
@@ -123,9 +123,9 @@ private:
   struct known_type {
     call::kind what;
     std::string text;
-    std::uint32_t number = 0;              ///< of a get: of its text
-    model_state leaves = 0;                ///< the state after a put, and the one that a get saw
-    std::vector<operation_type> puts = {}; ///< of a get: those that begin what it saw
+    std::uint32_t number = 0;              ///< for a get: the index of its text
+    model_state leaves = 0;                ///< the state after a put, or the state that a get saw
+    std::vector<operation_type> puts = {}; ///< for a get: the puts of prefixes of its text
   };
 
   operation_type type(call::kind what, const std::string& text) {
@@ -135,7 +135,7 @@ private:
     return static_cast<operation_type>(at->second);
   }
 
-  /// Finds the puts that a get can have begun with, and returns the state that it saw.
+  /// Finds the puts of prefixes of a get's text. Returns the state that the get saw.
   model_state find_puts(known_type& get, const std::map<model_state, operation_type>& puts,
                         const std::set<std::uint32_t>& lengths) const {
     const auto whole = static_cast<std::uint32_t>(get.text.size());
@@ -168,7 +168,7 @@ private:
   observed_texts texts_;
 };
 
-/// Texts under keys, each empty before the first put.
+/// Texts under keys. Each starts as `initial`, which is empty by default.
 struct key_value {
   using call = text_call;
   using reply = text_reply;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Whether what clients were told can be explained by one object that did one thing at a time.
+/// Checks whether a history of client operations is linearizable.
 ///
 /// \code
 /// operation_recorder<cas_register> recorder; // or what read_history() found in a file
@@ -12,10 +12,9 @@
 ///   report(recorder.history()[*judged.culprit]);
 /// \endcode
 ///
-/// A history is linearizable if each operation can be given a moment between its call and its
-/// return at which it took effect at once, so that all answers follow from the order of these
-/// moments. Operations under different keys are checked apart, which decides the same (Herlihy and
-/// Wing: linearizability is local).
+/// In a linearizable history, each operation takes effect atomically at some moment between its
+/// call and its return. All replies follow from the order of these moments. Each key is checked
+/// separately, which gives the same result (Herlihy and Wing: linearizability is local).
 
 #include <understudy/testing/linearization_search.hpp>
 #include <understudy/testing/model_rules.hpp>
@@ -34,14 +33,14 @@
 
 namespace understudy::testing {
 
-/// What a check found.
+/// The result of a check.
 struct linearizability {
   linearity found = linearity::linearizable;
-  /// Where in the history the first operation stands whose return can not be explained: up to the
-  /// moment before it the history is linearizable, and with it, it is not. After a limit was
-  /// reached on the way to it, an operation by whose return it certainly is not any more.
+  /// The index of the first operation whose return makes the history non-linearizable. If the
+  /// search for it reached a limit, this may be a later operation. The history up to that
+  /// operation's return is never linearizable.
   std::optional<std::size_t> culprit = std::nullopt;
-  std::uint64_t configurations = 0; ///< how many were looked at
+  std::uint64_t configurations = 0; ///< number of configurations visited
 };
 
 namespace detail {
@@ -59,17 +58,17 @@ public:
       returns_.push_back(all_[place].returned);
   }
 
-  /// All operations are known.
+  /// Must be called after the last `add`.
   void close() { std::ranges::sort(returns_); }
 
-  /// How many of its operations return before `end`.
+  /// Returns the number of operations that return before `end`.
   [[nodiscard]] std::size_t returns_before(std::uint64_t end) const {
     return static_cast<std::size_t>(std::ranges::lower_bound(returns_, end) - returns_.begin());
   }
 
   [[nodiscard]] std::uint64_t return_of(std::size_t number) const { return returns_[number]; }
 
-  /// What is to be said of the history up to the moment at which `count` operations have returned.
+  /// Checks the history up to the moment at which `count` operations have returned.
   [[nodiscard]] linearity judge(std::size_t count) {
     if (count == 0)
       return linearity::linearizable;
@@ -96,18 +95,18 @@ public:
     return found;
   }
 
-  /// Of a history that is not linearizable with `bad` returns: the least number with which it is
-  /// not, as far as the limits allow to say.
+  /// Returns the smallest number of returns with which the history is not linearizable, as far as
+  /// the limits allow. The history must be non-linearizable with `bad` returns.
   [[nodiscard]] std::size_t first_bad(std::size_t bad) {
     auto good = explained_;
-    // Mostly it is this one. Not always: of what has not returned yet the answer is not known, and
-    // so it may do what it turns out not to have done.
+    // The hint is usually right. But a shorter history lacks the replies of pending operations, so
+    // it may allow effects that these replies rule out.
     if (const auto hint = refuted_; hint < bad && judge(hint) == linearity::not_linearizable)
       bad = hint;
     if (const auto before = judge(bad - 1); before != linearity::not_linearizable)
       return bad;
     --bad;
-    // It is mostly close to where the search gave up.
+    // The first bad return is usually close to where the search gave up.
     for (std::size_t step = 1; good + step < bad; step *= 2) {
       const auto found = judge(good + step);
       if (found == linearity::unknown)
@@ -134,14 +133,14 @@ private:
   search_cost& cost_;
   std::vector<std::size_t> places_;
   std::vector<std::uint64_t> returns_;
-  // Of the last search that found no order: with so many returns there is one, or there is none.
+  // From the last failed search: numbers of returns with which an order exists, and does not.
   std::size_t explained_ = 0;
   std::size_t refuted_ = 0;
 };
 
 } // namespace detail
 
-/// Whether the model explains the history. The limits are those of the whole check.
+/// Checks whether the model explains the history. The limits apply to the whole check.
 template <history_model Model>
 [[nodiscard]] linearizability check_linearizable(const Model& model,
                                                  const history_of<Model>& history,
@@ -152,7 +151,7 @@ template <history_model Model>
     objects.try_emplace(history[i].key, model, history, limits, cost).first->second.add(i);
 
   linearizability result;
-  // What comes after the first return that can not be explained says nothing more.
+  // Operations after the first unexplained return are irrelevant.
   auto end = never;
   for (auto& [key, object] : objects) {
     object.close();

@@ -2,27 +2,25 @@
 #pragma once
 
 /// \file
-/// Looks for an order of the operations of one object that explains all answers.
+/// Searches for an order of the operations of one object that explains all replies.
 ///
 /// The search is that of Wing and Gong with the improvements of Lowe ("Testing for
-/// linearizability", 2017): operations are put in order only when one of them returns and has to
-/// be in it, and no configuration is looked at twice. What makes long histories of many clients
-/// cheap comes on top, and rests on what the rules say of the operations (model_rules.hpp):
+/// linearizability", 2017). It orders operations only when a return requires it, and visits no
+/// configuration twice. Further optimizations make long histories of many clients cheap. They rely
+/// on the model's classification of operations (model_rules.hpp):
 ///
-/// - One that observes changes nothing, so it is taken as soon as the state explains it: later is
-///   never better.
-/// - Whatever happens in any state can be put right before something that overwrites it. There is
-///   no need to say for each whether it was: it is free from then on.
-/// - Of pending operations of one type, the one that returns first is taken first. So it does not
-///   matter how many crashed writes of one value are open, and one is only ever taken when
-///   something is there to see what it does.
-/// - A configuration is given up as soon as an operation that is to return soon finds neither a
-///   state that leads to its answer nor anything that could still make one.
-/// - Nor is one looked at if another one, at the same return and in the same state, can do all that
-///   it can.
-/// - A history with a fault has it somewhere. Where the search does not get on, it looks at a few
-///   returns alone, beginning in every state there is: if nothing explains those, nothing explains
-///   the history.
+/// - An observing operation changes nothing, so the search takes it as soon as the state explains
+///   it. Taking it later is never better.
+/// - An operation that is possible in any state can be placed right before an overwrite. The search
+///   leaves open whether it was, and treats it as optional from then on.
+/// - Among pending operations of one type, the first to return is taken first. So the number of
+///   open crashed writes of one value is irrelevant. A crashed write is taken only if another
+///   operation can observe its effect.
+/// - The search drops a configuration once an operation that returns soon cannot get its reply,
+///   either from the state or through the remaining operations.
+/// - The search skips a configuration that is dominated by another with the same return and state.
+/// - If the search stalls, it checks a few returns in isolation, starting from every state. If no
+///   order explains those returns, no order explains the history.
 
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/operation_spans.hpp>
@@ -37,19 +35,19 @@
 
 namespace understudy::testing {
 
-/// Whether there is such an order.
+/// The result of a search.
 enum class linearity : std::uint8_t {
   linearizable,
   not_linearizable,
-  unknown, ///< a limit was reached before it was found or ruled out
+  unknown, ///< the search reached a limit before it had a result
 };
 
-/// What the searches of one check have cost.
+/// The total cost of the searches of one check.
 struct search_cost {
   std::uint64_t configurations = 0;
 };
 
-/// One search. `rules` are closed.
+/// One search. `rules.close()` must have been called.
 template <model_rules R> class linearization_search {
 public:
   linearization_search(R& rules, const operation_spans& spans, const search_limits& limits,
@@ -94,14 +92,14 @@ public:
     return linearity::linearizable;
   }
 
-  /// All that return before this one can be explained together: some configuration came here.
+  /// Returns the furthest return that the search reached. Some order explains all earlier returns.
   [[nodiscard]] std::size_t furthest() const { return furthest_; }
 
-  /// After `not_linearizable`: so it is up to this return already, whatever comes after.
+  /// After `not_linearizable`: returns the index of a return that already refutes the history.
   [[nodiscard]] std::size_t refuted() const { return std::min(refuted_, spans_.size() - 1); }
 
 private:
-  /// False if it is at the end.
+  /// Adds a configuration to the frontier. Returns false instead if it has passed the last return.
   bool keep(search_frontier& frontier, const std::vector<std::uint64_t>& words) {
     const auto event = moves_.event_of(words);
     furthest_ = std::max(furthest_, event);
@@ -110,13 +108,13 @@ private:
     return event < spans_.size();
   }
 
-  /// Goes on with a search that does not get far, return by return. Of the ways to look at all that
-  /// there is, this needs the fewest configurations, and remembers only those of a few returns.
+  /// Continues a stalled search return by return. Of all exhaustive strategies, this needs the
+  /// fewest configurations, and stores only those of a few returns.
   linearity run_thoroughly(search_frontier& frontier) {
     refuted_ = never_refuted;
     bool explained = false;
     const auto meet = [&](const auto& words) { explained |= !keep(frontier, words); };
-    // Those that were looked at before lead nowhere that has not been met.
+    // All successors of the visited configurations have already been found.
     while (!explained) {
       if (is_too_much(frontier))
         return linearity::unknown;
@@ -127,9 +125,9 @@ private:
     return linearity::linearizable;
   }
 
-  /// Looks at the returns from `first` on to a little after the furthest that was reached, with no
-  /// regard to what came before. `not_linearizable` if nothing explains them, and so nothing
-  /// explains the whole; anything else says nothing of it. It is given up after `cost_max`.
+  /// Checks the returns from `first` to shortly after the furthest reached, ignoring earlier ones.
+  /// `not_linearizable` holds for the whole history, and any other result is inconclusive. Gives up
+  /// after `cost_max`.
   linearity run_apart(std::size_t first, std::uint64_t cost_max) {
     search_frontier frontier{spans_.size(), moves_.width()};
     const auto end = std::min(spans_.size(), furthest_ + 2 * limits_.reach);
@@ -163,14 +161,14 @@ private:
 
   static constexpr std::size_t never_refuted = ~std::size_t{0};
   static constexpr std::uint64_t apart_factor = 16;
-  static constexpr std::uint64_t comparisons_each = 64; ///< take as long as a configuration
+  static constexpr std::uint64_t comparisons_each = 64; ///< cost as much as one configuration
 
   R& rules_;
   const operation_spans& spans_;
   const search_limits& limits_;
   search_cost& cost_;
   search_moves<R> moves_;
-  std::vector<std::uint64_t> current_; ///< the configuration that is looked at
+  std::vector<std::uint64_t> current_; ///< the configuration being expanded
   std::size_t furthest_ = 0;
   std::size_t refuted_ = never_refuted;
 };

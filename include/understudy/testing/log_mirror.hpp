@@ -17,15 +17,15 @@
 
 namespace understudy::testing {
 
-/// How a log differs from what it was at the last look.
+/// The changes to a log since the last check.
 struct log_change {
-  log_index kept = {};    ///< up to here it is the same, or covered by a snapshot
-  log_index before = {};  ///< its last index at the last look
-  bool installed = false; ///< a snapshot took the place of what was there
+  log_index kept = {};    ///< the log is unchanged, or covered by a snapshot, up to here
+  log_index before = {};  ///< the last index at the last check
+  bool installed = false; ///< a snapshot replaced the log
   bool truncated = false; ///< entries above `kept` are gone
 };
 
-/// What entries count towards limits in bytes: all of them, and the commands among them.
+/// The bytes that count towards limits, for all entries and for commands only.
 struct log_weight {
   std::uint64_t all = 0;
   std::uint64_t commands = 0;
@@ -35,10 +35,10 @@ struct log_weight {
   }
 };
 
-/// The checker's own copy of a node's log: what it looked like at the last look.
+/// The checker's copy of a node's log, as of the last check.
 ///
-/// A look costs as much as has changed. It compares from the end down to the first entry that is
-/// still the same; `verify` compares all of it, `verify_some` a few entries at a time.
+/// The cost of `look` is proportional to the changes. It compares backwards from the end until an
+/// entry is unchanged. `verify` compares the whole log, and `verify_some` a few entries at a time.
 class log_mirror {
 public:
   [[nodiscard]] log_position base() const { return base_; }
@@ -47,7 +47,7 @@ public:
     return empty() ? base_ : log_position{last_index(), slots_.back().term};
   }
 
-  /// The chain up to `i`; none where the log has no such entry, or has forgotten it.
+  /// Returns the chain up to `i`, or nothing if `i` is before the base or after the last entry.
   [[nodiscard]] std::optional<std::uint64_t> chain(log_index i) const {
     if (i == base_.index)
       return base_chain_;
@@ -64,17 +64,17 @@ public:
     return slot_at(i).term;
   }
 
-  /// What the entries above `after` and up to `through` weigh; neither is below the base.
+  /// Returns the weight of the entries in (`after`, `through`]. Neither may be below the base.
   [[nodiscard]] log_weight weight_between(log_index after, log_index through) const {
     return weight_through(through) - weight_through(after);
   }
 
-  /// The configurations among the entries kept, oldest first.
+  /// Returns the configurations after the base, oldest first.
   [[nodiscard]] const std::vector<placed_configuration>& configurations() const {
     return configurations_;
   }
 
-  /// Takes over what the log looks like now, and returns what has changed.
+  /// Updates the copy from the current log, and returns the changes.
   log_change look(member_id who, const log_view& now, history& past) {
     log_change change{.before = last_index()};
     move_base(who, now, past, change);
@@ -98,7 +98,7 @@ public:
       verify_one(who, now, i, past);
   }
 
-  /// The same for `count` entries; those that follow are next.
+  /// Checks that `count` entries are unchanged. The next call continues after them.
   void verify_some(member_id who, const log_view& now, std::size_t count, history& past) {
     for (; count > 0 && !empty(); --count) {
       if (verified_ <= base_.index || verified_ > last_index())
@@ -114,7 +114,7 @@ private:
     std::uint64_t chain;
     const payload* what;
     log_time stamp;
-    log_weight weight; ///< of all up to here, counted from some base or other
+    log_weight weight; ///< running total up to this entry, from an arbitrary origin
   };
 
   [[nodiscard]] log_weight weight_through(log_index i) const {
@@ -127,8 +127,8 @@ private:
     return slots_[covered_ + (i - base_.index.next())];
   }
 
-  /// The first `count` entries are covered by a snapshot. Their slots go when they are the most: a
-  /// vector that is looked at a hundred times for each entry is worth more than a deque.
+  /// Marks the first `count` entries as covered by a snapshot. Erases covered slots once they are
+  /// at least half of all. A vector beats a deque, because it is read a hundred times per entry.
   void cover(std::size_t count) {
     covered_ += count;
     if (2 * covered_ < slots_.size())
@@ -200,9 +200,9 @@ private:
   std::uint64_t base_chain_ = 0;
   log_weight base_weight_;
   std::vector<slot> slots_;
-  std::size_t covered_ = 0; ///< of the slots, by the base
+  std::size_t covered_ = 0; ///< number of slots that the base covers
   std::vector<placed_configuration> configurations_;
-  log_index verified_; ///< where `verify_some` goes on
+  log_index verified_; ///< the index at which `verify_some` continues
 };
 
 } // namespace understudy::testing

@@ -2,13 +2,12 @@
 #pragma once
 
 /// \file
-/// Any machine that a cluster can replicate, as the model of its own histories.
+/// Uses any replicable state machine as the model of its own histories.
 ///
-/// The machine is run: a command is possible in a state if it answers there what the client was
-/// told. States are compared by their encoding, so equal machines must have equal bytes, which the
-/// contract in machine.hpp asks for anyway. What a command does may not depend on where it stands
-/// in the log, of which a history knows nothing: `applied_at` is always its first value here. A
-/// command in whose place the machine throws is not possible there.
+/// The model runs the state machine. A command is possible in a state if it returns the reply that
+/// the client received, without throwing. States are compared by their encoding, so equal states
+/// must have equal bytes, as machine.hpp already requires. A command must not depend on its log
+/// position, which a history lacks. `applied_at` always has its default value here.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
@@ -38,7 +37,7 @@ struct machine_call {
   friend bool operator==(const machine_call&, const machine_call&) = default;
 };
 
-/// The machine's states in one history, numbered as they are met, and the ways between them.
+/// The states of one history, numbered in order of discovery, and the transitions between them.
 template <state_machine M> class machine_rules {
 public:
   using call = machine_call;
@@ -102,7 +101,7 @@ private:
 
   static constexpr model_state nowhere = ~model_state{0};
 
-  /// Each way is gone once.
+  /// Computes each transition once, and caches it.
   template <class Go> model_state known_way(model_state s, operation_type t, Go go) {
     const auto found = ways_.find({s, t});
     if (found != ways_.end())
@@ -140,13 +139,13 @@ private:
     const auto [at, added] = encodings_.try_emplace(std::move(encoded), states_.size());
     if (added) {
       states_.push_back(machine);
-      // The machine itself is taken to be about as large as what it encodes to.
+      // Assumes that the state machine is about as large as its encoding.
       memory_ += sizeof(M) + 2 * size + way_size;
     }
     return at->second;
   }
 
-  /// About what an entry of a hash table takes.
+  /// Approximate size of a hash table entry in bytes.
   static constexpr std::size_t way_size = 64;
 
   std::unordered_map<known_type, std::size_t, hash> numbers_;
@@ -157,10 +156,10 @@ private:
   std::size_t memory_ = 0;
 };
 
-/// The machine `M`, from a first state on.
+/// The state machine `M` with its initial state.
 ///
-/// Where parts of the machine do not know of each other, such as the entries of a map, histories
-/// are checked much faster if each operation has the name of its part as its key.
+/// A state machine may have independent parts, such as the entries of a map. Checks are then much
+/// faster if each operation has the name of its part as its key.
 template <state_machine M> struct machine_model {
   using call = machine_call;
   using reply = bytes;
@@ -176,7 +175,7 @@ template <state_machine M> struct machine_model {
   template <query_of<M> Q> [[nodiscard]] static call query(const Q& what) {
     return {encode_query<M>(what), true};
   }
-  /// The answer to a command or query `R`.
+  /// Encodes the reply to a command or query `R`.
   template <asked_and_answered R> [[nodiscard]] static reply answer(const typename R::reply& what) {
     return wire::encode_layered(what);
   }

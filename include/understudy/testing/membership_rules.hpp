@@ -2,10 +2,11 @@
 #pragma once
 
 /// \file
-/// What may become of a configuration, as the checker sees it.
+/// Checks configurations and their changes.
 ///
-/// Written from the design alone, and a second time on purpose: a mistake in roster/ or membership/
-/// must not excuse itself here. Each function returns what is wrong, or nothing.
+/// These rules are deliberately a second implementation, written from the design alone. Shared code
+/// would hide mistakes in roster/ or membership/. Each rule returns the violation, or nothing.
+/// Ids such as I6: docs/testing.md. U1: tests/scenarios/README.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -20,7 +21,7 @@
 
 namespace understudy::testing {
 
-/// What a rule says to something that breaks it.
+/// The description of a violation, or nothing if the rule holds.
 using complaint = std::optional<std::string>;
 
 namespace detail {
@@ -29,7 +30,7 @@ namespace detail {
   return std::ranges::find(ids, id) != ids.end();
 }
 
-/// Whether `id` votes, in either half.
+/// Returns true if `id` votes in either half.
 [[nodiscard]] inline bool votes_in(const configuration& in, member_id id) {
   return contains(in.voters, id) || contains(in.outgoing, id);
 }
@@ -41,7 +42,7 @@ namespace detail {
   return nullptr;
 }
 
-/// Those with a rank, by rank.
+/// Returns the members that have a rank, in rank order.
 [[nodiscard]] inline std::vector<member_id> ranked(const configuration& in) {
   std::vector<member_id> order;
   for (const auto& m : in.members)
@@ -50,7 +51,7 @@ namespace detail {
   return order;
 }
 
-/// How many of `order` have a claim to vote: an even number waits for the next one.
+/// Returns the number of seats: the claims in `order`, rounded down to an odd number, or 0.
 [[nodiscard]] inline std::size_t seat_count(const std::vector<member_id>& order,
                                             const configuration& in) {
   const auto claims = std::min<std::size_t>(order.size(), in.rules.max_voters);
@@ -59,12 +60,12 @@ namespace detail {
 
 } // namespace detail
 
-/// Whether the two differ in who votes, not only in the roster.
+/// Returns true if both configurations have the same voters in each half.
 [[nodiscard]] inline bool same_voters(const configuration& a, const configuration& b) {
   return a.voters == b.voters && a.outgoing == b.outgoing;
 }
 
-/// A majority of each half is among those that `yes` names.
+/// Returns true if `yes` holds for a majority of each half.
 template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& in, Predicate yes) {
   const auto majority_says = [&](const std::vector<member_id>& half) {
     std::size_t count = 0;
@@ -75,8 +76,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   return majority_says(in.voters) && (in.outgoing.empty() || majority_says(in.outgoing));
 }
 
-/// I6: at least one voter, all of them in the roster, nobody twice; and whoever was not sent away
-/// knows the version of the machine that is used (U1).
+/// I6: there is at least one voter, all voters are in the roster, and no member is listed twice.
+/// Every member that is not evicted supports the state machine version in use (U1).
 [[nodiscard]] inline complaint wrong_by_itself(const configuration& in) {
   if (in.voters.empty())
     return "the configuration has no voters";
@@ -96,7 +97,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   return std::nullopt;
 }
 
-/// I2b and I12: how the voters may change from one configuration entry to the next.
+/// I2b and I12: checks the change of voters from one configuration entry to the next.
 [[nodiscard]] inline complaint wrong_voter_change(const configuration& from,
                                                   const configuration& to) {
   if (from.joint()) {
@@ -125,7 +126,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     if (detail::contains(from.voters, id))
       continue;
     ++added;
-    // Of those in line, some may have been passed over: they did not catch up in time.
+    // The leader may have skipped ranked members that did not catch up in time.
     if (!detail::contains(order, id))
       return "a new voter has no rank";
   }
@@ -137,8 +138,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   return std::nullopt;
 }
 
-/// I12: whether a leader may send away a voter whose process runs. Somebody who has the data, as
-/// `holds_data` says, has to be there to take its seat, or more vote than there are seats.
+/// I12: checks the eviction of a running voter. It requires a successor for which `holds_data` is
+/// true, or more voters than seats.
 template <class Predicate>
 [[nodiscard]] complaint wrong_eviction(const configuration& in, member_id whom,
                                        Predicate holds_data) {
@@ -154,7 +155,7 @@ template <class Predicate>
   return heir ? std::nullopt : complaint{"a voter is evicted without a successor"};
 }
 
-/// I12: whom a leader may mark as sent away from one configuration entry to the next.
+/// I12: checks the members that a leader marks as evicted from one configuration entry to the next.
 template <class Predicate>
 [[nodiscard]] complaint wrong_marks(const configuration& from, const configuration& to,
                                     const eviction_book& why, Predicate holds_data) {
@@ -169,8 +170,8 @@ template <class Predicate>
   return std::nullopt;
 }
 
-/// I12: how the roster may change from one committed configuration to the next. `ever` are all
-/// members that any of them had so far.
+/// I12: checks the roster change from one committed configuration to the next. `ever` contains the
+/// members of all committed configurations so far.
 [[nodiscard]] inline complaint wrong_roster_change(const configuration& from,
                                                    const configuration& to,
                                                    const std::set<member_id>& ever) {
@@ -186,7 +187,7 @@ template <class Predicate>
       newcomers = true;
       continue;
     }
-    if (m.status < before->status) { // it is the last in line, as a newcomer would be
+    if (m.status < before->status) { // the member now ranks last, like a new member
       if (!detail::votes_in(from, m.id))
         return "a member without a vote loses its mark";
       newcomers = true;

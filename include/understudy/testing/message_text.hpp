@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Messages for people: a name and the few numbers that tell a story.
+/// Summarizes messages in human-readable form: a name and a few key numbers.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
@@ -24,7 +24,7 @@ struct summary {
 
 namespace detail {
 
-/// One row for each message: what is worth a column in a trace.
+/// Selects the fields that a trace shows for each message.
 struct peer_summaries {
   summary operator()(const request_vote& m) const {
     return {m.round == round::vote ? "request_vote" : "request_pre_vote",
@@ -118,7 +118,7 @@ struct peer_summaries {
   }
 };
 
-/// The names alone, in the order of `sibling_message`.
+/// The names of notices, in the order of `sibling_message`.
 inline constexpr std::array<std::string_view, std::variant_size_v<sibling_message>> notice_names{
     "store_write",      "store_written",     "store_failed",        "apply_entries",
     "restore_snapshot", "take_snapshot",     "applied_through",     "snapshot_taken",

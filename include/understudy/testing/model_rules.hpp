@@ -2,12 +2,11 @@
 #pragma once
 
 /// \file
-/// What a model tells the search about the operations of one history.
+/// Defines the interface between a model and the linearization search.
 ///
-/// A model turns each operation into a type, which is what was asked together with what was
-/// answered, and each state that matters into a number. The search knows nothing else: two
-/// operations of one type are the same to it but for their times. That is what keeps crashed
-/// operations cheap, of which a run has many and of few types.
+/// A model maps each operation to a type, which combines its request and its reply. It maps each
+/// relevant state to a number. For the search, two operations of one type differ only in their
+/// times. This keeps crashed operations cheap, because a run has many of them but few types.
 
 #include <concepts>
 #include <cstddef>
@@ -23,12 +22,12 @@ using operation_type = std::uint32_t;
 /// A state of the model; equal states have equal numbers.
 using model_state = std::uint64_t;
 
-/// What an operation has to do with the state. The less it depends on, the less has to be searched.
+/// The relation of an operation to the state. Fewer dependencies make the search smaller.
 enum class influence : std::uint8_t {
-  observes,   ///< it never changes the state, and happens only in some states
-  depends,    ///< it may change the state, and may need one
-  adds,       ///< it happens in any state, and the new one depends on the old
-  overwrites, ///< it happens in any state, and the new one is always the same
+  observes,   ///< never changes the state, and is possible only in some states
+  depends,    ///< may change the state, and may require a certain state
+  adds,       ///< is possible in any state; the new state depends on the old state
+  overwrites, ///< is possible in any state; the new state is always the same
 };
 
 /// The rules of one history. `classify` is called for each operation, then `close` once, then the
@@ -37,32 +36,32 @@ template <class R>
 concept model_rules
     = requires(R rules, const R known, const typename R::call& asked,
                const typename R::reply* answer, model_state s, operation_type t, bool succeeded) {
-        // What was asked, what was answered (null if not known), and whether it is certain to have
-        // taken effect. Nothing for an operation that any state explains and that changes none.
+        // Takes the request, the reply (null if unknown), and whether it certainly took effect.
+        // Returns nothing for an operation that any state explains and that changes no state.
         { rules.classify(asked, answer, succeeded) } -> std::same_as<std::optional<operation_type>>;
         rules.close();
         { known.type_count() } -> std::convertible_to<std::size_t>;
         { known.initial() } -> std::same_as<model_state>;
         { known.influence_of(t) } -> std::same_as<influence>;
-        // For those that do not observe: the next state, if this one allows the operation.
+        // For types that do not observe: returns the next state, if `s` allows the operation.
         { rules.step(s, t) } -> std::same_as<std::optional<model_state>>;
-        // For those that observe: whether this state explains the answer.
+        // For types that observe: returns true if `s` explains the reply.
         { rules.holds(s, t) } -> std::same_as<bool>;
-        // For those that observe or depend: whether they might happen in this state or in one after
-        // it, before the next operation of those that `restarts` lists. Those lists may say more
-        // than is true, and never less; true for all states is always right.
+        // For types that observe or depend: returns true if `t` may be possible in `s` or a later
+        // state, before the next operation listed by `restarts`. The lists may contain too much,
+        // but never too little. Returning true for all states is always correct.
         { rules.leads(s, t) } -> std::same_as<bool>;
         { known.restarts(t) } -> std::same_as<std::span<const operation_type>>;
-        // Whether no operation can tell what this state is, until one overwrites it.
+        // Returns true if no operation can identify this state until it is overwritten.
         { known.spent(s) } -> std::same_as<bool>;
-        // Whether all states of the history can be listed, and then each of them.
+        // Returns true if `for_each_state` can list all states of the history.
         { known.can_begin_anywhere() } -> std::same_as<bool>;
         known.for_each_state([](model_state) {});
-        // What the rules hold that grows while the search goes on, in bytes.
+        // Returns the size in bytes of the rules' data that grows during the search.
         { known.memory() } -> std::same_as<std::size_t>;
       };
 
-/// A model: what its operations look like, and the rules for a history of them.
+/// A model: its call and reply types, and the rules for a history.
 template <class M>
 concept history_model = requires(const M model) {
   typename M::call;

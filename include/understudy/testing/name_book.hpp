@@ -11,7 +11,7 @@
 
 namespace understudy::testing {
 
-/// Ids are random, so that nothing can depend on their order; people go by names.
+/// Maps ids to human-readable names. Ids are random, so that nothing can depend on their order.
 class name_book {
 public:
   /// Draws an id for another start of `name`. The second start of "a" is shown as "a.2".
@@ -22,13 +22,13 @@ public:
     return id;
   }
 
-  /// How a member is shown.
+  /// Returns the display name of a member.
   [[nodiscard]] std::string of(member_id id) const {
     const auto found = entries_.find(id);
     return found == entries_.end() ? "m" + std::to_string(id.value) : found->second.shown;
   }
 
-  /// The name that all its starts have in common.
+  /// Returns the name without the number of the start.
   [[nodiscard]] const std::string& plain(member_id id) const { return entries_.at(id).plain; }
 
 private:

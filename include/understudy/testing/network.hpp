@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// A network that does everything a network may do, and counts it.
+/// Simulates a network that loses, duplicates, delays and reorders messages, and counts each fault.
 ///
-/// It decides for each message whether, how often and when it arrives. It holds messages only where
-/// a scenario says so; all else is handed back at once with its moment of arrival, to be put on the
-/// timeline by whoever runs it.
+/// The network decides for each message whether, how often and when it arrives. It holds messages
+/// only if a scenario requests it. Otherwise it immediately passes the message and its arrival time
+/// to the caller, which schedules the delivery.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -24,31 +24,31 @@
 
 namespace understudy::testing {
 
-/// A message on its way.
+/// A message in transit.
 struct in_flight {
   member_id from = {};
   member_id to = {};
   peer_message what = {};
 };
 
-/// How the network treats what no rule is about.
+/// The treatment of messages that match no rule.
 struct network_options {
   interval delay_min = std::chrono::microseconds{50};
   interval delay_max = std::chrono::microseconds{500};
   double drop = 0;      ///< probability that a message is lost
-  double duplicate = 0; ///< that it arrives twice
-  double straggle = 0;  ///< that it takes anything up to `straggle_max`
+  double duplicate = 0; ///< probability that a message arrives twice
+  double straggle = 0;  ///< probability that a message takes up to `straggle_max`
   interval straggle_max = std::chrono::seconds{5};
-  bool in_order = false; ///< as on one TCP connection: nothing overtakes on its way from a to b
+  bool in_order = false; ///< each link preserves the order, like a TCP connection
 };
 
-/// What has happened so far.
+/// Message counts since the start of the run.
 struct network_counters {
   std::uint64_t sent = 0;
   std::uint64_t dropped = 0;    ///< by chance or by a rule
   std::uint64_t duplicated = 0; ///< by chance or by a rule
   std::uint64_t straggled = 0;
-  std::uint64_t overtaken = 0; ///< arrives after one that was sent later between the same two
+  std::uint64_t overtaken = 0; ///< arrived before an earlier message on the same link
   std::uint64_t cut = 0;       ///< lost to a cut or a partition
   std::uint64_t held = 0;
   std::uint64_t released = 0;
@@ -69,7 +69,7 @@ struct network_counters {
 /// The state of all links. A cut is one-way; a partition works on top of the cuts.
 class network {
 public:
-  /// Says whether a rule is about a message.
+  /// Returns true if a rule applies to a message.
   using predicate = std::function<bool(member_id from, member_id to, const peer_message&)>;
 
   /// Names a rule, so that it can be lifted.
@@ -81,7 +81,7 @@ public:
   void set(network_options options) { options_ = options; }
   [[nodiscard]] const network_counters& counters() const { return counters_; }
 
-  /// Takes a message; calls `arrive(instant, in_flight)` once for each time it is to arrive.
+  /// Sends a message. Calls `arrive(instant, in_flight)` once for each copy that is to arrive.
   template <class Arrive> void post(in_flight what, instant now, Arrive&& arrive) {
     ++counters_.sent;
     if (!connected(what.from, what.to)) {
@@ -115,7 +115,7 @@ public:
     arrive(when, std::move(what));
   }
 
-  /// Whether a message that arrives now gets through. A cut also takes what is already on its way.
+  /// Returns true if a message that arrives now gets through. A cut also drops messages in transit.
   bool admits(const in_flight& what) {
     if (connected(what.from, what.to))
       return true;
@@ -133,14 +133,14 @@ public:
     return a == sides_.end() || b == sides_.end() || a->second == b->second;
   }
 
-  /// Nothing gets from `from` to `to` any more.
+  /// Drops all messages from `from` to `to`.
   void cut(member_id from, member_id to) { cuts_.insert({from, to}); }
 
-  /// Takes a cut back.
+  /// Removes a cut.
   void mend(member_id from, member_id to) { cuts_.erase({from, to}); }
 
-  /// Nothing gets from one of the sets to another, instead of any earlier partition. Who is in none
-  /// of them still reaches all.
+  /// Drops all messages between different sets. Replaces any earlier partition. A node outside the
+  /// sets still reaches all nodes.
   void partition(const std::vector<std::vector<member_id>>& sets) {
     sides_.clear();
     for (std::size_t side = 0; side < sets.size(); ++side)
@@ -148,11 +148,11 @@ public:
         sides_[id] = side;
   }
 
-  /// Whatever goes from `from` to `to` takes so much longer.
+  /// Adds the delay `by` to all messages from `from` to `to`.
   void slow_down(member_id from, member_id to, interval by) { slow_[{from, to}] = by; }
 
-  /// Takes a slow-down back. What follows goes over a new connection, and waits for nothing that is
-  /// still on its way.
+  /// Removes a slow-down. Later messages use a new connection, so they can overtake messages in
+  /// transit.
   void speed_up(member_id from, member_id to) {
     slow_.erase({from, to});
     latest_.erase({from, to});
@@ -166,7 +166,7 @@ public:
     latest_.clear();
   }
 
-  /// Rules for what follows; of several about one message the oldest decides.
+  /// Adds a rule for later messages. If several rules match a message, the oldest applies.
   rule_id drop(predicate about) { return add(action::drop, std::move(about)); }
   rule_id hold(predicate about) { return add(action::hold, std::move(about)); }
   rule_id duplicate(predicate about) { return add(action::duplicate, std::move(about)); }
@@ -177,10 +177,10 @@ public:
 
   void lift_all() { rules_.clear(); }
 
-  /// What is held at the moment, in the order in which it was sent.
+  /// Returns the held messages, in the order in which they were sent.
   [[nodiscard]] const std::vector<in_flight>& held() const { return held_; }
 
-  /// Lets what is held, and `about` says yes to, travel on in the order in which it was sent.
+  /// Releases the held messages that match `about`, in the order in which they were sent.
   template <class Arrive> void release(const predicate& about, instant now, Arrive&& arrive) {
     auto all = std::exchange(held_, {});
     auto when = now;

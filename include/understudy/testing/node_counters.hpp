@@ -7,34 +7,34 @@
 
 namespace understudy::testing {
 
-/// What the nodes of a run have done, and what was done to them.
+/// Counts the actions and faults of the nodes in a run.
 struct node_counters {
   std::uint64_t founded = 0;
   std::uint64_t entered = 0;
   std::uint64_t crashes = 0;
-  std::uint64_t crashes_unnoticed = 0; ///< whose links broke silently
-  std::uint64_t writes_lost = 0;       ///< crashes that took what was not synced, or part of it
-  std::uint64_t returns = 0;           ///< nodes that came back under their id, with their log
-  std::uint64_t reopened = 0;          ///< durable stores, in what a crash left of their files
-  std::uint64_t torn = 0;              ///< of these, behind whose log there was a torn record,
-  std::uint64_t unmarked = 0;          ///< and whose last segment nothing said was synced
-  std::uint64_t wipes = 0;             ///< of disks of nodes that could have come back
+  std::uint64_t crashes_unnoticed = 0; ///< crashes whose links broke silently
+  std::uint64_t writes_lost = 0;       ///< crashes that may have lost unsynced data
+  std::uint64_t returns = 0;           ///< nodes that restarted under their id, with their log
+  std::uint64_t reopened = 0;          ///< durable stores reopened after a crash
+  std::uint64_t torn = 0;              ///< reopened stores with a torn record after the log
+  std::uint64_t unmarked = 0;          ///< reopened stores whose last segment had no synced mark
+  std::uint64_t wipes = 0;             ///< erased disks of nodes that could have restarted
   std::uint64_t pauses = 0;
-  std::uint64_t source_switches = 0; ///< a puller went on with another source
+  std::uint64_t source_switches = 0; ///< times a puller switched to another source
   std::uint64_t machines_failed = 0;
-  std::uint64_t disks_full = 0;     ///< that had something to store
-  std::uint64_t left = 0;           ///< nodes that left and were done with it
-  std::uint64_t leaves_cut_off = 0; ///< whose time was up first
-  std::uint64_t last_members = 0;   ///< that had nobody to take over from them
+  std::uint64_t disks_full = 0;     ///< times a node reported a full disk
+  std::uint64_t left = 0;           ///< nodes that finished leaving
+  std::uint64_t leaves_cut_off = 0; ///< leaves that timed out
+  std::uint64_t last_members = 0;   ///< leaving nodes that had no successor
   std::uint64_t stops = 0;          ///< nodes that only stopped, and kept their seat
-  std::uint64_t sent_away = 0;      ///< nodes that found themselves evicted
-  std::uint64_t evictions = 0;      ///< decided by a leader
-  std::uint64_t hand_backs = 0;     ///< of a leadership that was won without a vote
-  std::uint64_t orders = 0;         ///< carried out
-  std::uint64_t orders_refused = 0; ///< or not known to have been carried out
+  std::uint64_t sent_away = 0;      ///< nodes that learned of their eviction
+  std::uint64_t evictions = 0;      ///< evictions decided by a leader
+  std::uint64_t hand_backs = 0;     ///< times a leader decided to hand back its leadership
+  std::uint64_t orders = 0;         ///< admin requests that were executed
+  std::uint64_t orders_refused = 0; ///< admin requests rejected, or with an unknown outcome
   std::uint64_t reconciled = 0;     ///< nodes that settled open calls after taking a seat
 
-  /// Something that a node told.
+  /// Counts an event of a node.
   void count(const node_event& e) {
     using kind = node_event::kind;
     founded += e.what == kind::founded ? 1 : 0;

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// A node's disk, which outlives the node: what was synced is there after a crash, and of the rest
-/// whatever a disk may keep.
+/// Defines a node's disk, which outlives the node's process. Synced data survives a crash, and
+/// unsynced data may survive in part.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
@@ -17,13 +17,13 @@
 
 namespace understudy::testing {
 
-/// What the last crash has left on a disk that a start has to mend.
+/// The damage from the last crash that the next start has to repair.
 struct crash_remains {
-  bool torn = false;     ///< behind the log's last record there is a part of another one
-  bool unmarked = false; ///< nothing says that the last segment was ever synced
+  bool torn = false;     ///< a partial record follows the log's last record
+  bool unmarked = false; ///< no mark shows that the last segment was ever synced
 };
 
-/// What the simulator does to a disk, and asks of it.
+/// The simulator's interface to a disk.
 class node_disk {
 public:
   node_disk() = default;
@@ -31,41 +31,41 @@ public:
   node_disk& operator=(const node_disk&) = default;
   virtual ~node_disk() = default;
 
-  /// A write that will come: nobody waits for it, and the disk may have done it by then.
+  /// Announces a later `write` without waiting. The disk may complete it early.
   virtual void begin(const store_write& what) = 0;
 
-  /// These are as in `log_store` and `ballot_keeper`.
+  /// `write`, `sync` and `sync_ballot` behave as in `log_store` and `ballot_keeper`.
   virtual expected<void> write(const store_write& what) = 0;
   virtual expected<void> sync() = 0;
   virtual expected<void> sync_ballot() = 0;
 
-  /// Brings snapshots there beside the store; empty: the store does it.
+  /// Returns a function that writes snapshots beside the store. If empty, the store writes them.
   [[nodiscard]] virtual snapshot_stager stager() { return {}; }
 
-  /// Whether it has no room, but for ballots.
+  /// Sets whether the disk is full. A full disk still stores ballots.
   virtual void be_full(bool full) = 0;
 
-  /// The process ends, and perhaps the power fails. Of what was not synced a part survives, and may
-  /// still be lost the next time. Returns whether something may have been lost.
+  /// Ends the process, possibly with a power failure. Some unsynced data survives, and may still be
+  /// lost in the next crash. Returns true if data may have been lost.
   virtual bool crash(random_stream& random) = 0;
 
-  /// See there; nothing where there is nothing to mend.
+  /// Returns the damage from the last crash, if any.
   [[nodiscard]] virtual crash_remains remains() const { return {}; }
 
-  /// An empty disk holds this from now on, synced.
+  /// Fills an empty disk with `what`, and syncs it.
   virtual void begin_with(const recovered_state& what) = 0;
 
-  /// What a process finds that starts now.
+  /// Returns the state that a process would find if it started now.
   [[nodiscard]] virtual recovered_state recover() const = 0;
 
-  /// What a process is certain to find, whenever the power fails.
+  /// Returns the state that survives any power failure.
   [[nodiscard]] virtual recovered_state certain() const = 0;
 
-  /// What is certain in short. A crash does not change it.
+  /// Returns the synced ballot and last log position. A crash does not change them.
   [[nodiscard]] virtual const stored_state& stored() const = 0;
 };
 
-/// The log store of a node whose disk this is.
+/// A log store that forwards to a `node_disk`.
 class disk_store {
 public:
   explicit disk_store(std::shared_ptr<node_disk> disk) : disk_{std::move(disk)} {}

@@ -15,48 +15,48 @@
 
 namespace understudy::testing {
 
-/// Where a peer stands, as its leader believes.
+/// A peer's replication progress, as recorded by its leader.
 struct believed_place {
-  generation stream = {}; ///< with another one it begins anew
+  generation stream = {}; ///< a new stream resets the progress
   log_index match = {};
   log_index next = {};
 
   friend bool operator==(const believed_place&, const believed_place&) = default;
 };
 
-/// What the checker knows of one node.
+/// The checker's record of one node.
 struct node_record {
   cluster_id cluster = {};
   log_mirror log = {};
-  node_state before = {};               ///< at the last look
-  placed_configuration newest = {};     ///< in its log at the last look
-  std::optional<promise> promised = {}; ///< by an earlier process of this node
-  log_index kept = {};     ///< stored before, and still to be had, though this process may not know
-  log_index replaced = {}; ///< a snapshot took the place of another history's log up to here
-  confirmed_state confirmed = {}; ///< by all its processes
-  log_index reached = {};         ///< where the logs of its earlier processes ended, synced or not
+  node_state before = {};               ///< the state at the last check
+  placed_configuration newest = {};     ///< the newest in its log at the last check
+  std::optional<promise> promised = {}; ///< stored by an earlier process of this node
+  log_index kept = {};            ///< still stored from earlier, even if this process reports less
+  log_index replaced = {};        ///< a snapshot replaced a diverged log up to here
+  confirmed_state confirmed = {}; ///< confirmed by any of its processes
+  log_index reached = {};         ///< highest index in its earlier processes, synced or not
   term_number led = {};           ///< the newest term in which it led
-  log_index led_from = {};        ///< the first entry of that term
-  std::map<member_id, believed_place> peers = {}; ///< in that term
+  log_index led_from = {};        ///< the first entry of term `led`
+  std::map<member_id, believed_place> peers = {}; ///< the peers' progress in term `led`
   std::uint64_t looks = 0;
 
-  /// Up to here it has stored its log, whatever its present process knows of that.
+  /// Returns the last stored index, even if the current process reports less.
   [[nodiscard]] log_index stored_through() const { return std::max(before.durable, kept); }
 
-  /// Through here the node must have its log when it comes back. What it says to have stored below
-  /// a snapshot that took a log's place may be of either.
+  /// Returns the index through which the node must have its log after a restart. Ignores a durable
+  /// index below `replaced`, which may refer to the old or the new log.
   [[nodiscard]] log_index owed() const {
     return before.durable < replaced ? kept : stored_through();
   }
 
-  /// Takes over what the log looks like now, and returns what has changed.
+  /// Updates the record from the current log, and returns the changes.
   log_change look(const observation& o, history& past) {
     const auto stored = owed();
     const bool moves = o.log.base() != log.base();
-    const auto chain = moves ? log.chain(stored) : std::nullopt; // only a snapshot asks for it
+    const auto chain = moves ? log.chain(stored) : std::nullopt; // only needed for a snapshot
     const auto change = log.look(o.id, o.log, past);
     confirmed = both(confirmed, o.confirmed);
-    if (promised) // nothing has changed, it has come back
+    if (promised) // the difference comes from a restart, not from a log change
       return change;
     if (change.installed) {
       kept = left_by_snapshot(stored, chain, past);
@@ -67,7 +67,7 @@ struct node_record {
     return change;
   }
 
-  /// It leads, from the first entry of the term that its log ends with.
+  /// Records that the node leads, and finds the first entry of its log's last term.
   void begin_term() {
     peers.clear();
     led_from = log.last().index;
@@ -75,12 +75,12 @@ struct node_record {
       led_from = led_from.previous();
   }
 
-  /// Another process begins, from what this one had stored.
+  /// Records a restart, and the stored log that the new process must have.
   void returned(const history& past) {
     const auto through = owed();
     if (const auto known = log.chain(through))
       promised = {through, *known, confirmed};
-    else // a snapshot that is not stored yet has taken its place
+    else // a snapshot that is not stored yet has replaced the entry
       promised = {through, past.committed_chain(through), confirmed};
     kept = through;
     reached = std::max(reached, log.last().index);
@@ -91,9 +91,9 @@ struct node_record {
   }
 
 private:
-  /// How much of what was stored, with that chain, is owed once a snapshot has taken the log's
-  /// place: all that the cluster has committed; of another history what the node itself knew to be
-  /// committed.
+  /// Returns the index that the node must keep after a snapshot has replaced its log. This is
+  /// `stored` if `chain` matches the committed log. Otherwise the node's own commit index limits
+  /// it.
   [[nodiscard]] log_index left_by_snapshot(log_index stored, std::optional<std::uint64_t> chain,
                                            const history& past) const {
     const bool agrees = stored <= past.committed_through() && chain == past.committed_chain(stored);

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Rules that need no more than one node's state, the state before, and what was committed.
+/// Checks the rules that need only one node's current and previous state, and the committed log.
+/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/testing/history.hpp>
@@ -16,13 +17,13 @@
 
 namespace understudy::testing {
 
-/// What the rules go by, at the last look. Its pointers serve to be compared, and nothing else.
+/// A node's state at the last check. Its pointers are only compared, never dereferenced.
 struct node_state {
   ballot vote = {};
-  stored_state stored = {}; ///< of a node without a store: its ballot
+  stored_state stored = {}; ///< only the ballot if the node has no store
   log_position base = {};
   log_position last = {};
-  const payload* end = nullptr; ///< the last entry's
+  const payload* end = nullptr; ///< the payload of the last entry
   log_index durable = {};
   log_index commit = {};
   log_index handed = {};
@@ -36,7 +37,7 @@ struct node_state {
   friend bool operator==(const node_state&, const node_state&) = default;
 };
 
-/// What a node has stored: by its own account, and by that of its store where it has one.
+/// Returns the last index that both the node and its store, if any, report as stored.
 [[nodiscard]] inline log_index durable_of(const observation& o) {
   return o.stored ? std::min(o.durable, o.stored->last.index) : o.durable;
 }
@@ -61,12 +62,12 @@ struct node_state {
 /// The log that a node had stored when its process ended.
 struct promise {
   log_index through = {};
-  std::uint64_t chain = 0; ///< of its log up to there
+  std::uint64_t chain = 0; ///< the chain of the log at `through`
   confirmed_state confirmed = {};
 };
 
-/// I9: when the node comes back, what was stored is still there. Its ballot is compared as that of
-/// one and the same life.
+/// I9: a restarted node still has everything that it had stored. Its ballot is checked as if the
+/// process had never ended.
 inline void check_promise(const promise& made, const log_mirror& now, const observation& o) {
   if (made.through > o.log.base().index && now.chain(made.through) != made.chain)
     throw invariant_violated{"I9", o.id,
@@ -87,7 +88,7 @@ inline void check_ballot(const node_state& before, const observation& o) {
                              "the node voted twice in term " + std::to_string(o.vote.term.value)};
 }
 
-/// I13: what can not be ahead of what.
+/// I13: a node's terms and indexes are consistent, and its commit and applied index never go back.
 inline void check_order(const node_state& before, const observation& o) {
   const auto require = [&](bool holds, const char* otherwise) {
     if (!holds)
@@ -109,8 +110,8 @@ inline void check_order(const node_state& before, const observation& o) {
           "the last stored entry has a later term than the stored ballot");
 }
 
-/// I4, I6 and I13 for a node's snapshot: the state that all have at that index, the configuration,
-/// and that it is a newer one than before.
+/// I4, I5, I6 and I13: a snapshot has the committed state and configuration of its index, and is
+/// newer than the previous snapshot.
 inline void check_image(const observation& o, log_index before, history& past) {
   const auto& image = *o.image;
   if (image.at.index <= before)
@@ -126,7 +127,7 @@ inline void check_image(const observation& o, log_index before, history& past) {
                              "a snapshot contains another configuration than the log at its index"};
 }
 
-/// I4b: a node applies nothing that may be of a version of the machine which it does not know.
+/// I4b: a node never applies entries under a state machine version that it does not support.
 inline void check_version(const observation& o, const history& past) {
   const auto* members = past.configuration_at(o.applied);
   if (members && members->content->machine_version > o.machine_version)
@@ -136,7 +137,7 @@ inline void check_version(const observation& o, const history& past) {
                                  + ", but knows only " + std::to_string(o.machine_version)};
 }
 
-/// I6: the configurations in force are those that the log says.
+/// I6: the configurations in force match the log.
 inline void check_in_force(const observation& o, const log_mirror& log, const history& past) {
   const auto in_force = [&](log_index at) {
     const auto& all = log.configurations();
@@ -159,8 +160,8 @@ inline void check_in_force(const observation& o, const log_mirror& log, const hi
                              "the committed configuration differs from the one in the log"};
 }
 
-/// I14: what a follower confirms it has stored, and it is what the leader has there; `leader` is
-/// the log of who leads in the term of the answer, null if nobody does any more.
+/// I14: a follower confirms only entries that it has stored and that match the leader's log.
+/// `leader` is the log of the leader of the reply's term, or null if that node no longer leads.
 inline void check_confirmed(const observation& o, const append_reply& m, const log_mirror& own,
                             const log_mirror* leader) {
   if (!m.accepted)
@@ -177,7 +178,7 @@ inline void check_confirmed(const observation& o, const append_reply& m, const l
     wrong("the leader has another one at this index");
 }
 
-/// I14: the same for a snapshot that has arrived as a whole.
+/// I14: a follower confirms a complete snapshot only after storing it.
 inline void check_confirmed(const observation& o, const snapshot_reply& m) {
   if (m.done && m.key.at.index > durable_of(o))
     throw invariant_violated{"I14", o.id,
@@ -185,7 +186,7 @@ inline void check_confirmed(const observation& o, const snapshot_reply& m) {
                                  + " is confirmed before it is stored"};
 }
 
-/// I14: the place from which a puller asks says what it has stored.
+/// I14: a puller has stored its log up to the position in its request.
 inline void check_asked(const observation& o, const pull_request& m) {
   if (m.from.index > durable_of(o))
     throw invariant_violated{"I14", o.id,
@@ -193,8 +194,8 @@ inline void check_asked(const observation& o, const pull_request& m) {
                                  + " as stored, but has not stored it"};
 }
 
-/// I7: whoever answers reads without a round, or would do so now, is the leader of the newest term
-/// there is. Returns how often it has answered since.
+/// I7: only the leader of the newest term holds a read lease or reads under it. Returns the number
+/// of lease reads since the last check.
 inline std::uint64_t check_lease(const node_state& before, const observation& o,
                                  const history& past) {
   const auto reads = o.lease_reads - std::min(o.lease_reads, before.lease_reads);
@@ -205,7 +206,7 @@ inline std::uint64_t check_lease(const node_state& before, const observation& o,
   return reads;
 }
 
-/// I11: a source gives away only what is committed.
+/// I11: a source sends only committed data.
 inline void check_pulled(const observation& o, const history& past, const pull_reply& m) {
   const auto committed = [&](log_position place) {
     return place.index <= past.committed_through()

@@ -2,9 +2,9 @@
 #pragma once
 
 /// \file
-/// A node as it can be seen from outside: what the invariants are checked on.
+/// Provides the outside view of a node on which the invariants are checked.
 ///
-/// Made anew after every event, so everything in it is borrowed from the node.
+/// The view is rebuilt after every event, so it borrows all data from the node.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
@@ -28,22 +28,22 @@
 
 namespace understudy::testing {
 
-/// A node's log, wherever it lives.
+/// A type-erased view of a node's log.
 class log_view {
 public:
   log_view() = default;
 
-  /// Of anything with `base()`, `last()` and `at(index)`, such as a `raft_log`.
+  /// Wraps any type with `base()`, `last()` and `at(index)`, such as `raft_log`.
   template <class Log>
   explicit log_view(const Log& log)
       : base_{log.base()}, last_{log.last()}, log_{&log},
         at_{[](const void* l, log_index i) { return &static_cast<const Log*>(l)->at(i); }} {}
 
-  /// The place before the first entry.
+  /// Returns the position before the first entry.
   [[nodiscard]] log_position base() const { return base_; }
   [[nodiscard]] log_position last() const { return last_; }
 
-  /// The entry at `i`, which must be above the base and not above the last.
+  /// Returns the entry at `i`, which must be after the base and at most the last index.
   [[nodiscard]] const entry& at(log_index i) const { return *at_(log_, i); }
 
 private:
@@ -53,7 +53,7 @@ private:
   const entry* (*at_)(const void*, log_index) = nullptr;
 };
 
-/// A configuration that a node holds to be in force.
+/// A configuration that is in force on a node.
 struct seen_configuration {
   log_index index = {};
   const configuration* content = nullptr;
@@ -61,7 +61,7 @@ struct seen_configuration {
   friend bool operator==(const seen_configuration&, const seen_configuration&) = default;
 };
 
-/// What has reached a node's store, by the store's own account.
+/// The state that a node's store reports as stored.
 struct stored_state {
   ballot vote = {};
   log_position last = {};
@@ -69,7 +69,7 @@ struct stored_state {
   friend bool operator==(const stored_state&, const stored_state&) = default;
 };
 
-/// Something in a node that grows, and how large it may become.
+/// The current and maximum size of a growing structure in a node.
 struct holding {
   std::string_view what = {};
   std::size_t now = 0;
@@ -82,29 +82,29 @@ struct observation {
   std::string_view name = {};
   ballot vote = {};
   log_view log = {};
-  log_index durable = {}; ///< stored, as the node believes
+  log_index durable = {}; ///< the last index that the node reports as stored
   log_index commit = {};
   log_index handed = {};             ///< handed to the replica
   log_index applied = {};            ///< applied by the replica
-  std::uint32_t machine_version = 1; ///< the newest that its build knows
+  std::uint32_t machine_version = 1; ///< the newest version that its build supports
   bool leads = false;
   bool campaigning = false;
-  bool leased = false;           ///< it would answer questions without a round now
-  std::uint64_t lease_reads = 0; ///< how often it did
+  bool leased = false;           ///< the node holds a valid read lease
+  std::uint64_t lease_reads = 0; ///< number of reads under a lease
   seen_configuration newest = {};
   seen_configuration committed = {};
   std::optional<stored_state> stored = {};              ///< none: the node has no store
-  confirmed_state confirmed = {};                       ///< what other nodes may count on
+  confirmed_state confirmed = {};                       ///< the state that peers may rely on
   std::optional<std::uint64_t> applied_digest = {};     ///< of the state at `applied`
   const snapshot* image = nullptr;                      ///< the newest snapshot of its state
-  const std::map<member_id, progress>* peers = nullptr; ///< what a leader knows of the others
-  const core_options* limits = nullptr;                 ///< none: nothing is held to them
+  const std::map<member_id, progress>* peers = nullptr; ///< a leader's record of its peers
+  const core_options* limits = nullptr;                 ///< null: limits are not checked
   std::array<holding, 4> holdings = {};
 };
 
 namespace detail {
 
-/// The members in `ids` by name, with commas.
+/// Returns the names of `ids`, separated by commas.
 template <class Naming>
 [[nodiscard]] std::string names_of(const std::vector<member_id>& ids, const Naming& name) {
   std::string text;
@@ -120,9 +120,10 @@ inline void pad(std::string& text, std::size_t width) {
 
 } // namespace detail
 
-/// One row for one node. Columns: a glyph for its role, its name, term, log (base, then last; a
-/// star if it is all durable), commit, applied, and the newest configuration in its log (voters,
-/// and after `>` those on their way in while it is joint; behind `+` the other members).
+/// Returns a table row for one node. The columns are role glyph, name, term, log, commit index,
+/// applied index and newest configuration. The log shows base and last index, and a star if it is
+/// all durable. The configuration shows the voters, the incoming voters after `>` if it is joint,
+/// and the other members after `+`.
 ///
 /// Glyphs: `/` leader, `?` candidate, `\` voter, `|` listener or joining, `x` crashed, `z` paused.
 template <class Naming>
@@ -157,7 +158,7 @@ template <class Naming>
   return others.empty() ? text : text + " +" + detail::names_of(others, name);
 }
 
-/// The glyph of a node that runs.
+/// Returns the glyph of a running node.
 [[nodiscard]] inline char glyph_of(const observation& o) {
   if (o.leads)
     return '/';

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// The beginnings of some texts, as numbers.
+/// Represents the prefixes of a set of texts as numbers.
 ///
-/// A text that grows is of interest only while it is the beginning of something that was read. So
-/// a state is a place in the tree of all beginnings, which is never built: the texts are sorted,
-/// and a place is the first text that begins so and the length of the beginning.
+/// A growing text matters only while it is a prefix of a text that was read. So a state is a node
+/// in a prefix tree, which is never built. Instead the texts are sorted, and a prefix is identified
+/// by its length and the first text that starts with it.
 
 #include <algorithm>
 #include <bit>
@@ -20,10 +20,10 @@
 
 namespace understudy::testing {
 
-/// A sorted set of texts, none of which changes.
+/// An immutable sorted set of texts.
 class observed_texts {
 public:
-  /// The first text with this beginning, and the beginning's length.
+  /// A prefix: the first text that starts with it, and its length.
   struct place {
     std::uint32_t text = 0;
     std::uint32_t length = 0;
@@ -35,7 +35,7 @@ public:
   explicit observed_texts(std::vector<std::string> texts) : texts_{std::move(texts)} {
     std::ranges::sort(texts_);
     texts_.erase(std::ranges::unique(texts_).begin(), texts_.end());
-    // shared_[k][i] is how much the texts from i to i + 2^k have in common.
+    // shared_[k][i] is the length of the common prefix of the texts from i to i + 2^k.
     shared_.emplace_back();
     for (std::size_t i = 0; i + 1 < texts_.size(); ++i)
       shared_[0].push_back(common(texts_[i], texts_[i + 1]));
@@ -50,12 +50,12 @@ public:
 
   [[nodiscard]] std::size_t size() const { return texts_.size(); }
 
-  /// Where a text stands that is one of them.
+  /// Returns the index of `text`, which must be in the set.
   [[nodiscard]] std::uint32_t number(std::string_view text) const {
     return static_cast<std::uint32_t>(std::ranges::lower_bound(texts_, text) - texts_.begin());
   }
 
-  /// The place of the first `length` bytes of a text.
+  /// Returns the prefix made of the first `length` bytes of a text.
   [[nodiscard]] place beginning(std::uint32_t text, std::uint32_t length) const {
     std::uint32_t first = 0;
     for (std::uint32_t last = text; first < last;) {
@@ -68,20 +68,20 @@ public:
     return {first, length};
   }
 
-  /// Whether the text begins so.
+  /// Returns true if the text starts with the prefix `at`.
   [[nodiscard]] bool begins(place at, std::uint32_t text) const {
     return text >= at.text && texts_[text].size() >= at.length
            && in_common(at.text, text) >= at.length;
   }
 
-  /// The place after `more`, if any of the texts goes on so.
+  /// Returns the prefix `at` followed by `more`, if any text starts with that.
   [[nodiscard]] std::optional<place> extended(place at, std::string_view more) const {
     if (texts_.empty() || more.size() > texts_.back().max_size() - at.length)
       return std::nullopt;
     const auto goes_on = [&](std::uint32_t text) {
       return std::string_view{texts_[text]}.substr(at.length, more.size());
     };
-    // Of the texts that begin so, which stand together, the first that is not before `more`.
+    // Texts with this prefix are adjacent. Find the first whose rest does not sort before `more`.
     std::uint32_t first = at.text;
     auto last = static_cast<std::uint32_t>(texts_.size());
     while (first < last) {
@@ -102,7 +102,7 @@ private:
     return static_cast<std::uint32_t>(differ.first - a.begin());
   }
 
-  /// How much two of them have in common.
+  /// Returns the length of the common prefix of two texts.
   [[nodiscard]] std::uint32_t in_common(std::uint32_t a, std::uint32_t b) const {
     if (a == b)
       return static_cast<std::uint32_t>(texts_[a].size());

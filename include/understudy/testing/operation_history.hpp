@@ -2,15 +2,15 @@
 #pragma once
 
 /// \file
-/// What clients asked, what they were told and when: what a linearizability checker judges.
+/// Records the requests, replies and times of client operations for the linearizability checker.
 ///
-/// Every operation is a span between two events, its call and its return. One operation comes
-/// before another if it returned before the other was called; all others overlap, and may have
-/// taken effect in either order.
+/// Every operation is a span between two events, its call and its return. An operation precedes
+/// another if it returned before the other was called. Overlapping operations may have taken effect
+/// in either order.
 ///
-/// How it ended decides what it says. One that succeeded took effect once, between its two events,
-/// and its reply must be explained. One that failed had no effect at all. One whose outcome is
-/// unknown took effect at any time after its call, or never: it stays open to the end.
+/// A successful operation took effect once, between its two events, and its reply must be
+/// explained. A failed operation had no effect. An operation with an unknown outcome stays open to
+/// the end. It took effect at any time after its call, or never.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/time.hpp>
@@ -25,9 +25,9 @@
 
 namespace understudy::testing {
 
-/// How an operation ended, as far as its caller knows.
+/// The outcome of an operation, as seen by its caller.
 enum class operation_end : std::uint8_t {
-  unknown,   ///< it may have taken effect, or will, or not (Jepsen's `:info`, `outcome_unknown`)
+  unknown,   ///< it may take effect at any time, or never (Jepsen's `:info`, `outcome_unknown`)
   succeeded, ///< it took effect (`:ok`)
   failed,    ///< it had no effect (`:fail`, or any error that is certain)
 };
@@ -37,30 +37,30 @@ inline constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max()
 
 /// One operation of a client, on a model with these calls and replies.
 template <class Call, class Reply> struct operation {
-  std::uint64_t process = 0; ///< who asked; for people, the checker does not look at it
-  std::string key = {};      ///< which object it was for; objects do not know of each other
+  std::uint64_t process = 0; ///< the client; only for display, ignored by the checker
+  std::string key = {};      ///< the target object; objects are independent
   Call call = {};
-  /// What a successful operation was told; nothing if that is not known, which any state explains.
+  /// The reply to a successful operation. Empty if it is unknown, which any state explains.
   std::optional<Reply> reply = std::nullopt;
   operation_end ended = operation_end::unknown;
-  std::uint64_t called = 0;       ///< the place of the call in the order of events
-  std::uint64_t returned = never; ///< the place of the return; `never` if the outcome is unknown
+  std::uint64_t called = 0;       ///< position of the call in the order of events
+  std::uint64_t returned = never; ///< position of the return; `never` if the outcome is unknown
   instant called_at = {};
   instant returned_at = {};
 };
 
-/// The operations of a run, in any order. Events at the same place count as concurrent.
+/// The operations of a run, in any order. Events at the same position count as concurrent.
 template <class Call, class Reply> using operation_history = std::vector<operation<Call, Reply>>;
 
 /// The history of a model.
 template <class Model>
 using history_of = operation_history<typename Model::call, typename Model::reply>;
 
-/// Writes down a run while it happens.
+/// Records the operations of a run.
 ///
-/// The order of the calls of `invoke` and of the functions that end an operation is the order of
-/// events; instants are kept for people. A client that asks from several threads must see to it
-/// that an operation is invoked here before it is sent, and ended here after its answer came.
+/// The order of calls to the recorder is the order of events. The instants are only for display. A
+/// client with several threads must call `invoke` before it sends a request, and end the operation
+/// after the reply has arrived.
 ///
 /// \code
 /// operation_recorder<cas_register> recorder;
@@ -73,9 +73,9 @@ template <class Model> class operation_recorder {
 public:
   using call = typename Model::call;
   using reply = typename Model::reply;
-  using ticket = std::size_t; ///< the place of the operation in the history
+  using ticket = std::size_t; ///< the index of the operation in the history
 
-  /// A client asks. Until it is ended, the outcome of the operation is unknown.
+  /// Records a request. Its outcome is unknown until the operation is ended.
   ticket invoke(std::uint64_t process, call what, instant now = {}, std::string key = {}) {
     operation<call, reply> asked;
     asked.process = process;
@@ -87,15 +87,15 @@ public:
     return history_.size() - 1;
   }
 
-  /// It took effect, and this is the answer.
+  /// Records that the operation took effect, with this reply.
   void complete(ticket id, reply answer, instant now = {}) {
     end(id, operation_end::succeeded, now).reply = std::move(answer);
   }
 
-  /// It took effect, and what it was answered is not known.
+  /// Records that the operation took effect, with an unknown reply.
   void complete_unseen(ticket id, instant now = {}) { end(id, operation_end::succeeded, now); }
 
-  /// It certainly had no effect, and never will.
+  /// Records that the operation had no effect, and never will.
   void fail(ticket id, instant now = {}) { end(id, operation_end::failed, now); }
 
   [[nodiscard]] const operation_history<call, reply>& history() const { return history_; }

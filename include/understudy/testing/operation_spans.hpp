@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The operations of one history in the order in which a search meets them.
+/// Arranges the operations of one history in the order in which a search visits them.
 
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/operation_history.hpp>
@@ -18,14 +18,14 @@
 
 namespace understudy::testing {
 
-/// What the search knows of an operation.
+/// An operation, reduced to the data that the search needs.
 struct typed_span {
   operation_type type = 0;
   std::uint64_t called = 0;
-  std::uint64_t returned = never; ///< `never` if it may as well not have taken effect
+  std::uint64_t returned = never; ///< `never` if the outcome is unknown
 };
 
-/// An operation that returned. It has a slot of its own while it is pending; slots are used again.
+/// An operation that returned. It has its own slot while it is pending. Slots are reused.
 struct pending_operation {
   operation_type type = 0;
   std::uint64_t called = 0;
@@ -33,19 +33,19 @@ struct pending_operation {
   std::uint32_t slot = 0;
 };
 
-/// Operations of one type that never returned, in the order of their calls. They are all alike but
-/// for when they may begin to have an effect, so the first ones are taken first, and of a group it
-/// is enough to know how many were taken.
+/// Operations of one type that never returned, in the order of their calls. They differ only in the
+/// earliest time at which they can take effect. So the search takes them in order, and only needs
+/// to count how many it took.
 struct open_group {
   operation_type type = 0;
-  std::uint32_t slot = 0; ///< of the first; the others follow
+  std::uint32_t slot = 0; ///< the slot of the first operation; the rest follow consecutively
   std::vector<std::uint64_t> called = {};
 };
 
-/// All operations, and who is pending when one returns.
+/// All operations, and the set of pending operations at each return.
 class operation_spans {
 public:
-  /// Stops where more than `memory_max` bytes would be needed.
+  /// Stops if it needs more than `memory_max` bytes. Then `fits` returns false.
   operation_spans(const std::vector<typed_span>& all, std::size_t type_count,
                   std::size_t memory_max) {
     calls_.resize(type_count);
@@ -65,23 +65,23 @@ public:
   [[nodiscard]] bool fits() const { return fits_; }
   [[nodiscard]] std::size_t size() const { return returned_.size(); }
 
-  /// The operation that returns as number `event`.
+  /// Returns the operation of return number `event`.
   [[nodiscard]] const pending_operation& at(std::size_t event) const { return returned_[event]; }
 
-  /// The operations that are pending when number `event` returns, in the order in which they
-  /// return; the first is that one itself.
+  /// Returns the operations that are pending at return number `event`, in the order of their
+  /// returns. The first is `event` itself.
   [[nodiscard]] std::span<const std::uint32_t> pending(std::size_t event) const {
     return std::span{pending_}.subspan(first_pending_[event],
                                        first_pending_[event + 1] - first_pending_[event]);
   }
 
-  /// Those among them that were not pending at the return before.
+  /// Returns the operations that are pending at return `event`, but not at the previous return.
   [[nodiscard]] std::span<const std::uint32_t> fresh(std::size_t event) const {
     return std::span{fresh_}.subspan(first_fresh_[event],
                                      first_fresh_[event + 1] - first_fresh_[event]);
   }
 
-  /// Whether one that returns is called after `begin` and not after `end`.
+  /// Returns true if an operation of type `t` that returns is called in (`begin`, `end`].
   [[nodiscard]] bool called_within(operation_type t, std::uint64_t begin, std::uint64_t end) const {
     const auto next = std::ranges::upper_bound(calls_[t], begin);
     return next != calls_[t].end() && *next <= end;
@@ -92,12 +92,12 @@ public:
     return open_of_[t] == none ? nullptr : &open_[open_of_[t]];
   }
 
-  /// How many slots operations that return take, and how many all take.
+  /// Returns the number of slots for operations that return. `slots` also counts open operations.
   [[nodiscard]] std::uint32_t pending_slots() const { return pending_slots_; }
   [[nodiscard]] std::uint32_t slots() const { return slots_; }
 
 private:
-  /// Gives out slots, and notes who is pending at each return.
+  /// Assigns slots, and records the pending operations at each return.
   bool sweep(std::size_t memory_max) {
     std::vector<std::uint32_t> by_call(returned_.size());
     for (std::uint32_t i = 0; i < by_call.size(); ++i)

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Gives admin requests to a cluster at rest, and then ends nodes that it must not need (L6).
+/// Sends admin requests to a cluster at rest, and then ends nodes that it must not need (L6).
+/// Ids such as L6: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/roster_change.hpp>
@@ -22,13 +23,13 @@
 
 namespace understudy::testing {
 
-/// An operator who sends some nodes away, waits until the voters have changed, and then switches
-/// nodes off.
+/// Simulates an operator who evicts some nodes, waits until the voters have changed, and then
+/// switches nodes off.
 class operator_trials {
 public:
   operator_trials(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
 
-  /// Gives one to four admin requests. Waits up to four election timeouts after each, so some
+  /// Sends one to four admin requests. Waits up to four election timeouts after each, so some
   /// overlap.
   void give_orders() {
     for (auto left = random_.between(1, 4); left > 0; --left) {
@@ -41,8 +42,8 @@ public:
       run_.fail_run("L6", "the voters still change long after the last admin request");
   }
 
-  /// Switches off all evicted nodes, and then one voter if there are three or more. The others must
-  /// elect a leader each time. Returns the nodes that were switched off.
+  /// Switches off all evicted nodes, and then one voter if there are three or more. The remaining
+  /// nodes must have a leader each time. Returns the nodes that were switched off.
   std::vector<member_id> switch_off() {
     std::vector<member_id> off;
     for (const auto& m : std::vector{newest().members})
@@ -89,7 +90,7 @@ private:
     }
   }
 
-  /// Ends the process of a node that the others can do without.
+  /// Ends the process of a node that the cluster must not need.
   member_id end(member_id who) {
     run_.crash(who);
     ++switched_off_;
@@ -120,7 +121,7 @@ private:
 
   typed_cluster<tally>& run_;
   random_stream random_;
-  std::set<member_id> sent_; ///< nodes that were evicted, pinned or told to leave
+  std::set<member_id> sent_; ///< targets of requests to evict, pin or leave
   std::uint64_t switched_off_ = 0;
 };
 

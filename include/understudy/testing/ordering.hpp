@@ -16,7 +16,7 @@ namespace understudy::testing {
   return mark.status == standing::evicted;
 }
 
-/// How many orders of each kind were given.
+/// Counts admin requests by kind.
 struct order_counters {
   std::uint64_t leaves = 0;
   std::uint64_t stops = 0;
@@ -25,7 +25,7 @@ struct order_counters {
   std::uint64_t unpins = 0;
   std::uint64_t settings = 0;
   std::uint64_t transfers = 0;
-  std::uint64_t versions = 0; ///< of the machine, to be used
+  std::uint64_t versions = 0; ///< requests to use a state machine version
   std::uint64_t snapshots = 0;
 
   void count(const order& what) {
@@ -52,17 +52,17 @@ struct order_counters {
   }
 };
 
-/// The orders of a run, as an operator gives them; `Run` has a `tell(member_id, sibling_message)`,
-/// counts what becomes of them, and hears in `sends_away(member_id)` who is to be evicted.
+/// Sends the admin requests of a run. `Run` must have `tell(member_id, sibling_message)`, and
+/// counts the results. Its `sends_away(member_id)` is called for each requested eviction.
 template <class Run> class ordering {
 public:
-  /// Has a node leave. When it has, its process ends.
+  /// Makes a node leave. Its process ends once it has left.
   void leave(member_id node, interval limit = {}) {
     ++given_.leaves;
     tell(node, leave_cluster{limit});
   }
 
-  /// Has a node stop and keep its seat.
+  /// Makes a node stop and keep its seat.
   void shut_down(member_id node, interval limit = {}) {
     ++given_.stops;
     tell(node, leave_cluster{limit, true});
@@ -75,7 +75,7 @@ public:
     tell(at, local_order{.id = next(), .what = std::move(what)});
   }
 
-  /// Has a node write a snapshot of what it has applied.
+  /// Makes a node write a snapshot of its applied state.
   void snapshot_now(member_id node) {
     ++given_.snapshots;
     tell(node, order_snapshot{next()});

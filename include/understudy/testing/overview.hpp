@@ -6,11 +6,11 @@
 
 namespace understudy::testing {
 
-/// What an onlooker sees of a whole cluster. `Run` has `nodes()`, those that run, and `look(id)`,
-/// an `observation` of one of them.
+/// Inspects a whole cluster. `Run` must have `nodes()`, which returns the running nodes, and
+/// `look(id)`, which returns an `observation`.
 template <class Run> class overview {
 public:
-  /// The node that leads in the highest term; none if nobody does.
+  /// Returns the leader with the highest term, or none if no node leads.
   [[nodiscard]] member_id leader() {
     member_id found;
     term_number highest;
@@ -22,7 +22,7 @@ public:
     return found;
   }
 
-  /// Whether there is one leader, and everybody has committed and applied all that it has.
+  /// Returns true if there is one leader, and all nodes have committed and applied its whole log.
   [[nodiscard]] bool settled() {
     const auto first = leader();
     if (!first)
