@@ -12,23 +12,23 @@
 
 namespace understudy::testing {
 
-/// How quickly one component takes what it is told: as a busy actor's mailbox, or a slow disk.
+/// The delay with which one component takes notices. Models a busy mailbox or a slow disk.
 struct mailbox_pace {
   double slow = 0;       ///< probability that a notice waits
-  interval delay_max{0}; ///< and for how long at most
+  interval delay_max{0}; ///< maximum time that a notice waits
 };
 
-/// How one node runs: its clock, its timers, and how its mailboxes fill.
+/// The timing of one node: its clock, its timers and its mailboxes.
 struct pace_options {
-  interval clock_offset = std::chrono::hours{1}; ///< what its clock shows when the run starts
-  std::int64_t clock_permille = 1'000;           ///< how fast its clock goes
+  interval clock_offset = std::chrono::hours{1}; ///< the clock's value when the run starts
+  std::int64_t clock_permille = 1'000;           ///< the clock's rate; 1,000 is exact
   interval timer_late_max{0};
   double batch = 0; ///< probability that a node waits for more before it settles
   interval batch_max = std::chrono::microseconds{200};
   std::vector<mailbox_pace> mailboxes = {}; ///< by component; those left out are immediate
 };
 
-/// The same, to be asked; and a clock that may come to go differently, though never back.
+/// Applies the `pace_options` of one node. The clock may change its rate, but never goes back.
 class pace {
 public:
   pace() = default;
@@ -36,29 +36,29 @@ public:
       : options_{std::move(options)}, shown_{instant{options_.clock_offset}},
         permille_{options_.clock_permille} {}
 
-  /// What the node's clock shows at a moment of the run, not before the last change of it.
+  /// Converts run time to the node's clock. `at` must not precede the clock's last change.
   [[nodiscard]] instant local(instant at) const {
     return shown_ + interval{(at - since_).count() * permille_ / 1'000};
   }
 
-  /// The first moment of the run at which the node's clock shows `at` or more.
+  /// Returns the first run time at which the node's clock shows `at` or more.
   [[nodiscard]] instant global(instant at) const {
     const auto ahead = (at - shown_).count();
-    // Both roundings go down; what is lost is made up for, so that no timer fires early.
+    // Both conversions round down. Compensate for that, so that no timer fires early.
     return since_ + interval{ahead <= 0 ? 0 : (ahead * 1'000 + 1'000 + permille_ - 1) / permille_};
   }
 
-  /// From `now` on the clock goes so fast; 1,000: as it should.
+  /// Sets the clock's rate from `now` on. 1,000 is exact.
   void go_at(std::int64_t permille, instant now) {
     shown_ = local(now);
     since_ = now;
     permille_ = permille;
   }
 
-  /// The clock goes as fast as it did at the start.
+  /// Restores the clock's initial rate.
   void go_as_before(instant now) { go_at(options_.clock_permille, now); }
 
-  /// All of a sudden it is later, as after a rest of the whole machine.
+  /// Moves the clock forward, as after a suspended host resumes.
   void jump(interval ahead, instant now) {
     shown_ = local(now) + ahead;
     since_ = now;
@@ -68,14 +68,14 @@ public:
     return random.between(interval{0}, options_.timer_late_max);
   }
 
-  /// How long a node waits for more before it settles; 0: not at all.
+  /// Draws the time that a node waits for more input before it settles. May be 0.
   [[nodiscard]] interval batch(random_stream& random) const {
     if (options_.batch <= 0 || !random.chance(options_.batch))
       return interval{0};
     return random.between(interval{1}, options_.batch_max);
   }
 
-  /// For how long a component leaves a notice in its mailbox.
+  /// Draws the time for which a component leaves a notice in its mailbox.
   [[nodiscard]] interval mailbox(std::size_t component, random_stream& random) const {
     if (component >= options_.mailboxes.size())
       return interval{0};
@@ -87,9 +87,9 @@ public:
 
 private:
   pace_options options_;
-  instant since_{};               ///< the last change of the clock,
-  instant shown_{};               ///< what it showed then,
-  std::int64_t permille_ = 1'000; ///< and how fast it has gone since
+  instant since_{};               ///< run time of the clock's last change
+  instant shown_{};               ///< the clock's value at `since_`
+  std::int64_t permille_ = 1'000; ///< the clock's current rate
 };
 
 } // namespace understudy::testing

@@ -2,8 +2,10 @@
 #pragma once
 
 /// \file
-/// What a leader holds of its peers: where each stands is what it has truly stored (I3b, I13, I14),
-/// and what is under way to it is not too much (I15).
+/// Checks a leader's record of its peers. The record must match the peer's store (I3b, I13, I14),
+/// and the data in flight is limited (I15).
+///
+/// Ids such as I3b: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/testing/history.hpp>
@@ -17,8 +19,8 @@
 
 namespace understudy::testing {
 
-/// Whether a node has stored a log up to `i`, and not another one than `log`. What one of the two
-/// has forgotten by now was compared when it was committed.
+/// Returns true if the node has stored the entries of `log` up to `i`. Entries that either log has
+/// compacted were compared when they were committed.
 [[nodiscard]] inline bool has_stored(const node_record& who, const log_mirror& log, log_index i) {
   if (who.stored_through() < i)
     return false;
@@ -27,7 +29,7 @@ namespace understudy::testing {
   return !theirs || !wanted || *theirs == *wanted;
 }
 
-/// I13: what a leader knows of a peer makes sense, and only grows.
+/// Checks that a leader's record of a peer is consistent and only grows (I13).
 inline void check_progress(const observation& o, const believed_place& before,
                            const believed_place& now) {
   const bool fell = now.stream == before.stream && now.match < before.match;
@@ -39,8 +41,8 @@ inline void check_progress(const observation& o, const believed_place& before,
                                  + std::to_string(now.next.value)};
 }
 
-/// I3b and I14: what is credited to a peer it has stored, entry for entry; unless it follows
-/// another leader by now, and this one does not know. `peer`: null if it was never seen.
+/// Checks that a peer has stored every entry credited to it (I3b, I14). A peer that is in another
+/// term by now is exempt. `peer` is null if it was never seen.
 inline void check_credit(const observation& o, const log_mirror& log, const node_record* peer,
                          log_index match) {
   const bool follows = peer && peer->before.vote.term == o.vote.term;
@@ -50,8 +52,8 @@ inline void check_credit(const observation& o, const log_mirror& log, const node
                                  + ", which the peer has not stored"};
 }
 
-/// All that a leader believes of its peers. It changes by what the leader does alone, so only what
-/// has changed is looked at. `nodes`: all of them.
+/// Checks a leader's records of all its peers. Only the leader changes them, so unchanged records
+/// are skipped. `nodes` contains all nodes.
 inline void check_peers(node_record& n, const observation& o,
                         const std::map<member_id, node_record>& nodes, seen_counters& counters) {
   for (const auto& [id, peer] : *o.peers) {

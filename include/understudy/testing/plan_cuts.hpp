@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A run that fails, made small: fewer faults, fewer nodes, less time, as long as it still fails.
+/// Shrinks a failing run to fewer faults, fewer nodes and less time, as long as it still fails.
 
 #include <understudy/core/time.hpp>
 #include <understudy/testing/fault_kinds.hpp>
@@ -17,16 +17,16 @@
 
 namespace understudy::testing {
 
-/// What is different from the plan that a seed gives. Each is an option of the simulator's program,
-/// so that a run that was cut down can be repeated.
+/// Changes to the plan of a seed. Each is a command-line option of the simulator, so that a shrunk
+/// run can be repeated.
 struct plan_cuts {
   std::optional<std::size_t> nodes = {};
   std::optional<std::size_t> callers = {};
   std::optional<std::chrono::milliseconds> trouble = {};
   std::vector<fault> without = {};
-  bool model_disks = false; ///< no durable store below: is it the store that fails, or the rest?
+  bool model_disks = false; ///< replaces the durable store by a model, to rule it out as the cause
 
-  /// The plan, cut down.
+  /// Returns the plan with these cuts applied.
   [[nodiscard]] run_plan applied_to(run_plan plan) const {
     plan.nodes = nodes.value_or(plan.nodes);
     plan.callers = callers.value_or(plan.callers);
@@ -39,7 +39,7 @@ struct plan_cuts {
     return plan;
   }
 
-  /// As the simulator's program takes them, each with a space in front.
+  /// Returns the cuts as command-line options, each with a leading space.
   [[nodiscard]] std::string as_options() const {
     std::string text;
     if (nodes)
@@ -58,7 +58,7 @@ struct plan_cuts {
 
 namespace detail {
 
-/// One cut more than `cuts`, in every way there is; the ones that save most come first.
+/// Returns every way to add one cut to `cuts`, largest saving first.
 [[nodiscard]] inline std::vector<plan_cuts> further_cuts(const run_plan& plan,
                                                          const plan_cuts& cuts) {
   std::vector<plan_cuts> all;
@@ -94,7 +94,7 @@ namespace detail {
 } // namespace detail
 
 /// Cuts a plan down while `fails(run_plan)` holds, with at most `runs_max` tries. Every cut changes
-/// all that is drawn after it, so this finds a small failure, not the smallest.
+/// all later draws, so the result is small but not minimal.
 template <class Predicate>
 [[nodiscard]] plan_cuts shrink(const run_plan& plan, Predicate fails, std::size_t runs_max) {
   plan_cuts best;

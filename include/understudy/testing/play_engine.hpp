@@ -27,7 +27,7 @@ namespace understudy::testing {
 
 namespace detail {
 
-/// The recorded lines against those that came: `-` is missing, `+` was not expected.
+/// Returns a diff of the recorded and the actual lines: `-` is missing, `+` is unexpected.
 [[nodiscard]] inline std::string difference(const std::vector<std::string>& recorded,
                                             const std::vector<std::string>& came) {
   std::string text = "the result differs from the recorded one";
@@ -44,7 +44,7 @@ namespace detail {
   return text;
 }
 
-/// All commands are known, before the first one is carried out.
+/// Rejects unknown commands before the first command is executed.
 inline void check_commands(const script& what) {
   for (const auto& line : what.lines())
     if (!line.words.empty() && line.words.front() != "show" && !is_command(line.words.front()))
@@ -53,7 +53,7 @@ inline void check_commands(const script& what) {
                        line.number};
 }
 
-/// Plays one line. Of what is shown the first difference is kept; the play goes on behind it.
+/// Plays one line. If a `show` differs, the play continues and `result` keeps the first difference.
 inline void play_line(script& what, std::size_t at, script_stage& on, played& result) {
   const auto& line = what.lines()[at];
   if (line.words.empty())
@@ -70,7 +70,7 @@ inline void play_line(script& what, std::size_t at, script_stage& on, played& re
   what.record(at, std::move(came));
 }
 
-/// Plays all lines; `line` is the one that is being played. Throws what ends the play.
+/// Plays all lines and keeps the current line number in `line`. Throws if the play ends early.
 inline void play_lines(script& what, script_stage& on, std::size_t& line, played& result) {
   check_commands(what);
   for (std::size_t at = 0; at < what.lines().size(); ++at) {

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// The faults of a random run: one after the other, each drawn by the weights of its plan, and most
-/// of them over after some time.
+/// Draws the faults of a random run one by one, by the weights of its plan. Most faults end after
+/// some time.
 
 #include <understudy/core/time.hpp>
 #include <understudy/parts/part_checks.hpp>
@@ -32,7 +32,7 @@
 
 namespace understudy::testing {
 
-/// Grows the cluster of a run, and makes its life hard.
+/// Grows the cluster of a run and injects faults.
 class random_faults {
 public:
   random_faults(const run_plan& plan, typed_cluster<tally>& run, random_stream random)
@@ -50,7 +50,7 @@ public:
   random_faults(const random_faults&) = delete;
   random_faults& operator=(const random_faults&) = delete;
 
-  /// Starts the nodes that found the cluster. Returns after that.
+  /// Starts the nodes that found the cluster. With several founders, waits until it exists.
   void begin() {
     started_ = std::max<std::size_t>(std::min(plan_.together, plan_.nodes), 1);
     if (started_ == 1)
@@ -61,10 +61,10 @@ public:
       contacts_[id] = run_.nodes();
   }
 
-  /// One more thing happens, or one more node enters.
+  /// Injects the next fault, or lets one more node enter.
   void next() {
     if (run_.nodes().empty())
-      return; // the power is gone, for now
+      return; // all nodes are down for now
     if (started_ < plan_.nodes && dice_.random().chance(0.4))
       return enter("n" + std::to_string(++started_));
     // Now and then nothing happens for a while.
@@ -73,7 +73,7 @@ public:
       strike(plan_.faults.drawn(ticket));
   }
 
-  /// The voters are changing: splits them, or does anything else that the plan has.
+  /// Injects a fault during a change of the voters: a split, or any other fault of the plan.
   void strike_voter_change() {
     if (run_.nodes().empty() || plan_.faults.sum() == 0)
       return;
@@ -84,8 +84,8 @@ public:
       strike(plan_.faults.drawn(dice_.random().below(plan_.faults.sum())));
   }
 
-  /// No more faults: what was done is undone, and what is planned will not be. What can not be
-  /// undone (a clock that was ahead, a node that is gone) is as it is.
+  /// Undoes all faults and cancels the scheduled ones. Irreversible effects remain, such as a clock
+  /// that is ahead or a node that is gone.
   void stop() {
     dice_.stop();
     links_.stop();
@@ -110,8 +110,8 @@ public:
     contacts_[run_.enter(name)] = std::move(contacts);
   }
 
-  /// What nodes can not do for themselves once all faults are over: whom nobody can help is started
-  /// again, and who was told to leave and could not is sent away.
+  /// Acts as the operator once all faults are over. Restarts nodes that cannot recover by
+  /// themselves, and evicts nodes that failed to leave.
   void lend_a_hand() {
     operator_.give_up_orders();
     for (const auto id : run_.nodes()) {
@@ -130,12 +130,12 @@ public:
     unpin_all();
   }
 
-  /// Enters one more node, which may take over from one that can not go before.
+  /// Adds one more node, as a successor for a node that cannot go without one.
   void send_a_helper() { enter("h" + std::to_string(++hands_.helpers)); }
 
   void unpin_all() { operator_.unpin_all(dice_.somebody()); }
 
-  /// With its log if it kept that; now and then a disk is lost that the others can do without.
+  /// Restarts a node, with its log if it kept it. Sometimes wipes a disk that the cluster can lose.
   void start_again(member_id node) {
     if (run_.counters().last_members > 0)
       return;
@@ -143,19 +143,19 @@ public:
       run_.crash(node);
     if (run_.sleeps(node) && dice_.random().chance(0.2) && !dice_.over() && can_lose(node))
       run_.wipe(node);
-    if (run_.nodes().empty() && !run_.sleeps(node)) // nobody is there to take it in
+    if (run_.nodes().empty() && !run_.sleeps(node)) // no running node could admit it
       return dice_.later(dice_.some_time(), [this, node] { start_again(node); });
     stopping_.erase(node);
     const auto id = run_.restart(node);
     contacts_[id] = run_.nodes();
   }
 
-  /// Whether the roster shows a node that runs as another build than it is.
+  /// Returns true if the roster shows the wrong state machine version for a running node.
   [[nodiscard]] bool is_misrepresented(const member& shown) const {
     return updates_.is_misrepresented(shown);
   }
 
-  /// How often each was done.
+  /// Returns the number of injected faults of each kind.
   [[nodiscard]] const fault_table& done() const { return done_; }
   [[nodiscard]] std::uint64_t voter_changes_struck() const { return voter_changes_struck_; }
   [[nodiscard]] const hand_counters& hands() const { return hands_; }
@@ -163,7 +163,7 @@ public:
 private:
   void strike(fault what) { done_[what] += befall(what) ? 1 : 0; }
 
-  /// Returns whether it could be done.
+  /// Injects the fault. Returns true if that was possible.
   bool befall(fault what) {
     switch (what) {
     case fault::crash:
@@ -197,8 +197,8 @@ private:
 
   // -- processes --------------------------------------------------------------------------------
 
-  /// Ends a process, if it comes back with its log, or those left could still decide without it:
-  /// memory nodes take their part of the data along.
+  /// Crashes a node if it keeps its log, or if a quorum remains without it. A memory node loses its
+  /// copy of the data.
   bool crash_one() {
     const auto victim = dice_.somebody();
     if (!run_.keeps_log(victim) && !can_lose(victim))
@@ -211,7 +211,7 @@ private:
     return true;
   }
 
-  /// Ends all processes that come back with their logs, or any number of them, at the same moment.
+  /// Crashes all nodes that keep their logs, or a random subset of them, at the same moment.
   bool cut_power() {
     auto victims = run_.nodes();
     const bool everywhere = dice_.random().chance(0.5);
@@ -225,7 +225,7 @@ private:
     return !victims.empty();
   }
 
-  /// The disks are slow, and in the midst of what has piled up the processes end, all at once.
+  /// Stalls the victims' disks, and then crashes all victims at once while writes are queued.
   void end_at_work(const std::vector<member_id>& victims, double returning) {
     const auto wanted = dice_.random().between(std::chrono::milliseconds{2}, dice_.patience() / 2);
     const auto slow = std::min(wanted, trouble_left());
@@ -238,7 +238,7 @@ private:
     });
   }
 
-  /// Has one node that keeps its log stop in order, or all of them at once, as a supervisor does.
+  /// Cleanly stops one or all of the nodes that keep their logs, as a supervisor does.
   bool stop_some() {
     auto victims = run_.nodes();
     if (dice_.random().chance(0.5))
@@ -252,7 +252,7 @@ private:
     return !victims.empty();
   }
 
-  /// With that probability each of them comes back.
+  /// Crashes the victims. Each restarts later with the probability `returning`.
   void end_all(const std::vector<member_id>& victims, double returning) {
     for (const auto id : victims)
       run_.crash(id);
@@ -261,7 +261,7 @@ private:
         dice_.later(dice_.some_time(), [this, id] { start_again(id); });
   }
 
-  /// A process is ended and started again as another build, or a version is to be used.
+  /// Restarts a node as another build, or requests a newer state machine version.
   bool update() {
     const auto who = dice_.somebody();
     if (dice_.random().chance(0.5)) {
@@ -274,8 +274,8 @@ private:
     return true;
   }
 
-  /// A node whose machine throws counts as lost already, and so does one that is to go, or is too
-  /// old to go on.
+  /// Returns true if a quorum remains without `victim`. A node already counts as lost if its state
+  /// machine throws, it is to lose its vote, or its build is outdated.
   bool can_lose(member_id victim) {
     return run_.nodes().size() > 1 && can_decide(run_, [&](member_id id) {
              return id != victim && !broken_[id] && !operator_.wants_out(id)
@@ -312,7 +312,8 @@ private:
     return true;
   }
 
-  /// Nothing ends a stall but its time, so that has to be up when the trouble is over.
+  /// Stalls a random component. A stall cannot be canceled, so it must expire by the end of the
+  /// fault phase.
   bool stall_part_of(member_id node) {
     const bool has_added = part_at(plan_.options.parts, part_place::added) != nullptr;
     const auto places = static_cast<std::size_t>(place_of::added_parts) + (has_added ? 1 : 0);
@@ -327,7 +328,7 @@ private:
     return std::max(instant{} + plan_.trouble - run_.now(), interval{0});
   }
 
-  /// Of all nodes, if it is more than one: as where all have the same disks, and the same log.
+  /// Fills the disk of one node, or of all nodes, as happens with equal disks and equal logs.
   bool fill_disks() {
     auto victims = run_.nodes();
     if (dice_.random().chance(0.5))
@@ -347,7 +348,7 @@ private:
     return true;
   }
 
-  /// A machine that throws stays so: its node is of no use until it is started anew.
+  /// Makes a node's state machine throw until the node is restarted.
   bool break_machine() {
     const auto who = dice_.somebody();
     if (!can_lose(who))
@@ -360,9 +361,9 @@ private:
     return true;
   }
 
-  /// A node that is not needed, and that can not help itself: its machine has stopped, it was sent
-  /// away, or nobody is there any more of all whom it was told to ask or has heard of. Returns
-  /// where that is counted; nothing for all others.
+  /// Returns the counter of the reason if a dispensable node needs a restart, otherwise null. The
+  /// reasons are a stopped state machine, an eviction, and the loss of all contacts and known
+  /// members.
   std::uint64_t* need_of(member_id id) {
     const auto& clusters = run_.rules().clusters();
     const auto& now = *run_.rules().past(clusters.front()).configurations().back().content;
@@ -389,9 +390,9 @@ private:
   random_links links_;
   random_operator operator_;
   random_updates updates_;
-  std::map<member_id, std::vector<member_id>> contacts_; ///< whom a node was told to ask
-  std::map<member_id, bool> broken_;                     ///< whose machine throws
-  std::set<member_id> stopping_;                         ///< and start again later
+  std::map<member_id, std::vector<member_id>> contacts_; ///< the contacts each node started with
+  std::map<member_id, bool> broken_;                     ///< true if the state machine throws
+  std::set<member_id> stopping_;                         ///< cleanly stopping, to restart later
   std::size_t started_ = 0;
   fault_table done_;
   std::uint64_t voter_changes_struck_ = 0;

@@ -3,6 +3,8 @@
 
 /// \file
 /// Begins a random run with nodes that found their cluster together, under faults.
+///
+/// Ids such as L1: docs/testing.md.
 
 #include <understudy/core/time.hpp>
 #include <understudy/testing/random.hpp>
@@ -23,8 +25,8 @@ class random_founding {
 public:
   random_founding(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
 
-  /// Returns once `count` nodes, n1 and so on, have a cluster. If too many have lost their data
-  /// meanwhile, all start again with empty disks, as the nodes ask for.
+  /// Returns once `count` nodes, n1 and so on, have a cluster. If too many lose their data
+  /// meanwhile, all restart with empty disks, as the nodes advise.
   void found(std::size_t count) {
     using namespace std::chrono_literals;
     for (std::size_t i = 1; i <= count; ++i)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What befalls the network of a random run.
+/// Injects the network faults of a random run.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -26,7 +26,8 @@ public:
   random_links(const run_plan& plan, typed_cluster<tally>& run, fault_dice& dice)
       : plan_{plan}, run_{run}, dice_{dice} {}
 
-  /// Returns whether it could be done; not for faults that are none of the network.
+  /// Injects a network fault. Returns false if that is impossible, or `what` is another kind of
+  /// fault.
   bool befall(fault what) {
     switch (what) {
     case fault::one_way_cut:
@@ -57,8 +58,8 @@ public:
     }
   }
 
-  /// While the voters change, leaves the leader only those that are about to gain a vote, or to
-  /// lose it: all others are cut off from them, in one direction or in both.
+  /// While the voters change, keeps the leader connected only to the nodes that gain a vote, or
+  /// only to those that lose it. Cuts the remaining nodes off, in one direction or both.
   void split_changing_voters() {
     const auto leader = run_.leader();
     if (!leader)
@@ -83,7 +84,7 @@ public:
       }
   }
 
-  /// All is as it was at first.
+  /// Restores the initial state of the network.
   void stop() {
     set_weather(false);
     run_.partition({});
@@ -91,7 +92,7 @@ public:
   }
 
 private:
-  /// Between somebody and somebody else.
+  /// Applies `what` to two different random nodes.
   bool on_some_link(void (random_links::*what)(member_id, member_id)) {
     const auto a = dice_.somebody();
     auto others = run_.nodes();
@@ -102,7 +103,7 @@ private:
     return true;
   }
 
-  /// Nothing is lost for long, but each is told that the other one was.
+  /// Notifies both nodes that their connection broke. The link itself keeps working.
   void break_link(member_id a, member_id b) {
     for (const auto& [from, to] : {std::pair{a, b}, std::pair{b, a}})
       dice_.later(dice_.random().between(interval{0}, plan_.options.links.delay_max),
@@ -127,7 +128,7 @@ private:
   bool split(bool with_bridge) {
     auto all = run_.nodes();
     if (with_bridge)
-      std::erase(all, dice_.random().pick(all)); // who is on no side reaches all
+      std::erase(all, dice_.random().pick(all)); // a node on neither side reaches all nodes
     std::vector<std::vector<member_id>> sides(2);
     for (const auto id : all)
       sides[dice_.random().below(2)].push_back(id);
@@ -141,7 +142,7 @@ private:
     return leader && separate({{leader}, others});
   }
 
-  /// Some notice that they are cut off, others wait in vain.
+  /// Partitions the network for some time. Only sometimes are the nodes notified.
   bool separate(const std::vector<std::vector<member_id>>& sides) {
     if (sides.front().empty() || sides.back().empty())
       return false;
@@ -151,13 +152,13 @@ private:
         for (const auto b : sides.back())
           break_link(a, b);
     dice_.later(dice_.some_time(), [this, which = ++partitions_] {
-      if (which == partitions_) // else another one has taken its place
+      if (which == partitions_) // otherwise a later partition has replaced this one
         run_.partition({});
     });
     return true;
   }
 
-  /// Some pairs of nodes do not see each other, and all may be connected even so.
+  /// Cuts the links between random pairs of nodes. The network may stay connected indirectly.
   bool thin_out() {
     const auto nodes = run_.nodes();
     for (auto a = nodes.begin(); a != nodes.end(); ++a)

@@ -2,9 +2,11 @@
 #pragma once
 
 /// \file
-/// The callers of a random run: each counts up a counter of its own, looks at it in every way there
-/// is, and keeps book of what it was told. All of them count up one counter together; what they
-/// were told of that must be linearizable.
+/// The callers of a random run. Each increments its own counter, reads it at every consistency
+/// level, and records the replies. All callers also share one counter, whose history must be
+/// linearizable.
+///
+/// Ids such as I7: docs/testing.md.
 
 #include <understudy/testing/linearizability.hpp>
 #include <understudy/testing/machine_model.hpp>
@@ -27,7 +29,7 @@
 
 namespace understudy::testing {
 
-/// Keeps asking until it is stopped. What it is told wrongly throws `invariant_violated`.
+/// Sends requests until it is stopped. Throws `invariant_violated` on a wrong reply.
 class random_load {
 public:
   random_load(const run_plan& plan, typed_cluster<tally>& run, random_stream random)
@@ -46,10 +48,10 @@ public:
     }
   }
 
-  /// Asks nothing more on its own account.
+  /// Stops the random requests. `ask` still works.
   void stop() { stopped_ = true; }
 
-  /// Each of these nodes is asked for a command and a query.
+  /// Sends a command and a query to each of these nodes.
   void ask(const std::vector<member_id>& nodes) {
     for (const auto id : nodes) {
       auto& c = add_caller();
@@ -59,7 +61,7 @@ public:
     }
   }
 
-  /// Every command and query of `ask` was answered in the end; else whose was not.
+  /// Describes the first caller of `ask` that was not served. Empty if all were served.
   [[nodiscard]] std::string unserved() const {
     for (const auto& c : callers_)
       if (c.persists && (c.ledger.acknowledged() == 0 || !c.looked))
@@ -67,7 +69,7 @@ public:
     return {};
   }
 
-  /// What is wrong with what a machine holds in the end; nothing if all is right.
+  /// Describes a wrong counter in the final state of `machine`. Empty if all are right.
   [[nodiscard]] std::string wrong_in(const tally& machine) const {
     for (const auto& c : callers_)
       if (const auto wrong = c.ledger.wrong_in_the_end(machine.query(tally::count{c.who})))
@@ -75,8 +77,8 @@ public:
     return {};
   }
 
-  /// Whether what all were told of the counter that they share can be explained (I7); else what
-  /// not.
+  /// Describes why the history of the shared counter is not linearizable (I7). Empty if it is
+  /// linearizable or too large to check.
   [[nodiscard]] std::string unexplained() {
     const auto judged = check_linearizable(machine_model<tally>{}, shared_.history(), limits);
     too_large_ = judged.found == linearity::unknown;
@@ -104,33 +106,33 @@ public:
   }
 
 private:
-  /// Up to where a node's data had come at the last local read there.
+  /// The log index of the last local read at a node.
   struct local_view {
-    std::uint64_t returns = 0; ///< of all nodes by then: with another process it begins anew
+    std::uint64_t returns = 0; ///< restarts of all nodes so far; a restart resets the view
     log_index index = {};
   };
 
   struct caller {
     std::uint64_t who = 0;
-    std::size_t node = 0; ///< calls this node of those that run; none: a client of its own
+    std::size_t node = 0; ///< selects a running node to call, unless `client` is set
     member_id client = {};
-    bool persists = false; ///< asks again when a node is overloaded or a command refused
+    bool persists = false; ///< retries when a node is overloaded or a command is refused
     tally_ledger ledger = {};
-    log_index newest = {};     ///< of its own commands
-    std::uint64_t counted = 0; ///< by the command at `newest`
-    bool looked = false;       ///< a query of its own was answered
-    std::string refusal = {};  ///< what the newest call that failed was told
+    log_index newest = {};     ///< highest index of the caller's commands
+    std::uint64_t counted = 0; ///< reply to the command at `newest`
+    bool looked = false;       ///< a query of this caller succeeded
+    std::string refusal = {};  ///< error of the last failed call
     std::map<member_id, local_view> seen = {};
   };
 
-  /// What a check of a history may cost; it is hardly ever met.
+  /// Limits for checking a history. They are rarely reached.
   static constexpr search_limits limits{.configurations_max = 300'000,
                                         .memory_max = std::size_t{256} << 20};
 
-  /// Whose counter is everybody's.
+  /// The key of the shared counter.
   static constexpr std::uint64_t everybody = 0;
 
-  /// Calls that one caller has open at a time.
+  /// Maximum number of open calls for one counter.
   static constexpr std::uint64_t open_max = 16;
 
   caller& add_caller() { return callers_.emplace_back(caller{.who = callers_.size() + 1}); }
@@ -150,7 +152,7 @@ private:
     think(c);
   }
 
-  /// Counts up the counter that all share, or looks at it.
+  /// Increments or reads the shared counter.
   void share(caller& c, member_id at) {
     using model = machine_model<tally>;
     if (shared_open_ >= open_max)
@@ -178,7 +180,7 @@ private:
                                  : consistency::session;
   }
 
-  /// Whom a caller asks: its client, or one of the nodes.
+  /// Returns the target of a caller's requests: its client, or a node.
   member_id door_of(const caller& c) {
     if (c.client)
       return c.client;
@@ -212,7 +214,7 @@ private:
     c.refusal = std::string{to_string(why.code)} + " " + why.detail;
   }
 
-  /// What a caller has seen by local reads at `at`, the last that it saw there (I11).
+  /// Returns the caller's last local read at the node `at` (I11).
   local_view& seen_at(caller& c, member_id at) {
     auto& view = c.seen[at];
     if (view.returns != run_.counters().returns)
@@ -220,9 +222,9 @@ private:
     return view;
   }
 
-  /// A linearizable read sees all that was known before it was sent (I7), one of the session all
-  /// that the caller's own commands have done by then, and a local one nothing that never was, nor
-  /// less than the one before it at the same node (I11).
+  /// Reads the caller's counter. A linearizable read must include everything known before it was
+  /// sent (I7), and a session read the caller's completed commands. A local read must not invent
+  /// data, or go back at the same node (I11).
   void count(caller& c, member_id at, consistency how) {
     const auto floor = how == consistency::linearizable ? c.ledger.asked_to_count()
                        : how == consistency::session    ? c.counted
@@ -251,7 +253,7 @@ private:
     });
   }
 
-  /// A local read at `at` that was asked for when the last one had shown `before`.
+  /// Checks that a local read at `at` is no older than `before`, the view when it was sent.
   void look_back(caller& c, member_id at, const local_view& before, log_index now) {
     auto& last = seen_at(c, at);
     if (before.returns == last.returns && now < before.index)
@@ -265,11 +267,11 @@ private:
   const run_plan& plan_;
   typed_cluster<tally>& run_;
   random_stream random_;
-  std::deque<caller> callers_; ///< callbacks keep their place
+  std::deque<caller> callers_; ///< a deque, because callbacks hold references
   operation_recorder<machine_model<tally>> shared_;
   std::uint64_t shared_open_ = 0;
   std::uint64_t judged_ = 0;
-  bool too_large_ = false; ///< the history, to be judged
+  bool too_large_ = false; ///< the history was too large to check
   bool stopped_ = false;
   std::uint64_t reads_ = 0;
   std::uint64_t local_reads_ = 0;

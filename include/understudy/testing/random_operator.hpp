@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Somebody who gives orders at the worst of times.
+/// Simulates an operator who sends admin requests at the worst times.
 
 #include <understudy/testing/membership_rules.hpp>
 #include <understudy/testing/random.hpp>
@@ -15,19 +15,19 @@
 
 namespace understudy::testing {
 
-/// Has nodes leave, sends them away, pins them, moves the leadership, changes the settings and has
-/// snapshots taken.
+/// Makes nodes leave, evicts and pins them, transfers leadership, changes the settings and requests
+/// snapshots.
 ///
-/// It knows better than to take the vote of one while another is dead: a leader that has not
-/// noticed yet would begin a change which, should it be lost too, nobody could end.
+/// It avoids taking one node's vote while another voter is dead. A leader that has not noticed the
+/// death would begin a change that no node could complete if the leader failed too.
 class random_operator {
 public:
-  /// Whether a node is not needed, as far as anybody can tell; to be set.
+  /// Returns true if the cluster can do without a node. Must be set.
   std::function<bool(member_id)> may_go = {};
 
   random_operator(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
 
-  /// Has a node leave, while there are others to take over. Returns whether there are.
+  /// Makes a node leave if other nodes can take over. Returns true if they can.
   bool leave_one(member_id who) {
     const auto& clusters = run_.rules().clusters();
     if (!may_go(who) || clusters.empty()
@@ -41,15 +41,15 @@ public:
       return false;
     leaving_.insert(who);
     on_the_way_out_.insert(who);
-    // With much time or with little.
+    // Uses the default time limit or a shorter one.
     run_.leave(who, random_.chance(0.5) ? interval{}
                                         : random_.between(std::chrono::milliseconds{10},
                                                           run_.options().membership.leave_limit));
     return true;
   }
 
-  /// What an operator may think of, at node `at`. Who is sent away is started anew when all is
-  /// over. Returns whether an order was given.
+  /// Sends a random admin request to the node `at`. Returns true if it sent one. Evicted nodes are
+  /// restarted when the faults are over.
   bool give_order(member_id at) {
     const auto nodes = run_.nodes();
     const auto whom = random_.pick(nodes);
@@ -75,14 +75,14 @@ public:
     case 5:
       run_.snapshot_now(at);
       break;
-    default: // nobody stays pinned for long, or there is nobody left to vote
+    default: // pins must be short, or no node is left to vote
       unpin_all(at);
     }
     return true;
   }
 
-  /// A node whose time to leave was up goes on while it is needed: it is sent away, so that
-  /// somebody else takes its seat.
+  /// Evicts a node whose leave timed out, so that another node takes its seat. The node keeps
+  /// running while it is needed.
   void see_to_end_of(member_id who) {
     const auto is_done = [&](member_id id) {
       return run_.part<monitor>(id).status().leaving == leave_step::ended;
@@ -94,12 +94,12 @@ public:
         return run_.give_order(at, mark_member{who, standing::evicted});
   }
 
-  /// Whether somebody was told to give up its vote, or may still be.
+  /// Returns true if a request to take this node's vote was sent. It may still be in flight.
   [[nodiscard]] bool wants_out(member_id who) const {
     return on_the_way_out_.contains(who) || pinned_.contains(who);
   }
 
-  /// No order is on its way any more. Who was to be sent away, and is not marked by now, stays.
+  /// To be called when no admin request is in flight. Nodes that are not marked by now stay.
   void give_up_orders() { on_the_way_out_.clear(); }
 
   void unpin_all(member_id at) {

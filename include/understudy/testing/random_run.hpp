@@ -2,8 +2,11 @@
 #pragma once
 
 /// \file
-/// A whole run from one number: grow a cluster under faults and load, then let it rest, and see
-/// that it comes to rest, serves, and that nothing acknowledged is missing or happened twice.
+/// A whole run from one seed. Grows a cluster under faults and load, and then ends the faults.
+/// Checks that the cluster converges, serves requests, and has applied each acknowledged command
+/// exactly once.
+///
+/// Ids such as L1: docs/testing.md.
 
 #include <understudy/membership/alone.hpp>
 #include <understudy/testing/operator_trials.hpp>
@@ -53,11 +56,11 @@ public:
     return summary();
   }
 
-  /// The run itself, to look at.
+  /// Returns the simulated cluster, for inspection.
   [[nodiscard]] typed_cluster<tally>& run() { return run_; }
 
 private:
-  /// First safety: whatever happens, no rule is broken.
+  /// Checks safety: no fault may break a rule.
   void live_in_trouble() {
     while (run_.now() < instant{} + plan_.trouble) {
       const auto end = run_.now() + random_.between(std::chrono::milliseconds{1}, plan_.pause_max);
@@ -70,8 +73,8 @@ private:
   }
 
   /// Waits until a leader begins a change of the voters, and for up to two round trips more.
-  /// Returns false if none begins before `end`. The change takes so short that few other faults
-  /// meet it.
+  /// Returns false if none begins before `end`. A change is so short that randomly timed faults
+  /// rarely hit it.
   bool wait_for_voter_change(instant end) {
     const auto& clusters = run_.rules().clusters();
     const auto begun = [&] {
@@ -85,24 +88,24 @@ private:
     return true;
   }
 
-  /// Then liveness: all faults are over, and soon somebody leads (L1).
+  /// Checks liveness: once all faults are over, there must soon be a leader (L1).
   void calm_down() {
     load_.stop();
     faults_.stop();
     const auto limit = patience() * 10 + lone_voter::patience;
     if (!wait_for([this] { return ended() || is_led(run_); }, limit))
       run_.fail_run("L1", "no leader is known to a majority");
-    // What is still on its way arrives, be it an order; who was told to leave goes.
+    // Lets messages in flight arrive, admin requests included, and lets leaving nodes finish.
     run_.run_for(std::max(patience() * 16, plan_.options.links.straggle_max));
     if (!ended())
       faults_.unpin_all();
   }
 
-  /// All comes to be as it should (L2, L4).
+  /// Waits until the cluster is at rest, and helps as an operator would (L2, L4).
   void converge() {
     const auto over = [this] { return ended() || unfinished().empty(); };
-    // Most of what needs a hand is seen at once; but with the smallest limits a newcomer pulls one
-    // entry a round trip, and thousands take minutes.
+    // Most cases that need an operator show at once. But with the smallest limits a new node pulls
+    // one entry per round trip, and thousands take minutes.
     const auto enough = [](int rounds) -> interval {
       return rounds == 0 ? std::chrono::seconds{15} : std::chrono::minutes{4};
     };
@@ -110,20 +113,20 @@ private:
       if (rounds == rounds_max)
         run_.fail_run("L2", unfinished());
       faults_.lend_a_hand();
-      // Somebody who was sent away, or is dead, may be needed until there is another to take over.
+      // An evicted or dead member may be needed until it has a successor.
       if (rounds > 1)
         faults_.send_a_helper();
     }
   }
 
-  /// And stays so (L1, L5).
+  /// Checks that a cluster at rest keeps its leader and its configuration (L1, L5).
   void stay() {
     if (ended())
       return;
     const auto leader = run_.leader();
     const auto term = run_.look(leader).vote.term;
     const auto newest = run_.look(leader).newest;
-    // Of the dead somebody may yet be sent away.
+    // A dead member may still be evicted.
     const bool whole = std::ranges::all_of(newest.content->members,
                                            [this](const member& m) { return run_.runs(m.id); });
     run_.run_for(patience() * plan_.calm);
@@ -133,7 +136,7 @@ private:
       run_.fail_run("L5", "the configuration changed, and nothing had happened");
   }
 
-  /// Every node takes a command and a query, and answers both.
+  /// Checks that every node replies to a command and a query.
   void serve() {
     if (ended())
       return;
@@ -143,7 +146,7 @@ private:
       run_.fail_run("L2", load_.unserved() + ", and there was no fault");
   }
 
-  /// What must not happen, and what must, while some of the cluster is not there (L3, L4).
+  /// Runs the trials that the plan selects. Most take a part of the cluster away (L3, L4).
   void stand_trials() {
     if (!ended() && plan_.thins_out)
       thin_out();
@@ -178,7 +181,7 @@ private:
     converge();
   }
 
-  /// Those that stay connected go on meanwhile.
+  /// Cuts links, and checks that the connected majority keeps serving.
   void thin_out() {
     const auto core = trials_.thin_out();
     if (core.empty())
@@ -188,7 +191,7 @@ private:
     if (const auto wrong = load_.unserved(); !wrong.empty())
       run_.fail_run("L3", wrong + ", by a connected majority");
     run_.heal();
-    run_.run_for(patience()); // who was not heard all the while may be sent away until it is
+    run_.run_for(patience()); // a cut-off node may be evicted until it is in contact again
     converge();
   }
 
@@ -203,13 +206,13 @@ private:
         run_.fail_run("I8", run_.name_of(id) + ", " + wrong);
   }
 
-  /// The last member has left: there is no cluster any more.
+  /// Returns true if the last member has left, which ends the cluster.
   [[nodiscard]] bool ended() const { return run_.counters().last_members > 0; }
 
   [[nodiscard]] interval patience() const { return plan_.options.core.election_timeout_max; }
 
-  /// Lets the run go on until `done`, for about `limit`. Now and then is often enough to look: each
-  /// look at the whole cluster costs as much as a few events.
+  /// Runs until `done`, for about `limit` at most. Polls at intervals, because inspecting the whole
+  /// cluster costs as much as a few events.
   template <class Predicate> bool wait_for(Predicate done, interval limit) {
     for (const auto end = run_.now() + limit; !done(); run_.run_for(patience() / 16))
       if (run_.now() > end)
@@ -217,13 +220,13 @@ private:
     return true;
   }
 
-  /// What keeps the run from its end; nothing if it is there.
+  /// Returns the reason why the run cannot end yet. Empty if it can.
   std::string unfinished() {
     if (run_.open_calls() > 0)
       return std::to_string(run_.open_calls()) + " calls are open";
     if (auto wrong = unrest(run_); !wrong.empty())
       return wrong;
-    // What a pinned member holds back would come with the word that it need not any more.
+    // A pin may hold back a change, which would begin when the request to unpin arrives.
     for (const auto& m : run_.look(run_.leader()).newest.content->members)
       if (run_.runs(m.id) && (m.pinned || faults_.is_misrepresented(m)))
         return run_.name_of(m.id) + (m.pinned ? " is pinned" : " is shown as another build");
@@ -251,7 +254,7 @@ private:
     return s;
   }
 
-  /// How often all nodes that nobody can help are started again, before the run has failed.
+  /// Maximum number of rounds of operator help before the run fails.
   static constexpr int rounds_max = 7;
 
   run_plan plan_;

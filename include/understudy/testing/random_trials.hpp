@@ -2,9 +2,10 @@
 #pragma once
 
 /// \file
-/// What a cluster at rest is put through, to see that it loses no more than it must: links between
-/// those that are not needed, one voter, and the majority for a while (L3, L4); and a stranger
-/// comes (B1).
+/// Trials for a cluster at rest. It loses dispensable links, one voter, or its majority for a while
+/// (L3, L4). It also meets another founder (B1).
+///
+/// Ids such as L3: docs/testing.md. Ids such as B1: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -26,7 +27,7 @@
 
 namespace understudy::testing {
 
-/// Draws them, and says whether the cluster stood them. Each begins with one at rest, see `unrest`.
+/// Draws the trials, and fails the run if one fails. Each needs a cluster at rest: see `unrest`.
 class random_trials {
 public:
   random_trials(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
@@ -36,8 +37,9 @@ public:
 
   // -- L3: links are cut, and a majority with the leader in it stays connected ------------------
 
-  /// Draws such a majority, and cuts links of all others at random: between themselves as well, in
-  /// one direction or both. Returns the majority; nobody where fewer than three vote.
+  /// Draws a majority that includes the leader. Cuts random links of all other nodes, also among
+  /// them, in one direction or both. Returns the majority, or an empty list with fewer than three
+  /// voters.
   [[nodiscard]] std::vector<member_id> thin_out() {
     const auto leader = run_.leader();
     auto core = alive_voters();
@@ -59,7 +61,7 @@ public:
     return core;
   }
 
-  /// For so long at most one other leads, whatever those do that are not of the majority.
+  /// Runs for `time`, and checks that the leader changes at most once.
   void stay_led(interval time) {
     const auto before = leaders();
     run_.run_for(time);
@@ -72,8 +74,8 @@ public:
 
   // -- L4: a voter ends, and a listener takes its seat ------------------------------------------
 
-  /// Ends the process of a voter that the others can do without, where a listener is there to take
-  /// its seat, and waits until that has happened. Returns who it was; nobody if there is none.
+  /// Crashes a dispensable voter, and waits until a listener has taken its seat. Returns the voter,
+  /// or nothing if there is no dispensable voter or no listener.
   std::optional<member_id> replace_a_voter() {
     auto victims = alive_voters();
     std::erase_if(victims, [&](member_id id) { return !can_do_without(run_, id); });
@@ -100,8 +102,9 @@ public:
     return victim;
   }
 
-  /// A majority of the voters stands still, or is switched off with its disks, for longer than
-  /// anybody may be silent: no configuration is made meanwhile, by nobody. Then they go on.
+  /// Pauses a majority of the voters for longer than `evict_after`, or crashes them if all keep
+  /// their logs. Checks that no node writes a configuration meanwhile. Then resumes or restarts
+  /// them.
   void hold_the_majority() {
     auto still = some_of(voters(), random_.between(voters().size() / 2 + 1, voters().size()));
     std::erase_if(still, [this](member_id id) { return !run_.runs(id); });
@@ -123,9 +126,9 @@ public:
     done_.majorities_restarted += off ? 1 : 0;
   }
 
-  // -- B1, I10: a node is told to found, where there is a cluster -------------------------------
+  // -- B1, I10: a node starts with `found` set beside an existing cluster -----------------------
 
-  /// It enters the cluster of its contacts, and there is no other one. Then it leaves.
+  /// Checks that a founder enters the cluster of its contacts and founds no other. Then it leaves.
   void found_another() {
     const auto clusters = run_.rules().clusters().size();
     const auto founder = run_.found("founder", run_.nodes());
@@ -138,8 +141,8 @@ public:
     ++done_.founders_refused;
   }
 
-  /// One that does not see this cluster founds another in the same network, and whoever comes back
-  /// is told of it as well. It stays alone, and in the end it is gone.
+  /// Lets a node without contacts found a second cluster in the same network. Restarted nodes get
+  /// that node as a contact. Checks that it stays alone, and then removes it.
   void meet_strangers() {
     const auto home = in_force().cluster;
     const auto ours = run_.nodes();
@@ -154,13 +157,13 @@ public:
     run_.crash(stranger);
     run_.wipe(stranger);
     run_.run_for(patience());  // its last messages arrive
-    for (const auto id : ours) // a node alone stops for a stranger until an operator has decided
+    for (const auto id : ours) // a lone node that meets another cluster waits for an operator
       if (run_.part<monitor>(id).status().obstacle.code == errc::cluster_exists)
         run_.restart(id);
     ++done_.strangers;
   }
 
-  // -- what came of them ------------------------------------------------------------------------
+  // -- results ----------------------------------------------------------------------------------
 
   [[nodiscard]] const trial_counters& done() const { return done_; }
 
@@ -181,7 +184,7 @@ private:
     });
   }
 
-  /// So many of them.
+  /// Returns `count` random elements of `all`.
   [[nodiscard]] std::vector<member_id> some_of(std::vector<member_id> all, std::size_t count) {
     std::vector<member_id> drawn;
     while (drawn.size() < count) {
@@ -191,7 +194,7 @@ private:
     return drawn;
   }
 
-  /// Some links of `from` to `others`; now and then all.
+  /// Cuts some links between `from` and `others`, and sometimes all.
   void cut_some(member_id from, const std::vector<member_id>& others) {
     const bool all = random_.chance(0.2);
     for (const auto to : others) {
@@ -205,7 +208,7 @@ private:
     }
   }
 
-  /// How many terms have had a leader.
+  /// Returns the number of terms that had a leader.
   [[nodiscard]] std::uint64_t leaders() {
     return run_.rules().past(in_force().cluster).leaders().size();
   }
@@ -217,7 +220,7 @@ private:
     return seen.newest.index != seen.committed.index ? 1 : testing::seats_missing(run_, in_force());
   }
 
-  /// As it goes by the slowest clock of all.
+  /// Returns the run time in which `time` passes on the slowest clock.
   [[nodiscard]] interval slowest_clock(interval time) const {
     return time * 1'000 / (1'000 - run_.options().clock_drift_permille);
   }

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// What is random about the builds of a run: which version of the machine each process knows, and
-/// which the cluster is told to use.
+/// Draws the state machine version that each process knows, and the version that the cluster is
+/// asked to use.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -22,12 +22,12 @@
 
 namespace understudy::testing {
 
-/// Draws the build of each process that starts. None knows less than its own log shows to be used:
-/// such a one would not start. It may meet more than it knows before long, though.
+/// Draws the build of each process that starts. The build knows at least the version used in its
+/// own log, or it would not start. It may still meet a newer version later.
 class random_updates {
 public:
-  /// In a run without updates there is one version, and nothing is drawn. `may_lag`: whether the
-  /// cluster can do without a node, for it may start as too old a build.
+  /// Unless `wanted`, the run has one version and nothing is drawn. `may_lag` returns true if the
+  /// cluster can do without a node, which may then start as an outdated build.
   random_updates(bool wanted, typed_cluster<tally>& run, random_stream random,
                  std::function<bool(member_id)> may_lag)
       : run_{run}, random_{random}, may_lag_{std::move(may_lag)} {
@@ -40,20 +40,21 @@ public:
   random_updates(const random_updates&) = delete;
   random_updates& operator=(const random_updates&) = delete;
 
-  /// Whoever is started from now on is of the newest build.
+  /// Makes all later processes start as the newest build.
   void stop() { over_ = true; }
 
-  /// A newer version is to be used, whether all know it or not.
+  /// Requests a newer version, even if some nodes do not know it.
   void order_one(member_id at) {
     run_.give_order(at, use_machine_version{random_.between(2u, newest)});
   }
 
-  /// Whether a node that runs has met what it does not know: its machine has stopped.
+  /// Returns true if a running node does not know the version in use, which stops its state
+  /// machine.
   [[nodiscard]] bool is_outdated(member_id id) const {
     return run_.runs(id) && known_to(id) < used();
   }
 
-  /// Whether the roster shows a node that runs as another build than it is.
+  /// Returns true if the roster shows the wrong state machine version for a running node.
   [[nodiscard]] bool is_misrepresented(const member& shown) const {
     return shown.machine_version != known_to(shown.id);
   }
@@ -65,7 +66,7 @@ private:
     return run_.part<replica>(id).knows();
   }
 
-  /// The version that the first cluster uses for certain.
+  /// Returns the committed version of the first cluster.
   [[nodiscard]] std::uint32_t used() const {
     const auto& clusters = run_.rules().clusters();
     if (clusters.empty())
@@ -76,7 +77,7 @@ private:
 
   [[nodiscard]] std::uint32_t next_build(member_id id, const configuration* remembered) {
     if (run_.rules().clusters().empty())
-      return random_.between(1u, newest - 1); // so that there is something to be updated to
+      return random_.between(1u, newest - 1); // leaves a version to update to
     if (over_ || random_.chance(0.7))
       return newest;
     std::uint32_t least = 1;

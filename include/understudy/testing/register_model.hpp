@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// One value that is read, written and, if it is its old self, exchanged.
+/// The model of a register with read, write and compare-and-set (cas).
 
 #include <understudy/testing/model_rules.hpp>
 
@@ -19,30 +19,30 @@
 
 namespace understudy::testing {
 
-/// What a register holds; nothing at all before the first write.
+/// The value of a register. Empty before the first write.
 using register_value = std::optional<std::string>;
 
-/// What can be asked of a register.
+/// An operation on a register.
 struct register_call {
   enum class kind : std::uint8_t { read, write, cas };
 
   kind what = kind::read;
-  register_value from = std::nullopt; ///< what a cas wants to find
-  register_value to = std::nullopt;   ///< what a write or a cas leaves there
+  register_value from = std::nullopt; ///< the value that a cas expects
+  register_value to = std::nullopt;   ///< the value that a write or a cas stores
 
   friend bool operator==(const register_call&, const register_call&) = default;
 };
 
-/// What a register answers: a read its value, a cas whether it found what it wanted to.
+/// The reply of a register: the value for a read, and `swapped` for a cas.
 struct register_reply {
   register_value value = std::nullopt;
   bool swapped = true;
 };
 
-/// How the values of one history lead to each other.
+/// The transitions between the values of one history.
 ///
-/// The search needs to tell two values apart only if some operation does: all that are written and
-/// never looked for are one state, from which nothing but another write leads on.
+/// The search distinguishes two values only if some operation does. All values that are written but
+/// never read or expected form one state, which only another write leaves.
 class register_rules {
 public:
   using call = register_call;
@@ -50,8 +50,8 @@ public:
 
   explicit register_rules(const register_value& initial) : initial_{number(initial)} {}
 
-  /// The type of an operation that was answered with `answer`, if that is known. Nothing for one
-  /// that says nothing.
+  /// Returns the type of an operation, or nothing if it carries no information. `answer` is null if
+  /// the reply is unknown.
   [[nodiscard]] std::optional<operation_type> classify(const call& asked, const reply* answer,
                                                        bool succeeded) {
     switch (asked.what) {
@@ -74,7 +74,7 @@ public:
     return type({swapped ? looks::exchange : looks::attempt, from, to});
   }
 
-  /// All operations are known.
+  /// To be called after all operations are classified.
   void close() {
     sought_.assign(values_.size(), false);
     for (const auto& known : types_) {
@@ -143,8 +143,8 @@ private:
     nowhere,  ///< a write
     equal,    ///< a read, or an exchange of a value for itself
     unequal,  ///< a cas that did not find its value
-    exchange, ///< a cas that found it
-    attempt,  ///< a cas that was carried out, and whether it found its value is not known
+    exchange, ///< a cas that found its value
+    attempt,  ///< a cas that was executed, with an unknown result
   };
   struct known_type {
     looks how;
@@ -180,10 +180,10 @@ private:
   std::vector<known_type> types_;
   std::vector<bool> sought_;
   bool difference_counts_ = false; ///< some operation is explained by any value but its own
-  std::vector<std::vector<operation_type>> makers_; ///< of each value, the types that leave it
+  std::vector<std::vector<operation_type>> makers_; ///< for each value, the types that store it
 };
 
-/// A register with compare-and-set. One that is only read and written is checked by the same rules.
+/// A register with compare-and-set. The rules also fit a plain read/write register.
 struct cas_register {
   using call = register_call;
   using reply = register_reply;

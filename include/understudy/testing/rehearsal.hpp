@@ -8,6 +8,8 @@
 /// depends on the order of a hash table then gives the same results everywhere, until a node starts
 /// from a snapshot. So the rehearsal restores a second copy from a snapshot before each entry, and
 /// compares the replies and the states of both.
+///
+/// Ids such as I4c: docs/testing.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/machine_port.hpp>
@@ -38,7 +40,7 @@ struct machine_fault {
 /// Rehearses the committed entries of one cluster.
 class rehearsal {
 public:
-  /// `machine`: as the nodes started with it.
+  /// `machine` is the state machine in its initial state.
   rehearsal(const history& past, const machine_port& machine)
       : past_{past}, machine_{machine}, all_{machine.copy()} {}
 
@@ -109,7 +111,7 @@ private:
     return std::nullopt;
   }
 
-  /// A snapshot of the whole state, as a node writes it.
+  /// Returns a snapshot of the whole state, as a node writes it.
   [[nodiscard]] std::shared_ptr<const snapshot> written_down(log_index at) {
     outbox out;
     take_snapshot order;

@@ -2,7 +2,10 @@
 #pragma once
 
 /// \file
-/// What a cluster can do without, and what it should come to when all faults are over (L1, L2, L4).
+/// Determines which nodes a cluster can lose, and whether it is at rest after all faults (L1, L2,
+/// L4).
+///
+/// Ids such as L1: docs/testing.md.
 
 #include <understudy/testing/membership_rules.hpp>
 #include <understudy/testing/simulated_cluster.hpp>
@@ -13,8 +16,8 @@
 
 namespace understudy::testing {
 
-/// Whether a majority of those voters that stand in line for a seat is among those that `lives`
-/// names: the others are about to lose their votes, and those must do without them any moment.
+/// Returns true if `lives` holds for a majority of the voters that keep a claim to a seat. The
+/// other voters may lose their votes at any moment.
 template <class Predicate>
 [[nodiscard]] bool majority_stays(const configuration& in, Predicate lives) {
   std::size_t stay = 0;
@@ -29,8 +32,9 @@ template <class Predicate>
   return stay == 0 || 2 * live > stay;
 }
 
-/// Whether those that run, or sleep and will be woken, and are of use could decide, whatever they
-/// know of who votes, also once those that are marked vote no more.
+/// Returns true if the running or sleeping nodes that are `of_use` form a quorum in the committed
+/// and all pending configurations. This must also hold once the marked members have lost their
+/// votes.
 template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run, Predicate of_use) {
   const auto& clusters = run.rules().clusters();
   if (clusters.empty())
@@ -47,15 +51,15 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
                              [&](const configuration_ptr& in) { return decide(*in); });
 }
 
-/// Whether those that run could decide without `victim`, which is not the last of them: memory
-/// nodes take their part of the data along when they end.
+/// Returns true if other nodes run and form a quorum without `victim`. A memory node loses its copy
+/// of the data when it ends.
 [[nodiscard]] inline bool can_do_without(simulated_cluster& run, member_id victim) {
   return run.nodes().size() > 1
          && can_decide(run, [&](member_id id) { return id != victim && run.runs(id); });
 }
 
-/// Whether somebody leads, and a majority of those that vote is with it (L1): one that was cut off
-/// may not know yet that another has taken over, or that nobody listens to it.
+/// Returns true if there is a leader, and a majority of the voters is in its term (L1). A leader
+/// that was cut off may not know yet that it has lost its followers.
 [[nodiscard]] inline bool is_led(simulated_cluster& run) {
   const auto leader = run.leader();
   if (!leader)
@@ -66,10 +70,9 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   });
 }
 
-/// Which seats are not as they should be; nothing if all are. The dead are gone from the roster,
-/// and every seat is taken; though not always by the first in line, since one that catches up too
-/// slowly is passed over. A dead voter stays only where nobody is there to take its seat, and none
-/// too many votes.
+/// Describes a wrong seat. Empty if dead members are out of the roster and every seat is taken.
+/// Seats need not follow rank, because a node that catches up too slowly is passed over. A dead
+/// voter may stay only if it has no successor and there is no surplus voter.
 [[nodiscard]] inline std::string seats_amiss(simulated_cluster& run, const configuration& in) {
   auto order = detail::ranked(in);
   if (in.voters.size() < detail::seat_count(order, in))
@@ -91,7 +94,7 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   return {};
 }
 
-/// How many more of the living should vote than do (L4).
+/// Returns the number of seats that running nodes should still take (L4).
 [[nodiscard]] inline std::size_t seats_missing(simulated_cluster& run, const configuration& in) {
   auto order = detail::ranked(in);
   std::erase_if(order, [&](member_id id) { return !run.runs(id); });
@@ -101,8 +104,9 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   return in.joint() ? std::max<std::size_t>(seats, 1) : seats - std::min(seats, taken);
 }
 
-/// A node whose log is due to be cut, and is not: above its newest snapshot it weighs as much as
-/// calls for another one, or more is kept below it than laggards may ask for (L2).
+/// Describes an overdue compaction, or returns an empty text (L2). Compaction is overdue if the log
+/// after the newest snapshot calls for another snapshot, or the log before it exceeds
+/// `retain_bytes_max`.
 [[nodiscard]] inline std::string compaction_due(const raft_core& core) {
   const auto& log = core.log();
   const auto image = core.image();
@@ -123,7 +127,7 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   return {};
 }
 
-/// What is not at rest; nothing if all is.
+/// Returns the reason why the cluster is not at rest. Empty if it is.
 [[nodiscard]] inline std::string unrest(simulated_cluster& run) {
   if (!run.leader())
     return "there is no leader";

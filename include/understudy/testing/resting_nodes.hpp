@@ -11,19 +11,18 @@
 
 namespace understudy::testing {
 
-/// What the nodes of a run that do not run would be if they were started. `Run` has `lives()`, by
-/// id.
+/// Reports how the stopped nodes of a run would restart. `Run` provides `lives()`, by id.
 template <class Run> class resting_nodes {
 public:
-  /// Whether a node would be itself again.
+  /// Returns true if a stopped node would restart under its id.
   [[nodiscard]] bool sleeps(member_id node) const { return life_of(node).returns_as.has_value(); }
 
-  /// Whether the log of a node names members that it can ask.
+  /// Returns true if the log of a node names members that it can contact.
   [[nodiscard]] bool knows_others(member_id node) const {
     return !members_named_in(life_of(node).disk->recover()).empty();
   }
 
-  /// The nodes that sleep.
+  /// Returns the stopped nodes that would restart under their ids.
   [[nodiscard]] std::vector<member_id> sleepers() const {
     std::vector<member_id> found;
     for (const auto& [id, own] : static_cast<const Run*>(this)->lives())

@@ -7,7 +7,7 @@
 
 namespace understudy::testing {
 
-/// A run that broke a rule. `what()` is the whole report: the seed, what was seen, the last events
+/// A run that broke a rule. `what()` is the whole report: the seed, the violation, the last events
 /// and a row for each node.
 class run_failed : public std::runtime_error {
 public:

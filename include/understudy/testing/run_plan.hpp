@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// What one seed makes of a run: sizes, limits, times, and how bad things get.
+/// Draws the parameters of a run from its seed: sizes, limits, times and faults.
 ///
-/// Limits are drawn tiny as often as not: with one entry to a message, a snapshot every few entries
-/// and a window of one, the corners are where the run is all the time.
+/// Half of the limits are tiny. With one entry per message, a snapshot every few entries and a
+/// window of one, a run hits corner cases all the time.
 
 #include <understudy/core/time.hpp>
 #include <understudy/testing/fault_kinds.hpp>
@@ -22,30 +22,30 @@
 
 namespace understudy::testing {
 
-/// Everything that a random run is told.
+/// The parameters of a random run.
 struct run_plan {
   std::uint64_t seed = 0;
   simulation_options options = {};
-  std::size_t nodes = 3;        ///< how many enter, the founder among them
-  std::size_t together = 0;     ///< how many of them found the cluster; 0: the first one alone
+  std::size_t nodes = 3;        ///< number of nodes, founders included
+  std::size_t together = 0;     ///< number of founders; 0: the first node founds alone
   std::size_t callers = 2;      ///< clients, and nodes that call themselves
-  interval trouble{0};          ///< how long faults go on
-  interval pause_max{0};        ///< between two faults
-  int calm = 20;                ///< for so many times its patience nothing may change in the end
-  interval think_max{0};        ///< between two commands of a caller
-  std::size_t ballast_max = 0;  ///< bytes that a command is made larger by
-  bool thins_out = false;       ///< cuts links of those that a connected majority can do without
+  interval trouble{0};          ///< duration of the fault phase
+  interval pause_max{0};        ///< maximum time between two faults
+  int calm = 20;                ///< election timeouts for which nothing may change in the end
+  interval think_max{0};        ///< maximum time between two calls of a caller
+  std::size_t ballast_max = 0;  ///< maximum padding of a command, in bytes
+  bool thins_out = false;       ///< cuts links of the nodes outside a connected majority
   bool replaces = false;        ///< ends a voter whose seat a listener can take
-  bool holds = false;           ///< has a majority stand still
-  bool refounds = false;        ///< tells a node to found that has the others as its contacts
-  bool meets_strangers = false; ///< has another cluster live beside
+  bool holds = false;           ///< pauses or switches off a majority
+  bool refounds = false;        ///< starts a node with `found` set and the members as contacts
+  bool meets_strangers = false; ///< runs a second cluster in the same network
   bool obeys = false;           ///< carries out admin requests, and then loses nodes
-  fault_table faults = {};      ///< how often each happens, beside the others
-  double drop = 0;              ///< of messages, in bad weather
+  fault_table faults = {};      ///< relative frequency of each fault
+  double drop = 0;              ///< probability that a message is lost during `bad_weather`
   double duplicate = 0;
   double straggle = 0;
 
-  /// In one line.
+  /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {
     const auto ms = [](interval t) {
       return std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(t).count())
@@ -76,7 +76,7 @@ namespace detail {
 inline void draw_times(run_plan& plan, random_stream random) {
   using namespace std::chrono_literals;
   auto& o = plan.options;
-  // A factor for the whole group: nodes agree on how patient they are, if not on the time of day.
+  // One factor scales the timeouts of all nodes, although their clocks differ.
   const auto patience = random.between(1, 4);
   o.core.heartbeat = 20ms * patience;
   o.core.suspect_after = 100ms * patience;
@@ -107,7 +107,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.client.calls.deadline_default = o.forwarder.calls.deadline_default;
   o.links.delay_max = random.chance(0.7) ? random.between(100us, 1'000us)
                                          : random.between(1ms, o.core.heartbeat / 2);
-  // Who may found after less than a round trip does so, whoever else there is.
+  // A node that waits for less than a round trip would found even if a cluster exists.
   o.membership.founding_patience
       = std::max<interval>(o.membership.founding_patience, o.links.delay_max * 4 + 50ms);
   o.links.straggle_max = o.core.election_timeout_max * (random.chance(0.1) ? 100 : 10);
@@ -144,7 +144,7 @@ inline void draw_limits(run_plan& plan, random_stream random) {
   plan.ballast_max = random.chance(0.5) ? random.between<std::size_t>(1, 400) : 0;
 }
 
-/// The durable store's own code, or a model that allows more.
+/// Chooses between the real durable store and a model that allows more crash outcomes.
 inline void draw_disks(run_plan& plan, random_stream random) {
   if (random.chance(0.5))
     plan.options.segment_bytes = random.between<std::uint64_t>(4 << 10, 64 << 10);
@@ -160,7 +160,7 @@ inline void draw_pace(run_plan& plan, random_stream random) {
   for (auto& box : pace.mailboxes)
     if (random.chance(0.3))
       box = {0.3, random.between(10us, 2'000us)};
-  // A disk is slower than a mailbox, and slower still on a bad day.
+  // A disk is slower than a mailbox.
   auto& disk = pace.mailboxes[static_cast<std::size_t>(place_of::writer)];
   if (random.chance(0.7))
     disk = {random.chance(0.5) ? 1.0 : 0.1, random.between(100us, 20'000us)};
@@ -168,8 +168,8 @@ inline void draw_pace(run_plan& plan, random_stream random) {
   plan.options.crash_noticed = random.chance(0.5) ? 1.0 : random.chance(0.5) ? 0.5 : 0.0;
 }
 
-/// In some runs leaders read under a lease. In these no clock is made to go twice as fast as it
-/// should, or half as fast: that is what the lease is not for.
+/// Enables read leases in some runs. These runs omit `clock_rate` faults, because a lease does not
+/// tolerate clocks at half or double speed.
 inline void draw_lease(run_plan& plan, random_stream random) {
   if (!random.chance(0.3))
     return;
@@ -179,8 +179,8 @@ inline void draw_lease(run_plan& plan, random_stream random) {
   plan.faults[fault::clock_rate] = 0;
 }
 
-/// Each run does without some kinds of faults, and has others again and again. What ends them is
-/// in all runs.
+/// Draws the fault weights. Each run omits some kinds and repeats the rest. `fair_weather` and
+/// `heal`, which end faults, are in every run.
 inline void draw_faults(run_plan& plan, random_stream random) {
   for (std::size_t i = 0; i < static_cast<std::size_t>(fault::full_disk); ++i)
     plan.faults[static_cast<fault>(i)] = random.chance(0.6) ? random.between(1u, 4u) : 0;
@@ -190,7 +190,7 @@ inline void draw_faults(run_plan& plan, random_stream random) {
     plan.faults[one] = random.chance(0.4) ? random.between(1u, 4u) : 0;
 }
 
-/// Some clusters are updated while they have their troubles.
+/// Updates some clusters during the fault phase.
 inline void draw_updates(run_plan& plan, random_stream random) {
   if (random.chance(0.25))
     plan.faults[fault::update] = random.between(1u, 4u);
@@ -202,7 +202,7 @@ inline void draw_founders(run_plan& plan, random_stream random) {
     plan.together = random.between<std::size_t>(2, std::min<std::size_t>(plan.nodes, 6));
 }
 
-/// What is tried once all faults are over. It takes its time, so not every run tries it all.
+/// Chooses the trials that follow the fault phase. They are slow, so a run has only some.
 inline void draw_rest(run_plan& plan, random_stream random) {
   plan.calm = random.chance(0.25) ? 100 : 20;
   plan.thins_out = random.chance(0.4);
@@ -215,12 +215,12 @@ inline void draw_rest(run_plan& plan, random_stream random) {
 
 } // namespace detail
 
-/// The plan of a seed.
+/// Returns the plan of a seed.
 [[nodiscard]] inline run_plan draw_plan(std::uint64_t seed) {
   using namespace std::chrono_literals;
   auto random = random_stream{seed}.fork("plan");
   run_plan plan{.seed = seed};
-  // Groups of one or two are corners; most of what can go wrong needs more.
+  // Clusters of one or two nodes are corner cases. Most failures need more nodes.
   const bool small = random.chance(0.2);
   plan.nodes = small ? random.between<std::size_t>(1, 2) : random.between<std::size_t>(3, 9);
   const bool narrow = random.chance(0.2);

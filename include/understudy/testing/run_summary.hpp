@@ -16,22 +16,22 @@
 
 namespace understudy::testing {
 
-/// What a run, or a sweep of runs, has seen.
+/// The counters of a run, or of a sweep of runs.
 struct run_summary {
-  std::uint64_t seed = 0; ///< of one run
-  std::uint64_t hash = 0; ///< of one run
+  std::uint64_t seed = 0; ///< set for a single run only
+  std::uint64_t hash = 0; ///< hash of the trace, set for a single run only
   std::uint64_t events = 0;
   interval simulated{0};
   std::uint64_t acknowledged = 0; ///< commands
   std::uint64_t uncertain = 0;    ///< commands that ended as `outcome_unknown`
   std::uint64_t refused = 0;      ///< commands that were certainly not applied
-  std::uint64_t overloaded = 0;   ///< calls for which a node had no room
-  std::uint64_t reads = 0;        ///< linearizable ones
+  std::uint64_t overloaded = 0;   ///< calls that ended as `overloaded`
+  std::uint64_t reads = 0;        ///< linearizable reads
   std::uint64_t local_reads = 0;
   std::uint64_t session_reads = 0;
   std::uint64_t voter_changes_struck = 0; ///< changes of the voters in which a fault struck
   std::uint64_t judged = 0;               ///< operations in histories that were found linearizable
-  std::uint64_t not_judged = 0;           ///< histories that were too large for that
+  std::uint64_t not_judged = 0;           ///< histories that were too large to check
   trial_counters trials = {};
   hand_counters hands = {};
   fault_table faults = {};
@@ -64,7 +64,7 @@ struct run_summary {
   }
 };
 
-/// One thing that a sweep should have met.
+/// A situation that a sweep should cover.
 struct coverage_row {
   std::string_view name;
   std::uint64_t times = 0;
@@ -72,7 +72,7 @@ struct coverage_row {
 
 namespace detail {
 
-/// What clusters at rest were put through, and whom had to be helped.
+/// Returns the rows for trials and for operator help.
 [[nodiscard]] inline std::vector<coverage_row> trial_rows(const run_summary& s) {
   return {{"meshes survived", s.trials.meshes},
           {"voters replaced", s.trials.voters_replaced},
@@ -90,7 +90,7 @@ namespace detail {
 
 } // namespace detail
 
-/// All of them. A sweep in which one never happened has tested less than it seems.
+/// Returns all coverage rows. A count of 0 is a gap in the sweep.
 [[nodiscard]] inline std::vector<coverage_row> coverage(const run_summary& s) {
   std::vector<coverage_row> rows = {{"commands", s.acknowledged},
                                     {"uncertain commands", s.uncertain},
@@ -161,7 +161,7 @@ namespace detail {
   return rows;
 }
 
-/// What is worth a look, and may well be 0.
+/// Returns informational rows, whose counts may be 0.
 [[nodiscard]] inline std::vector<coverage_row> findings(const run_summary& s) {
   return {{"histories not checked", s.not_judged},
           {"late leavers evicted", s.hands.leave_cut_off},

@@ -5,7 +5,7 @@
 /// Parses scenario scripts, which contain commands for a simulated cluster and expected results.
 ///
 /// \code
-/// # E6: a voter that was removed while it was cut off disturbs nobody.
+/// # E6: a voter that was removed while it was cut off does not disrupt the cluster.
 /// options max_voters=3
 /// nodes 4
 /// partition c | a b d
@@ -23,6 +23,8 @@
 ///
 /// Each line has one command, and `#` begins a comment. The indented lines below a `show` are its
 /// recorded result. script_commands.hpp lists the commands, and play.hpp plays scripts.
+///
+/// Ids such as E6: tests/scenarios/README.md.
 
 #include <algorithm>
 #include <cstddef>
@@ -34,13 +36,13 @@
 
 namespace understudy::testing {
 
-/// A script that can not be played as it is written: says why. Whoever knows the line adds it.
+/// Thrown for an invalid script, with the reason. A caller that knows the line number adds it.
 class bad_script : public std::runtime_error {
 public:
   explicit bad_script(const std::string& what, std::size_t line = 0)
       : std::runtime_error{what}, line_{line} {}
 
-  /// Counted from 1; 0: not known here.
+  /// Returns the line number, counted from 1, or 0 if it is unknown.
   [[nodiscard]] std::size_t line() const { return line_; }
 
 private:
@@ -49,15 +51,15 @@ private:
 
 /// One line of a script.
 struct script_line {
-  std::size_t number = 0;                ///< from 1 on
+  std::size_t number = 0;                ///< counted from 1
   std::string text = {};                 ///< as written
-  std::vector<std::string> words = {};   ///< of a command; none: a comment, or blank
+  std::vector<std::string> words = {};   ///< empty for a comment or a blank line
   std::vector<std::string> outcome = {}; ///< the recorded lines below it, without their indent
 };
 
 namespace detail {
 
-/// The words of a line. What stands between quotes is one word.
+/// Splits a line into words. Quoted text is one word.
 [[nodiscard]] inline std::vector<std::string> words_of(std::string_view text) {
   constexpr std::string_view blank = " \t\r";
   std::vector<std::string> words;
@@ -81,10 +83,10 @@ namespace detail {
 /// The lines of a script, each command with its outcome.
 class script {
 public:
-  /// How far the lines of an outcome are indented.
+  /// The indentation of an outcome's lines.
   static constexpr std::string_view indent = "  ";
 
-  /// Throws `bad_script` where the text is none.
+  /// Throws `bad_script` if the text is not a valid script.
   [[nodiscard]] static script parse(std::string_view text) {
     script result;
     bool expects = false;
@@ -106,12 +108,12 @@ public:
 
   [[nodiscard]] const std::vector<script_line>& lines() const { return lines_; }
 
-  /// Records what came of the command in `lines()[at]`.
+  /// Records the result of the command in `lines()[at]`.
   void record(std::size_t at, std::vector<std::string> outcome) {
     lines_.at(at).outcome = std::move(outcome);
   }
 
-  /// The script as text again.
+  /// Returns the script as text.
   [[nodiscard]] std::string text() const {
     std::string all;
     for (const auto& line : lines_) {

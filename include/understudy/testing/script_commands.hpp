@@ -21,12 +21,14 @@
 ///
 /// | links and messages | |
 /// | --- | --- |
-/// | `partition NODE... \| NODE...`, `heal` | replaces any earlier partition, or restores all links
-/// | | `cut A>B`, `mend A>B` | one direction; `A,B>*` means several links | | `drop`, `hold`,
-/// `duplicate MESSAGES [as NAME]` | adds a rule for messages; script_rules.hpp | | `lift NAME` |
-/// removes a rule | | `release MESSAGES` | delivers messages that a rule has held | | `watch
-/// MESSAGES`, `count MESSAGES as NAME` | records messages for `show`, or counts them | | `forge
-/// timeout_now A>B`, `forge append_entries A>B` | sends B a message in the name of A |
+/// | `partition NODE... \| NODE...` | replaces any earlier partition |
+/// | `heal` | restores all links |
+/// | `cut A>B`, `mend A>B` | one direction; `A,B>*` means several links |
+/// | `drop`, `hold`, `duplicate MESSAGES [as NAME]` | adds a rule for messages; script_rules.hpp |
+/// | `lift NAME` | removes a rule |
+/// | `release MESSAGES` | delivers messages that a rule has held |
+/// | `watch MESSAGES`, `count MESSAGES as NAME` | records messages for `show`, or counts them |
+/// | `forge timeout_now A>B`, `forge append_entries A>B` | sends B a message in the name of A |
 ///
 /// | calls and admin requests | |
 /// | --- | --- |
@@ -71,7 +73,7 @@
 
 namespace understudy::testing {
 
-/// The cluster did not do what the script expects; says what was not so.
+/// Thrown if the cluster fails an expectation of the script, with the reason.
 class expectation_failed : public std::runtime_error {
 public:
   using std::runtime_error::runtime_error;
@@ -79,7 +81,7 @@ public:
 
 namespace detail {
 
-/// How long a script waits for what it does not say within which time.
+/// Timeout of a wait without `within`.
 inline constexpr interval script_patience = std::chrono::minutes{1};
 
 // -- nodes and clients ----------------------------------------------------------------------------
@@ -93,7 +95,7 @@ inline void set_options(script_words& words, script_stage& on) {
   check_setup(setup);
 }
 
-/// Waits for something that comes by itself.
+/// Runs until `done`. Throws `expectation_failed` with `what` on timeout.
 template <class Done> void until(script_stage& on, Done done, const std::string& what) {
   if (!on.run().run_until(done, script_patience))
     throw expectation_failed{what};
@@ -148,13 +150,13 @@ inline void add_clients(script_words& words, script_stage& on) {
   }
 }
 
-/// Does something to each of the nodes that a command names.
+/// Calls `f` for each node that a command names.
 template <class F> void each_node(script_words& words, script_stage& on, F&& f) {
   for (const auto& name : words.take_list("a node"))
     f(on.node(name));
 }
 
-/// The same, where it is a step of the simulation.
+/// Calls the simulation's member function `Step` for each node that a command names.
 template <auto Step> void each(script_words& words, script_stage& on) {
   each_node(words, on, [&](member_id id) { (on.run().*Step)(id); });
 }
@@ -199,7 +201,7 @@ inline void stop(script_words& words, script_stage& on) {
   each_node(words, on, [&](member_id id) { on.run().shut_down(id); });
 }
 
-// -- calls and orders -----------------------------------------------------------------------------
+// -- calls and admin requests ---------------------------------------------------------------------
 
 inline void name_call(script_words& words, script_stage& on, ticket id) {
   const auto name = words.take("a name for the call");
@@ -380,13 +382,13 @@ inline const command_row* command_named(std::string_view name) {
 
 } // namespace detail
 
-/// Whether scripts have this command, besides `show`.
+/// Returns true if `name` is a script command other than `show`.
 [[nodiscard]] inline bool is_command(std::string_view name) {
   return detail::command_named(name) != nullptr;
 }
 
-/// Carries out a command of `is_command`. Throws `bad_script` if it can not be carried out as it is
-/// written, and `expectation_failed` if it demands what is not so.
+/// Executes a command for which `is_command` holds. Throws `bad_script` if the command is invalid,
+/// and `expectation_failed` if its check fails.
 inline void carry_out(std::string_view name, script_words& words, script_stage& on) {
   detail::command_named(name)->carry_out(words, on);
   words.end();

@@ -29,7 +29,7 @@ namespace understudy::testing {
 
 namespace detail {
 
-/// Something that holds at a moment, or does not.
+/// A predicate on the current state of the run.
 using script_fact = std::function<bool()>;
 
 inline bool leads(cluster& run, member_id id) {
@@ -40,12 +40,12 @@ inline bool nobody_leads(cluster& run) {
   return !run.leader();
 }
 
-/// The newest configuration at a node; none: it has none yet.
+/// Returns a node's newest configuration, or null if it has none or is not running.
 inline const configuration* newest(cluster& run, member_id id) {
   return run.runs(id) ? run.look(id).newest.content : nullptr;
 }
 
-/// Whether a node stands in a state that a script has a word for.
+/// The name of a node state in scripts, and its test.
 struct state_row {
   std::string_view name;
   bool (*holds)(cluster&, member_id);
@@ -76,7 +76,7 @@ inline constexpr state_row state_rows[]{
     {"failed", stands<membership::failed>},
 };
 
-/// Whether a member is listed as a script has a word for.
+/// The name of a roster status in scripts, and its test.
 struct listing_row {
   std::string_view name;
   bool (*holds)(const member*);
@@ -109,7 +109,7 @@ inline std::vector<member_id> sorted(std::vector<member_id> ids) {
   return ids;
 }
 
-/// Which list of a configuration a script means; the roster is in order, the others are sets.
+/// Returns the named list of a configuration. The roster keeps its order, and voters are sorted.
 inline std::vector<member_id> list_named(const configuration& in, std::string_view name) {
   if (name == "voters")
     return sorted(in.voters);
@@ -125,7 +125,8 @@ inline bool is_list(std::string_view name) {
   return name == "voters" || name == "outgoing" || name == "roster";
 }
 
-/// `voters a b c`, at the leader and committed, or as the node `at` sees them.
+/// Reads a condition such as `voters a b c`. It tests the leader's committed configuration, or the
+/// newest configuration of the node `at`.
 inline script_fact read_list(script_words& words, script_stage& on, std::optional<member_id> at) {
   const auto name = words.take("voters, outgoing or roster");
   auto ids = on.find_all(words.take_list("a node"));
@@ -141,7 +142,7 @@ inline script_fact read_list(script_words& words, script_stage& on, std::optiona
   };
 }
 
-/// Behind `NODE sees`: a list, `joint`, or how a member is listed.
+/// Reads the words after `NODE sees`: a list, `joint`, or a member's status.
 inline script_fact read_sight(script_words& words, script_stage& on, member_id at) {
   auto& run = on.run();
   if (is_list(words.peek()))
@@ -167,7 +168,7 @@ inline bool ever_voted(cluster& run, member_id who) {
   });
 }
 
-/// The error that has this name.
+/// Reads the name of an error code.
 inline errc read_error(script_words& words) {
   const auto word = words.take("an error");
   for (int code = 0; code <= static_cast<int>(errc::outcome_unknown); ++code)
@@ -176,7 +177,7 @@ inline errc read_error(script_words& words) {
   throw bad_script{"unknown error " + word};
 }
 
-/// Whether a decision about seats in a node's journal has this in its text.
+/// Returns true if a seat decision in the node's journal contains `text`.
 inline bool has_decided(script_stage& on, member_id id, const std::string& text) {
   auto& run = on.run();
   const auto has = [&](const journal_line& line) {
@@ -186,7 +187,7 @@ inline bool has_decided(script_stage& on, member_id id, const std::string& text)
   return run.runs(id) && std::ranges::any_of(run.part<monitor>(id).journal().lines(), has);
 }
 
-/// What is said of a node.
+/// Reads a condition on a node.
 inline script_fact read_node(script_words& words, script_stage& on) {
   auto& run = on.run();
   const auto id = on.find_node(words.take("a node"));
@@ -214,7 +215,7 @@ inline script_fact read_node(script_words& words, script_stage& on) {
   throw bad_script{"unknown condition " + verb};
 }
 
-/// What became of a call.
+/// Reads a condition on the result of a call.
 inline script_fact read_call(script_words& words, script_stage& on) {
   auto& run = on.run();
   const auto id = on.calls.at(words.take("a call"));
@@ -236,7 +237,7 @@ inline script_fact read_call(script_words& words, script_stage& on) {
   throw bad_script{verb + " is not one of answered, answers, fails"};
 }
 
-/// All of these nodes have the same log, committed as far, and the same state.
+/// Reads the condition that some nodes have equal logs, commit indexes and states.
 inline script_fact read_same(script_words& words, script_stage& on) {
   std::vector<member_id> ids;
   for (const auto& name : words.take_list("a node"))
@@ -258,10 +259,10 @@ inline script_fact read_same(script_words& words, script_stage& on) {
 struct condition_part {
   std::string text;
   script_fact holds;
-  script_number left = {};  ///< of a comparison
-  script_number right = {}; ///< likewise
+  script_number left = {};  ///< left operand, if this is a comparison
+  script_number right = {}; ///< right operand, if this is a comparison
 
-  /// What is not so: its text, with the numbers of a comparison.
+  /// Returns the text for a failure report, with the values of a comparison.
   [[nodiscard]] std::string complaint() const {
     if (!left)
       return text;
@@ -320,7 +321,7 @@ inline script_fact read_one(script_words& words, script_stage& on) {
 
 } // namespace detail
 
-/// What holds or does not, in one or several parts.
+/// A condition that holds if all its parts hold.
 class script_condition {
 public:
   explicit script_condition(std::vector<detail::condition_part> parts) : parts_{std::move(parts)} {}
@@ -329,7 +330,7 @@ public:
     return std::ranges::all_of(parts_, [](const auto& part) { return part.holds(); });
   }
 
-  /// The parts that do not hold at the moment.
+  /// Describes the parts that are currently false.
   [[nodiscard]] std::string complaint() const {
     std::string text;
     for (const auto& part : parts_)

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// What a script does to links and messages. Of several rules about one message the oldest decides;
-/// what is watched or counted has not been taken by an older one.
+/// Script commands for links and messages. If several rules match a message, the oldest decides. So
+/// `watch` and `count` miss messages that an older rule takes.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -36,7 +36,7 @@ inline void partition(script_words& words, script_stage& on) {
   on.run().partition(sides);
 }
 
-/// Does something to every link from one of the first side to one of the second.
+/// Calls `f` for every link from a node of the first side to a node of the second.
 template <class F> void each_link(script_words& words, script_stage& on, F&& f) {
   auto& run = on.run();
   do {
@@ -84,7 +84,7 @@ inline void release(script_words& words, script_stage& on) {
   on.run().release(read_messages(words, on));
 }
 
-/// Sees messages and lets them pass: a rule to drop them that never says yes.
+/// Observes messages and lets them pass, through a drop rule that never matches.
 template <class See> void look_on(script_stage& on, network::predicate about, See see) {
   on.run().net().drop([about = std::move(about), see = std::move(see)](member_id from, member_id to,
                                                                        const peer_message& what) {
@@ -115,8 +115,7 @@ inline void count(script_words& words, script_stage& on) {
   look_on(on, std::move(about), [total](member_id, member_id, const peer_message&) { ++*total; });
 }
 
-/// A message that its sender never sent: that it is the receiver's turn to lead, in the sender's
-/// term, or that the sender leads in the receiver's.
+/// Forges a `timeout_now` in the sender's term, or an `append_entries` in the receiver's term.
 inline void forge(script_words& words, script_stage& on) {
   const auto kind = words.take("a kind of message");
   if (kind != "timeout_now" && kind != "append_entries")

@@ -24,14 +24,14 @@
 
 namespace understudy::testing {
 
-/// A number, to be looked up again whenever it is wanted.
+/// A number that is evaluated on each use.
 using script_number = std::function<std::int64_t()>;
 
 namespace detail {
 
 using cluster = script_stage::cluster;
 
-/// What can be counted in the run as a whole.
+/// A named counter of the whole run.
 struct counter_row {
   std::string_view name;
   std::uint64_t (*of)(cluster&);
@@ -82,7 +82,7 @@ inline constexpr counter_row counter_rows[]{
      }},
 };
 
-/// What can be asked of one node.
+/// A named number of one node.
 struct field_row {
   std::string_view name;
   std::uint64_t (*of)(cluster&, member_id);
@@ -109,7 +109,7 @@ inline constexpr field_row field_rows[]{
      }},
 };
 
-/// A name for a number: one that no counter has.
+/// Reads a name for a number. Rejects the names of built-in counters.
 inline std::string read_number_name(script_words& words) {
   auto name = words.take("a name");
   if (std::ranges::find(counter_rows, name, &counter_row::name) != std::end(counter_rows)
@@ -145,7 +145,7 @@ inline script_number read_operand(script_words& words, script_stage& on) {
 
 } // namespace detail
 
-/// Reads a number, or a sum of some: `a.term + 1`.
+/// Reads a number or a sum, such as `a.term + 1`.
 inline script_number read_number(script_words& words, script_stage& on) {
   auto sum = detail::read_operand(words, on);
   while (words.peek() == "+" || words.peek() == "-") {
@@ -157,7 +157,7 @@ inline script_number read_number(script_words& words, script_stage& on) {
   return sum;
 }
 
-/// Whether two numbers stand to each other as an operator says.
+/// A comparison operator.
 using script_comparison = bool (*)(std::int64_t, std::int64_t);
 
 namespace detail {

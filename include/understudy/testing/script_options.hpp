@@ -28,7 +28,7 @@
 
 namespace understudy::testing {
 
-/// What a script decides before its first node starts.
+/// The options that a script sets before its first node starts.
 struct script_setup {
   /// Recorded results depend on when each message is sent, so `commit_delay` is off unless set.
   simulation_options options = {.core = {.commit_delay = interval{0}}};
@@ -37,7 +37,7 @@ struct script_setup {
 
 namespace detail {
 
-/// What a value should have been, for the complaint; empty: it is set.
+/// The expected form of an invalid value, for the error text. Empty on success.
 using wanted = std::string_view;
 
 inline wanted set_from(bool& to, std::string_view value) {
@@ -63,7 +63,7 @@ inline wanted set_from(interval& to, std::string_view value) {
   return time ? "" : "a time, such as 20ms or 5s";
 }
 
-/// In milliseconds, as the replicated settings have it.
+/// Sets a time in milliseconds, the unit of the replicated settings.
 template <std::integral T> wanted set_ms_from(T& to, std::string_view value) {
   interval time{};
   const auto wrong = set_from(time, value);
@@ -72,7 +72,7 @@ template <std::integral T> wanted set_ms_from(T& to, std::string_view value) {
   return wrong;
 }
 
-/// A component that takes each notice only after a time of up to this.
+/// Delays each notice to a component by up to the time in `value`.
 inline wanted slow_down(pace_options& pace, place_of which, std::string_view value) {
   const auto at = static_cast<std::size_t>(which);
   pace.mailboxes.resize(std::max(pace.mailboxes.size(), at + 1));
@@ -80,7 +80,7 @@ inline wanted slow_down(pace_options& pace, place_of which, std::string_view val
   return set_from(pace.mailboxes[at].delay_max, value);
 }
 
-/// One name, and what it sets.
+/// The name of an option, and its setter.
 template <class Target> struct option_row {
   std::string_view name;
   wanted (*set)(Target&, std::string_view);
@@ -158,7 +158,7 @@ inline constexpr setup_row setup_rows[]{
      }},
 };
 
-/// Sets what the row of that name is about. Returns whether there is one.
+/// Sets the named option. Returns true if `rows` contains it.
 template <class Target, std::size_t N>
 bool set_by_name(Target& to, const option_row<Target> (&rows)[N], const std::string& name,
                  const std::string& value) {
@@ -194,7 +194,7 @@ inline void set_option(script_setup& to, const std::string& name, const std::str
                                                       detail::setup_rows))};
 }
 
-/// Throws if the options do not go together.
+/// Throws if the options are inconsistent.
 inline void check_setup(const script_setup& s) {
   auto membership = s.options.membership;
   membership.self = {.id = {1}, .name = "a", .address = "a", .start = 1};

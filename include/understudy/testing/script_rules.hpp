@@ -30,7 +30,7 @@ namespace understudy::testing {
 
 namespace detail {
 
-/// Every kind of message as a trace shows it, with the labels of its numbers.
+/// Returns every kind of message as a trace shows it, with the labels of its numbers.
 [[nodiscard]] inline std::vector<summary> message_kinds() {
   std::vector<summary> kinds;
   [&]<std::size_t... I>(std::index_sequence<I...>) {
@@ -53,10 +53,10 @@ namespace detail {
   }
 }
 
-/// A side of a link; none: everybody.
+/// A side of a link. No value means all nodes.
 using link_side = std::optional<std::vector<member_id>>;
 
-/// `a,b>*`: from whom, and to whom.
+/// Parses a link such as `a,b>*` into senders and receivers.
 [[nodiscard]] inline std::pair<link_side, link_side> read_link(const std::string& word,
                                                                script_stage& on) {
   const auto sides = split(word, '>');
@@ -68,7 +68,7 @@ using link_side = std::optional<std::vector<member_id>>;
   return {side(sides[0]), side(sides[1])};
 }
 
-/// A number of a message, and what it is to be.
+/// A condition on a numeric field of a message.
 struct message_number {
   std::string label;
   script_comparison holds;
@@ -83,7 +83,7 @@ struct message_number {
   }
 };
 
-/// What entries may carry.
+/// The kinds of entry that a filter can select.
 enum class cargo : std::uint8_t { any, configuration, joint, commands };
 
 [[nodiscard]] inline bool carries(const entry& e, cargo what) {
@@ -93,9 +93,9 @@ enum class cargo : std::uint8_t { any, configuration, joint, commands };
   return in && (what == cargo::configuration || (*in)->joint());
 }
 
-/// The messages of some kinds, between some nodes, with some content.
+/// Selects messages by kind, link and content.
 struct message_filter {
-  std::vector<std::string> kinds = {}; ///< none: all
+  std::vector<std::string> kinds = {}; ///< empty: all kinds
   link_side from = {};
   link_side to = {};
   enum cargo cargo = cargo::any;
@@ -146,8 +146,7 @@ inline message_number read_message_number(script_words& words, script_stage& on,
 
 } // namespace detail
 
-/// Reads which messages are meant: the kinds, then a link, `with` what and `where` what holds, all
-/// but the kinds as wanted.
+/// Reads a message filter: the kinds, then optionally a link, a `with` and a `where` clause.
 inline network::predicate read_messages(script_words& words, script_stage& on) {
   detail::message_filter filter{.kinds = detail::read_kinds(words.take("a kind of message"))};
   if (words.peek().find('>') != std::string_view::npos)

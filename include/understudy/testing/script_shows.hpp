@@ -31,8 +31,8 @@ inline shown show_status(script_words&, script_stage& on) {
   return on.run().status();
 }
 
-/// The term of each entry of each log, as the Raft paper draws them; `|` stands behind what is
-/// committed.
+/// Shows the term of each entry of each log, as the Raft paper draws them. `|` follows the last
+/// committed entry.
 inline shown show_logs(script_words&, script_stage& on) {
   auto& run = on.run();
   shown rows;
@@ -49,7 +49,7 @@ inline shown show_logs(script_words&, script_stage& on) {
   return rows;
 }
 
-/// The members in join order: rank, name, claim, and how they are marked.
+/// Shows the members in join order: rank, name, claim and mark.
 inline shown show_roster(script_words& words, script_stage& on) {
   auto& run = on.run();
   const auto at = words.accept("at") ? on.node(words.take("a node")) : on.find("leader");
@@ -72,7 +72,7 @@ inline shown show_roster(script_words& words, script_stage& on) {
   return rows;
 }
 
-/// Who has voted, one committed change after the other.
+/// Shows the voters after each committed change.
 inline shown show_voters(script_words&, script_stage& on) {
   auto& run = on.run();
   const auto name = [&](member_id id) { return run.name_of(id); };
@@ -87,7 +87,7 @@ inline shown show_voters(script_words&, script_stage& on) {
   return rows;
 }
 
-/// What a node decided about seats.
+/// Shows a node's decisions about seats.
 inline shown show_journal(script_words& words, script_stage& on) {
   auto& run = on.run();
   shown rows;
@@ -97,12 +97,12 @@ inline shown show_journal(script_words& words, script_stage& on) {
   return rows;
 }
 
-/// The messages that were to be watched since they were shown last.
+/// Shows the messages watched since the last `show messages`.
 inline shown show_messages(script_words&, script_stage& on) {
   return std::exchange(on.watched, {});
 }
 
-/// What became of the calls that have a name.
+/// Shows the results of the named calls.
 inline shown show_answers(script_words&, script_stage& on) {
   auto& run = on.run();
   shown rows;
@@ -131,7 +131,7 @@ inline constexpr show_row show_rows[]{
 
 } // namespace detail
 
-/// Reads what is to be shown, and shows it.
+/// Reads the arguments of `show`, and returns the resulting lines.
 inline std::vector<std::string> show(script_words& words, script_stage& on) {
   const auto what = words.take("what to show");
   const auto* row = std::ranges::find(detail::show_rows, what, &detail::show_row::name);

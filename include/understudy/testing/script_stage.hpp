@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A cluster on which a script is played, and all that the script has given a name.
+/// Holds the cluster on which a script is played, and the names that the script defines.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
@@ -24,19 +24,19 @@
 
 namespace understudy::testing {
 
-/// What a play works on. Names mean what they mean at the moment at which they are looked up.
+/// The state of a play. Names are resolved at the moment of the lookup.
 class script_stage {
 public:
   using cluster = typed_cluster<tally>;
 
-  /// The options; none can be set any more once the first node has started.
+  /// Returns the options. Throws once the first node has started.
   script_setup& setup() {
     if (run_)
       throw bad_script{"options must come before the first node"};
     return setup_;
   }
 
-  /// The run, which begins when it is first asked for.
+  /// Returns the run, and creates it on first use.
   cluster& run() {
     if (!run_)
       run_.emplace(setup_.options, setup_.seed);
@@ -45,7 +45,7 @@ public:
 
   // -- nodes and clients -----------------------------------------------------------------------
 
-  /// Takes in a node that was just started: "a", and when it is started again "a.2".
+  /// Registers a node that has just started: "a", or "a.2" for its next incarnation.
   void add(member_id id) { names_[run().name_of(id)] = id; }
 
   void add_client(member_id id) {
@@ -57,7 +57,7 @@ public:
     return name == leader_word || names_.contains(std::string{name});
   }
 
-  /// A node or a client, whether it runs or not; `leader`: whoever leads.
+  /// Finds a node or a client, running or not. `leader` names the current leader.
   member_id find(const std::string& name) {
     if (name == leader_word) {
       if (const auto id = run().leader())
@@ -69,7 +69,7 @@ public:
     throw bad_script{"unknown node " + name};
   }
 
-  /// A node or a client that runs.
+  /// Finds a running node or client.
   member_id running(const std::string& name) {
     const auto id = find(name);
     if (!run().runs(id))
@@ -77,7 +77,7 @@ public:
     return id;
   }
 
-  /// A node, whether it runs or not.
+  /// Finds a node, running or not.
   member_id find_node(const std::string& name) {
     const auto id = find(name);
     if (detail::contains(clients_, id))
@@ -85,7 +85,7 @@ public:
     return id;
   }
 
-  /// A node that runs, to look into.
+  /// Finds a running node.
   member_id node(const std::string& name) {
     static_cast<void>(find_node(name));
     return running(name);
@@ -99,7 +99,7 @@ public:
     return ids;
   }
 
-  /// A text in which nodes are called by their names instead of their numbers.
+  /// Replaces the node ids in `text` with the script's names.
   [[nodiscard]] std::string with_names(std::string text) const {
     for (const auto& [name, id] : names_) {
       const auto plain = name.substr(0, name.rfind('.')); // the second start of `a` is `a.2`
@@ -110,17 +110,17 @@ public:
     return text;
   }
 
-  // -- what has a name ---------------------------------------------------------------------------
+  // -- named objects -----------------------------------------------------------------------------
 
   std::map<std::string, ticket> calls = {};
   std::map<std::string, network::rule_id> rules = {};
   std::map<std::string, std::int64_t> remembered = {};
   std::map<std::string, std::shared_ptr<std::uint64_t>> counted = {};
-  std::vector<std::string> watched = {}; ///< the messages that were to be watched, a line each
+  std::vector<std::string> watched = {}; ///< the watched messages, one line each
 
-  // -- looking -----------------------------------------------------------------------------------
+  // -- inspection --------------------------------------------------------------------------------
 
-  /// How each node stands, for a report.
+  /// Returns the status of each node, for a report.
   [[nodiscard]] std::string standing_of_all() {
     std::string text;
     for (const auto& row : run().status())

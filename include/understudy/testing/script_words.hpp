@@ -21,7 +21,7 @@ namespace understudy::testing {
 
 namespace detail {
 
-/// The number that all of `text` is; nothing if it is none, or does not fit.
+/// Parses all of `text` as a number. Returns nothing if it is invalid or out of range.
 template <class Number> [[nodiscard]] std::optional<Number> number_of(std::string_view text) {
   Number value{};
   const auto* end = text.data() + text.size();
@@ -29,7 +29,7 @@ template <class Number> [[nodiscard]] std::optional<Number> number_of(std::strin
   return wrong == std::errc{} && stop == end ? std::optional{value} : std::nullopt;
 }
 
-/// The length of time that all of `text` is: `250us`, `20ms`, `5s` or `2min`.
+/// Parses all of `text` as a duration: `250us`, `20ms`, `5s` or `2min`.
 [[nodiscard]] inline std::optional<interval> time_of(std::string_view text) {
   using namespace std::chrono_literals;
   constexpr std::array<std::pair<std::string_view, interval>, 4> units{
@@ -56,27 +56,27 @@ template <class... Table> [[nodiscard]] std::vector<std::string> names_in(const 
 
 } // namespace detail
 
-/// The words of a command, read from the left. What can not be read is a `bad_script`.
+/// Reads the words of a command from the left. Throws `bad_script` on invalid input.
 class script_words {
 public:
   explicit script_words(const std::vector<std::string>& words) : words_{words} {}
 
   [[nodiscard]] bool done() const { return next_ == words_.size(); }
 
-  /// The word `ahead` of the next one; empty behind the end.
+  /// Returns the word `ahead` places after the next word. Empty past the end.
   [[nodiscard]] std::string_view peek(std::size_t ahead = 0) const {
     return next_ + ahead < words_.size() ? std::string_view{words_[next_ + ahead]}
                                          : std::string_view{};
   }
 
-  /// The next word, which is `what`.
+  /// Takes the next word. `what` names it in the error if it is missing.
   std::string take(std::string_view what) {
     if (done())
       throw bad_script{std::string{what} + " is missing"};
     return words_[next_++];
   }
 
-  /// Takes the next word if it is this one.
+  /// Takes the next word if it equals `word`.
   bool accept(std::string_view word) {
     const bool is = !done() && words_[next_] == word;
     next_ += is ? 1 : 0;
@@ -89,7 +89,7 @@ public:
                        + (done() ? std::string{} : " before " + std::string{peek()})};
   }
 
-  /// All words up to the first that ends a list; at least one.
+  /// Takes one or more words, up to the first keyword that ends a list.
   std::vector<std::string> take_list(std::string_view what) {
     constexpr std::array<std::string_view, 7> ends{"and",   "at", "within", "while",
                                                    "seeds", "as", "where"};
@@ -115,7 +115,7 @@ public:
     throw bad_script{word + " is not a " + std::string{what}};
   }
 
-  /// A `name=value`.
+  /// Takes a `name=value`.
   std::pair<std::string, std::string> take_setting() {
     const auto word = take("NAME=VALUE");
     const auto at = word.find('=');
@@ -124,10 +124,10 @@ public:
     return {word.substr(0, at), word.substr(at + 1)};
   }
 
-  /// How many words have been read.
+  /// Returns the number of words read.
   [[nodiscard]] std::size_t read() const { return next_; }
 
-  /// The words that were read since `since` of them were.
+  /// Returns the words read from position `since` on.
   [[nodiscard]] std::string text(std::size_t since) const {
     std::string text;
     for (auto i = since; i < next_; ++i)

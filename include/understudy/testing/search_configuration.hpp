@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// How far a search has come.
+/// One position (configuration) in the search for a linearization.
 
 #include <understudy/testing/model_rules.hpp>
 
@@ -15,9 +15,9 @@ namespace understudy::testing {
 /// The parts of a configuration: the state, the return that comes next, and for each slot whether
 /// its operation was taken and whether it is owed.
 ///
-/// An operation that was taken is part of the order already. One that is owed must be, before it
-/// returns. One that is neither and is pending is free: there was a place in the order for it,
-/// right before something that overwrote what it did, but it may still be taken for its effect.
+/// A taken operation is already part of the order. An owed operation must join the order before it
+/// returns. Any other pending operation is free: it fits right before an operation that overwrote
+/// its effect. A free operation may still be taken for its effect.
 struct configuration_layout {
   std::size_t taken_words = 0;
   std::size_t owed_words = 0;
@@ -30,7 +30,7 @@ struct configuration_layout {
   static constexpr std::size_t header = 2;
 };
 
-/// A configuration, somewhere in memory.
+/// A view of the words of a configuration.
 class configuration_view {
 public:
   configuration_view(std::uint64_t* words, const configuration_layout& layout)
@@ -38,9 +38,9 @@ public:
 
   [[nodiscard]] model_state state() const { return words_[0]; }
   [[nodiscard]] std::size_t event() const { return words_[1] >> 2; }
-  /// Something was taken since the last return, which did not ask for it.
+  /// Returns true if an operation other than the returning one was taken since the last return.
   [[nodiscard]] bool chained() const { return (words_[1] & 1) != 0; }
-  /// And nothing has seen yet what it did.
+  /// Returns true if no operation has yet observed the effect of the last chained operation.
   [[nodiscard]] bool unobserved() const { return (words_[1] & 2) != 0; }
 
   void set_state(model_state s) { words_[0] = s; }
@@ -56,13 +56,13 @@ public:
   void take(std::uint32_t slot) { words_[taken_ + slot / 64] |= bit(slot); }
   void owe(std::uint32_t slot) { words_[owed_ + slot / 64] |= bit(slot); }
   void free(std::uint32_t slot) { words_[owed_ + slot / 64] &= ~bit(slot); }
-  /// Its operation has returned; the slot is for another.
+  /// Releases the slot of an operation that has returned.
   void clear(std::uint32_t slot) {
     words_[taken_ + slot / 64] &= ~bit(slot);
     free(slot);
   }
 
-  /// How many of `count` slots from `slot` on were taken; the first ones are taken first.
+  /// Counts the taken slots among `count` slots from `slot` on. They are taken in order.
   [[nodiscard]] std::size_t taken_of(std::uint32_t slot, std::size_t count) const {
     std::size_t begin = 0;
     for (auto end = count; begin < end;) {
@@ -87,8 +87,9 @@ private:
   std::size_t owed_;
 };
 
-/// Of two configurations of one state at one return: whether the first can do all that the second
-/// can. Less is better: what was taken can not be taken again, and what is owed must be.
+/// Returns true if `one` allows every move that `other` allows. Both must have the same state and
+/// next return. Fewer bits are better: a taken operation cannot be taken again, and an owed
+/// operation must be taken.
 [[nodiscard]] inline bool is_as_good(std::span<const std::uint64_t> one,
                                      std::span<const std::uint64_t> other) {
   for (std::size_t i = 1; i < one.size(); ++i)

@@ -17,7 +17,7 @@ class search_frontier {
 public:
   search_frontier(std::size_t events, std::size_t width) : width_{width}, pools_(events) {}
 
-  /// One was met before return number `event`.
+  /// Adds a configuration whose next return is number `event`.
   void add(std::size_t event, std::span<const std::uint64_t> words) {
     auto& pool = pools_[event];
     if (!pool)
@@ -28,7 +28,7 @@ public:
     memory_ += pool->memory();
   }
 
-  /// The one to look at next: one that came as far as any.
+  /// Takes one of the most advanced configurations.
   bool take_furthest(std::span<std::uint64_t> into) {
     for (; furthest_ > 0; --furthest_)
       if (take(furthest_, into))
@@ -36,7 +36,7 @@ public:
     return take(0, into);
   }
 
-  /// The one to look at next: none is further behind. Those that were passed are forgotten.
+  /// Takes one of the least advanced configurations. Frees the pools of earlier returns.
   bool take_nearest(std::span<std::uint64_t> into) {
     for (; nearest_ < pools_.size(); ++nearest_) {
       if (take(nearest_, into))
@@ -49,7 +49,7 @@ public:
   }
 
   [[nodiscard]] std::size_t memory() const { return memory_; }
-  /// How often two configurations were compared.
+  /// Returns the number of comparisons between configurations.
   [[nodiscard]] std::uint64_t comparisons() const { return comparisons_; }
 
 private:

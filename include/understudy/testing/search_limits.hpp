@@ -6,19 +6,19 @@
 
 namespace understudy::testing {
 
-/// What a check may cost. Whether a history is linearizable can take time and memory that grow
-/// exponentially with the operations that overlap; who sets no limit may wait for ever.
+/// Limits the cost of a linearizability check. Time and memory can grow exponentially with the
+/// number of overlapping operations.
 struct search_limits {
-  /// Configurations that are looked at: seconds for each million, or less. (> 0)
+  /// Maximum number of configurations to visit. A million take seconds at most. (> 0)
   std::uint64_t configurations_max = 50'000'000;
-  /// Memory for what was looked at, in bytes. (> 0)
+  /// Maximum memory for visited configurations, in bytes. (> 0)
   std::size_t memory_max = std::size_t{2} << 30;
 
-  // How the search goes about it. What is found does not depend on these, only how soon.
+  // Tuning of the search. These values affect only its speed.
 
-  /// Configurations without getting on, after which the fault is looked for. (> 0)
+  /// Number of configurations without progress after which the search looks for a violation. (> 0)
   std::uint64_t patience = 1'000;
-  /// Returns before the furthest one, among which it is looked for first. (> 0)
+  /// Number of returns before the furthest one that are searched first for a violation. (> 0)
   std::size_t reach = 64;
 };
 

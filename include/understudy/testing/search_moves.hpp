@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What can happen next in a configuration, and what follows from it.
+/// Generates the successors of a configuration in the search for a linearization.
 
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/operation_spans.hpp>
@@ -17,7 +17,7 @@
 
 namespace understudy::testing {
 
-/// The moves of one search. `rules` are closed.
+/// The moves of one search. `rules.close()` must have been called.
 template <model_rules R> class search_moves {
 public:
   using words = std::vector<std::uint64_t>; ///< a configuration
@@ -33,8 +33,8 @@ public:
   [[nodiscard]] std::size_t width() const { return layout_.size(); }
   [[nodiscard]] static std::size_t event_of(const words& w) { return w[1] >> 2; }
 
-  /// The first operation to return that nothing explains which was ever called, in no order; beyond
-  /// the last if there is none.
+  /// Returns the number of the first return that no earlier call can explain, in any order. Returns
+  /// the number of returns if there is none.
   [[nodiscard]] std::size_t first_impossible() {
     std::vector<std::uint64_t> first_call(rules_.type_count(), never);
     const auto note = [&](operation_type t, std::uint64_t called) {
@@ -66,8 +66,8 @@ public:
       meet(scratch_);
   }
 
-  /// Begins before return number `event` in a state, as if nothing that is pending were owed and
-  /// nothing that is open were taken: there is no way to come there that leaves more open.
+  /// Begins before return number `event` in state `s`, with no pending operation owed and no open
+  /// operation taken. No real path to that point leaves more choices.
   template <class Meet> void begin_at(std::size_t event, model_state s, Meet meet) {
     std::ranges::fill(scratch_, 0);
     auto now = view(scratch_);
@@ -77,8 +77,7 @@ public:
       meet(scratch_);
   }
 
-  /// Makes each move that a configuration has. `meet` is called with what each leads to, the best
-  /// one last.
+  /// Makes each move of a configuration. Calls `meet` with each successor, the best last.
   template <class Meet> void expand(words& current, Meet meet) {
     moves_.clear();
     list_moves(view(current));
@@ -92,8 +91,8 @@ public:
   }
 
 private:
-  /// What is tried next: nothing (the return is free to happen), an operation that returns, by its
-  /// number, or one of a group of open ones, by the number of the group.
+  /// The next step to try. `pass` lets a free operation return. `pending` takes the operation
+  /// `number`, and `open` takes an operation of the open group `number`.
   struct move {
     enum class kind : std::uint8_t { pass, pending, open };
     kind what = kind::pass;
@@ -109,12 +108,12 @@ private:
   [[nodiscard]] bool overwrites(operation_type t) const {
     return influence_of(t) == influence::overwrites;
   }
-  /// Whether it happens in any state.
+  /// Returns true if an operation of this type is possible in every state.
   [[nodiscard]] bool is_blind(operation_type t) const {
     return overwrites(t) || influence_of(t) == influence::adds;
   }
 
-  /// An open write whose value nobody looks for can as well not have happened.
+  /// Returns false for open reads, and for open writes whose value no operation needs.
   [[nodiscard]] bool is_useful(const open_group& g) {
     if (!overwrites(g.type))
       return !observes(g.type);
@@ -132,7 +131,7 @@ private:
       const auto& one = spans_.at(i);
       if (now.taken(one.slot) || observes(one.type) || marks_[one.type] == mark_)
         continue;
-      // One that is free does not stand for one that is owed and returns later.
+      // A free operation cannot stand in for an owed operation that returns later.
       const bool owed = now.owed(one.slot);
       if (!owed && is_listed(one.type, moves_.size()))
         continue;
@@ -156,7 +155,7 @@ private:
     put_best_first(now);
   }
 
-  /// Whether an operation of this type is among the first moves.
+  /// Returns true if a pending operation of this type is among the first `end` moves.
   [[nodiscard]] bool is_listed(operation_type t, std::size_t end) const {
     for (std::size_t m = 0; m < end; ++m)
       if (moves_[m].what == move::kind::pending && spans_.at(moves_[m].number).type == t)
@@ -166,7 +165,7 @@ private:
 
   enum class taken_as : std::uint8_t { due, early, open };
 
-  /// Whether taking an operation of this type now can lead to anything that leaving it can not.
+  /// Returns true if taking an operation of this type now can reach more than leaving it.
   [[nodiscard]] bool is_worth(const configuration_view& now, operation_type t, taken_as how) {
     if (now.unobserved() && overwrites(t))
       return false;
@@ -178,8 +177,8 @@ private:
     return how == taken_as::due || !is_blind(t) || !rules_.spent(*next);
   }
 
-  /// What explains the operation that returns comes first; and it may pass before it is taken if
-  /// what comes next needs the state as it is.
+  /// Puts the moves that explain the returning operation first. Prefers passing to taking it if the
+  /// next operation needs the current state.
   void put_best_first(const configuration_view& now) {
     const auto& returning = spans_.at(now.event());
     if (moves_.size() < 2)
@@ -236,7 +235,7 @@ private:
     now.set_unobserved(is_open || is_blind(t));
   }
 
-  // -- where a move leads ------------------------------------------------------------------------
+  // -- effects of a move -------------------------------------------------------------------------
 
   void enter_next(configuration_view& now) {
     const auto event = now.event();
@@ -251,7 +250,7 @@ private:
         now.owe(spans_.at(i).slot);
   }
 
-  /// Takes what the state explains. Those that observe are freed, which is all they need.
+  /// Frees the owed observing operations that the state explains. Returns true if there were any.
   bool absorb(configuration_view& now) {
     bool any = false;
     for (const auto i : spans_.pending(now.event())) {
@@ -264,7 +263,7 @@ private:
     return any;
   }
 
-  /// Goes on to the next return that leaves a choice. False if there can be no way on.
+  /// Advances to the next return that leaves a choice. Returns false at a dead end.
   bool arrive(configuration_view& now) {
     for (; now.event() < spans_.size(); enter_next(now)) {
       if (absorb(now))
@@ -277,7 +276,7 @@ private:
            || ((!now.unobserved() || may_be_observed(now)) && !is_hopeless(now));
   }
 
-  /// Whether anything can happen next that is not a mere overwriting.
+  /// Returns true if a move other than an overwrite is possible next.
   [[nodiscard]] bool may_be_observed(const configuration_view& now) {
     const auto event = now.event();
     const auto fits = [&](operation_type t) {
@@ -293,9 +292,9 @@ private:
     return false;
   }
 
-  // -- what is to come ---------------------------------------------------------------------------
+  // -- lookahead ---------------------------------------------------------------------------------
 
-  /// Whether it needs a certain state, and is still to have it.
+  /// Returns true if operation `i` still needs a particular state.
   [[nodiscard]] bool seeks(const configuration_view& now, std::uint32_t i) const {
     const auto& one = spans_.at(i);
     if (is_blind(one.type))
@@ -303,7 +302,7 @@ private:
     return one.called > spans_.at(now.event()).returned || now.owed(one.slot);
   }
 
-  /// The next operation to return that needs a certain state.
+  /// Returns the next returning operation that needs a particular state, or null.
   [[nodiscard]] const pending_operation* next_seeker(const configuration_view& now) const {
     const auto end = std::min(spans_.size(), now.event() + events_ahead);
     for (auto i = now.event(); i < end; ++i)
@@ -312,7 +311,7 @@ private:
     return nullptr;
   }
 
-  /// Whether some operation that must return can not be explained any more.
+  /// Returns true if an operation that must return can no longer be explained.
   [[nodiscard]] bool is_hopeless(const configuration_view& now) {
     ++mark_;
     const auto event = now.event();
@@ -357,8 +356,8 @@ private:
   const operation_spans& spans_;
   configuration_layout layout_;
   words scratch_;
-  std::vector<const open_group*> open_; ///< those that may be of use
-  std::vector<std::uint64_t> marks_;    ///< of each type; equal to `mark_` if it is marked
+  std::vector<const open_group*> open_; ///< the groups for which `is_useful` holds
+  std::vector<std::uint64_t> marks_;    ///< by type; equal to `mark_` if the type is marked
   std::uint64_t mark_ = 0;
   std::vector<move> moves_;
 };

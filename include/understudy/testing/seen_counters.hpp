@@ -11,29 +11,29 @@
 
 namespace understudy::testing {
 
-/// What a run has been through, as far as the checker can tell.
+/// Counts the situations that the checker observed in a run.
 struct seen_counters {
-  std::uint64_t elections = 0;          ///< terms in which somebody led
-  std::uint64_t contested = 0;          ///< terms in which several asked for votes
+  std::uint64_t elections = 0;          ///< terms that had a leader
+  std::uint64_t contested = 0;          ///< terms with several candidates
   std::uint64_t truncations = 0;        ///< logs that lost an uncommitted tail
   std::uint64_t installs = 0;           ///< logs that a snapshot replaced
   std::uint64_t joint = 0;              ///< committed joint configurations
-  std::uint64_t growth = 0;             ///< changes of the voters by which nobody lost a vote
-  std::uint64_t swaps = 0;              ///< by which somebody did, and somebody else got one
-  std::uint64_t shrinking = 0;          ///< by which somebody did, and nobody else got one
-  std::uint64_t abandoned = 0;          ///< given up half way
-  std::uint64_t listener_elections = 0; ///< terms led by one that had no vote when it won
-  std::uint64_t listener_campaigns = 0; ///< votes asked for by one that has none
+  std::uint64_t growth = 0;             ///< voter changes that removed no voter
+  std::uint64_t swaps = 0;              ///< voter changes that removed and added voters
+  std::uint64_t shrinking = 0;          ///< voter changes that only removed voters
+  std::uint64_t abandoned = 0;          ///< voter changes that were abandoned halfway
+  std::uint64_t listener_elections = 0; ///< terms won by a node without a vote
+  std::uint64_t listener_campaigns = 0; ///< campaigns of nodes without a vote
   std::uint64_t steps_for_dead = 0;     ///< swaps in which an evicted member lost its vote
-  std::uint64_t steps_for_leaving = 0;  ///< in which one that leaves did
-  std::uint64_t steps_for_pinned = 0;   ///< in which one did that is to be a listener
-  std::uint64_t leaders_seated = 0;     ///< that led without a vote, and got one
-  std::uint64_t windows_full = 0;       ///< changes after which a leader could send a peer no more
-  std::uint64_t replicas_busy = 0;      ///< looks at a node that could hand over no more
-  std::uint64_t versions = 0;           ///< committed uses of a newer version of the machine
-  std::uint64_t lease_reads = 0;        ///< questions that a leader answered without a round
+  std::uint64_t steps_for_leaving = 0;  ///< swaps in which a leaving member lost its vote
+  std::uint64_t steps_for_pinned = 0;   ///< swaps in which a pinned member lost its vote
+  std::uint64_t leaders_seated = 0;     ///< leaders that had no vote and received one
+  std::uint64_t windows_full = 0;       ///< observations of a full window to a peer
+  std::uint64_t replicas_busy = 0;      ///< observations of a full apply window
+  std::uint64_t versions = 0;           ///< committed changes to a newer state machine version
+  std::uint64_t lease_reads = 0;        ///< reads that a leader served under its lease
 
-  /// One committed configuration followed another, under this leader.
+  /// Counts the change between two consecutive committed configurations under `leader`.
   void count_change(const configuration& from, const configuration& to, member_id leader) {
     joint += to.joint() && !from.joint() ? 1 : 0;
     versions += to.machine_version > from.machine_version ? 1 : 0;
@@ -55,7 +55,7 @@ struct seen_counters {
       count_step_in(from, to);
   }
 
-  /// Whose place somebody took in the change `from`, a joint configuration, that ends with `to`.
+  /// Counts the voters replaced between the joint configuration `from` and `to`, by reason.
   void count_step_in(const configuration& from, const configuration& to) {
     for (const auto& m : to.members) {
       if (!detail::contains(from.outgoing, m.id) || detail::contains(to.voters, m.id))

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The cluster behind a `simulation`, for machines of every type.
+/// The cluster behind a `simulation`, for state machines of every type.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/machine_port.hpp>
@@ -37,7 +37,7 @@
 
 namespace understudy::testing {
 
-/// Everything that a `simulation` does but for what its machine's commands are.
+/// The part of a `simulation` that is independent of the state machine's type.
 class simulated_cluster : private world<simulated_cluster, node_host, client_host>,
                           public asking<simulated_cluster>,
                           public ordering<simulated_cluster>,
@@ -49,7 +49,7 @@ class simulated_cluster : private world<simulated_cluster, node_host, client_hos
   friend base;
 
 public:
-  /// Makes the machine of a node that starts.
+  /// Creates the state machine of a node that starts.
   using machine_maker = std::function<std::unique_ptr<machine_port>(member_id)>;
 
   simulated_cluster(simulation_options options, std::uint64_t seed, machine_maker make_machine)
@@ -74,19 +74,19 @@ public:
     return start(name, {.found = true, .contacts = std::move(contacts)});
   }
 
-  /// Starts a node that founds a cluster together with the others of `names`. It has the addresses
-  /// of all of them as its contacts, also when it starts again.
+  /// Starts a node that founds a cluster together with the other nodes in `names`. Their addresses
+  /// are its contacts, also after a restart.
   member_id expect(const std::string& name, const std::vector<std::string>& names) {
     return start(name, expected_with(names));
   }
 
-  /// Starts a node that enters the cluster of `contacts`; of all nodes that run if none are given.
+  /// Starts a node that enters the cluster of `contacts`. The default is all running nodes.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {}) {
     return start(name, {.contacts = contacts.empty() ? nodes() : std::move(contacts)});
   }
 
-  /// Starts a caller outside the cluster. It is told of every node that starts later, unless it
-  /// learns of them itself.
+  /// Starts a caller outside the cluster. It is notified of every node that starts later, unless
+  /// `follow_members` is set.
   member_id add_client(const std::string& name) {
     const auto id = names_.add(name, random_);
     guarded([&] {
@@ -96,7 +96,7 @@ public:
     return id;
   }
 
-  /// Ends a node's process. Its memory is lost, and of what its disk has not synced some part.
+  /// Ends a node's process. The node loses its memory and a random part of its unsynced writes.
   void crash(member_id node) {
     ++counters_.crashes;
     const bool silent = !random_.chance(options_.crash_noticed);
@@ -105,8 +105,8 @@ public:
     guarded([&] { lives_.at(node).crash(random_, counters_); });
   }
 
-  /// Ends a node's process, if it still runs, and starts it again: a durable node under its id,
-  /// with its log; others as a new incarnation with the old name.
+  /// Restarts a node, and crashes it first if it still runs. A durable node keeps its id and its
+  /// log. Any other node becomes a new incarnation with the old name.
   member_id restart(member_id node) {
     if (party_of(node).alive)
       crash(node);
@@ -119,7 +119,7 @@ public:
     return launch(own, std::move(how));
   }
 
-  /// A node that does not run loses its disk: it comes back as a new incarnation.
+  /// Erases the disk of a stopped node, which then restarts as a new incarnation.
   void wipe(member_id node) {
     UNDERSTUDY_ASSERT(!runs(node), "only the disk of a stopped node can be wiped");
     counters_.wipes += this->sleeps(node) ? 1 : 0;
@@ -132,15 +132,15 @@ public:
   }
   void resume(member_id node) { base::resume(party_of(node)); }
 
-  /// A part of a node takes nothing for so long: a disk that hangs, a machine that computes.
+  /// Stalls one component of a node. Models a hanging disk or a busy state machine.
   void stall(member_id node, place_of part, interval how_long) {
     base::stall(party_of(node), static_cast<std::size_t>(part), how_long);
   }
 
-  /// A node's disk has no room for its log any more, or has room again.
+  /// Fills a node's disk so that its log cannot grow, or frees the space again.
   void fill_disk(member_id node, bool full) { lives_.at(node).disk->be_full(full); }
 
-  /// A node's clock goes so fast from now on; 1,000: as it should.
+  /// Sets the rate of a node's clock. 1,000 is exact.
   void set_clock(member_id node, std::int64_t permille) {
     base::change_clock(party_of(node), [&](pace& p) { p.go_at(permille, now()); });
   }
@@ -151,12 +151,12 @@ public:
     base::change_clock(party_of(node), [&](pace& p) { p.jump(ahead, now()); });
   }
 
-  /// Tells a node or client something, as its driver would.
+  /// Delivers a notice to a node or client, as its driver would.
   void tell(member_id to, sibling_message what) {
     guarded([&] { base::tell(party_of(to), std::move(what)); });
   }
 
-  /// For `ordering`.
+  /// Records a requested eviction. Called by `ordering`.
   void sends_away(member_id whom) { rules_.evictions().ordered(whom); }
 
   // -- the network ------------------------------------------------------------------------------
@@ -171,16 +171,16 @@ public:
     guarded([&] { base::advance_until(now() + time); });
   }
 
-  /// Lets time pass until `done`, for at most `limit`. Returns whether it was done.
+  /// Lets time pass until `done`, for at most `limit`. Returns false on timeout.
   template <class Predicate> bool run_until(Predicate done, interval limit) {
     bool result = false;
     guarded([&] { result = base::advance_until(done, limit); });
     return result;
   }
 
-  // -- looking ----------------------------------------------------------------------------------
+  // -- inspection -------------------------------------------------------------------------------
 
-  /// The nodes that run, in the order in which they were started.
+  /// Returns the running nodes, in the order in which they were started.
   [[nodiscard]] std::vector<member_id> nodes() const {
     std::vector<member_id> running;
     for (const auto& p : base::parties())
@@ -192,7 +192,7 @@ public:
   /// For `resting_nodes`.
   [[nodiscard]] const std::map<member_id, incarnation>& lives() const { return lives_; }
 
-  /// Whether a node that runs would be itself again if it crashed now and were started.
+  /// Returns true if a running node would restart under its id after a crash now.
   [[nodiscard]] bool keeps_log(member_id node) {
     bool keeps = false;
     guarded([&] { keeps = lives_.at(node).keeps_log(); });
@@ -207,13 +207,13 @@ public:
     return observe(*p.as<node_host>(), node, p.name, false);
   }
 
-  /// A component of a node that runs.
+  /// Returns a component of a running node.
   template <class C> [[nodiscard]] const C& part(member_id node) {
     return party_of(node).as<node_host>()->get<C>();
   }
 
-  /// Compares everything with everything: logs, states and configurations of all nodes. To be
-  /// called when the nodes have settled.
+  /// Compares the logs, states and configurations of all nodes. Call it when the nodes have
+  /// settled.
   void check_all() {
     guarded([&] {
       for (const auto id : nodes()) {
@@ -225,7 +225,7 @@ public:
     });
   }
 
-  /// One row for each node, see `status_line`.
+  /// Returns one row for each node: see `status_line`.
   [[nodiscard]] std::vector<std::string> status() {
     const auto name = [this](member_id id) { return name_of(id); };
     std::vector<std::string> rows;
@@ -234,7 +234,7 @@ public:
         continue;
       auto* host = p->as<node_host>();
       if (base::find(p->id) != p.get())
-        continue; // an earlier life
+        continue; // a previous incarnation
       if (!host) {
         rows.push_back("x " + p->name);
         continue;
@@ -249,7 +249,7 @@ public:
   [[nodiscard]] const node_counters& counters() const { return counters_; }
   [[nodiscard]] const simulation_options& options() const { return options_; }
 
-  /// What a node said last when it could not enter.
+  /// Returns the last reason that a node reported for failing to enter.
   [[nodiscard]] errc obstacle(member_id node) const { return notes_.obstacle(node); }
 
   [[nodiscard]] std::string name_of(member_id id) const { return names_.of(id); }
@@ -269,7 +269,8 @@ public:
 private:
   // -- called by the world ----------------------------------------------------------------------
 
-  /// What the rules are about lies in the core, its store and the replica.
+  /// Checks the rules after a step of the core, the log writer or the replica, and after any step
+  /// that sent letters.
   void stepped(party& p, std::size_t component, std::span<const letter> sent) {
     auto* node = p.as<node_host>();
     if (!node || (component > static_cast<std::size_t>(place_of::replica) && sent.empty()))
@@ -279,7 +280,7 @@ private:
     rules_.check(observe(*node, p.id, p.name, look_inside, p.pace.local(base::now())), sent);
   }
 
-  /// A writer that is busy takes a write later; the disk may have begun with it even so.
+  /// Lets the disk begin a write that a busy log writer takes only later.
   void postponed(party& p, std::size_t component, const sibling_message& what) {
     const auto* write = std::get_if<store_write>(&what);
     if (write && component == static_cast<std::size_t>(place_of::writer))
@@ -297,10 +298,10 @@ private:
       base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
   }
 
-  /// A node that has left, or only stops, ends; and all see that it is gone.
+  /// Ends the process of a node that has left or stopped, and notifies all other nodes.
   void see_off(party& p, leave_outcome how) {
     if (!p.alive)
-      return; // another process may live under its id by now
+      return; // another process may run under its id by now
     if (how == leave_outcome::timed_out && this->may_end && !this->may_end(p.id))
       return base::schedule(std::chrono::milliseconds{100}, [=, &p, this] { see_off(p, how); });
     counters_.count(how);
@@ -310,7 +311,7 @@ private:
     guarded([&] { own.crash(random_, counters_); });
   }
 
-  /// `noticed`: the probability that another node is told.
+  /// `noticed` is the probability that each other node is notified.
   void end_process(member_id node, double noticed) {
     guarded([&] { base::kill(party_of(node), noticed); });
     notes_.ended(node);
@@ -324,7 +325,7 @@ private:
       rules_.evictions().decided(e.who, runs(e.who));
   }
 
-  /// Whether the state of a node is to be compared with that of others.
+  /// Returns true if the node's state is due for comparison with other nodes.
   bool is_due(member_id id, node_host& node) {
     const auto applied = node.get<replica>().applied();
     return applied.value % options_.digest_every == 0
@@ -333,7 +334,7 @@ private:
 
   // -- the rest ---------------------------------------------------------------------------------
 
-  /// Runs `f`; whatever breaks a rule in it becomes the report of the run.
+  /// Runs `f`, and turns a broken rule into `run_failed` with a report.
   template <class F> void guarded(F&& f) {
     try {
       f();
@@ -370,7 +371,7 @@ private:
     auto machine = make_machine_(id);
     if (this->build)
       own.self.machine_version = this->build(id, own.disk->recover());
-    guarded([&] { // in this order, whatever the compiler: both draw
+    guarded([&] { // both calls draw, so separate statements fix their order on every compiler
       auto host = make_node(options_, own, std::move(how), std::move(machine), random_);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
@@ -381,7 +382,7 @@ private:
     return id;
   }
 
-  /// Nodes that found a cluster together learn who answers at their addresses.
+  /// Notifies nodes that found a cluster together of the ids at each other's addresses.
   void introduce(const incarnation& own) {
     base::answer_at(address_of(own.self.name), own.self.id);
     for (const auto id : nodes())
@@ -400,7 +401,7 @@ private:
   name_book names_;
   std::map<member_id, incarnation> lives_;
   event_notes notes_;
-  std::unordered_map<member_id, log_index> digested_; ///< whose state was compared last at which
+  std::unordered_map<member_id, log_index> digested_; ///< index of each node's last comparison
 };
 
 } // namespace understudy::testing

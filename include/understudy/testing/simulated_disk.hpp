@@ -15,7 +15,7 @@
 
 namespace understudy::testing {
 
-/// The disk as a model: whatever the contract of `log_store` allows any store to keep.
+/// A model disk. A crash may leave any state that the contract of `log_store` allows.
 class simulated_disk final : public node_disk {
 public:
   void begin(const store_write& what) override { begun_.push_back(what); }
@@ -46,7 +46,7 @@ public:
     return {};
   }
 
-  /// The log survives up to any step of any write, and any one of the ballots.
+  /// Keeps the unsynced log up to a random step of a random write, and any one of the ballots.
   bool crash(random_stream& random) override {
     unsynced_.insert(unsynced_.end(), begun_.begin(), begun_.end());
     begun_.clear();
@@ -66,7 +66,7 @@ public:
 
   void begin_with(const recovered_state& what) override {
     static_cast<void>(write({.base = what.base, .entries = what.entries, .vote = what.vote}));
-    static_cast<void>(sync()); // it has room
+    static_cast<void>(sync()); // the disk has space
   }
 
   [[nodiscard]] recovered_state recover() const override {
@@ -91,7 +91,7 @@ private:
     return log;
   }
 
-  /// The first steps of a write, but not all: snapshot, truncation, one entry after the other.
+  /// Returns a proper prefix of a write's steps: snapshot, truncation, then each entry.
   static store_write torn(store_write what, random_stream& random) {
     const std::size_t steps = (what.base ? 1u : 0u) + (what.keep ? 1u : 0u) + what.entries.size();
     auto left = steps == 0 ? 0 : random.below(steps);
@@ -105,7 +105,7 @@ private:
   }
 
   memory_store kept_;
-  std::deque<store_write> begun_; ///< above all that were written
+  std::deque<store_write> begun_; ///< begun writes, which follow those in `unsynced_`
   std::vector<store_write> unsynced_;
   stored_state stored_;
   bool full_ = false;

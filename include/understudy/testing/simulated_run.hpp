@@ -27,12 +27,12 @@ namespace understudy::testing {
 class simulated_cluster;
 class trace;
 
-/// A run of a `simulation`, whatever type its machine has.
+/// A run of a `simulation`, independent of the state machine's type.
 class simulated_run {
 public:
-  /// Makes the machine of a node that starts.
+  /// Creates the state machine of a node that starts.
   using machine_maker = std::function<std::unique_ptr<machine_port>(member_id)>;
-  /// What becomes of a call: its answer, or `outcome_unknown` where the node that took it crashed.
+  /// Receives the reply to a call, or `outcome_unknown` if the node that took the call crashed.
   using then = std::function<void(const expected<reply>&)>;
 
   simulated_run(simulation_options options, std::uint64_t seed, machine_maker make_machine);
@@ -44,91 +44,91 @@ public:
 
   /// Starts a node that founds a cluster.
   member_id found(const std::string& name, std::vector<member_id> contacts = {});
-  /// Starts a node that founds a cluster together with the others of `names`.
+  /// Starts a node that founds a cluster together with the other nodes in `names`.
   member_id expect(const std::string& name, const std::vector<std::string>& names);
-  /// Starts a node that enters the cluster of `contacts`; of all nodes that run if none are given.
+  /// Starts a node that enters the cluster of `contacts`. The default is all running nodes.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {});
   /// Starts a caller outside the cluster.
   member_id add_client(const std::string& name);
-  /// Ends a node's process. Its memory is lost, and of what its disk has not synced some part.
+  /// Ends a node's process. The node loses its memory and a random part of its unsynced writes.
   void crash(member_id node);
-  /// Ends a node's process, if it still runs, and starts it again: a durable node under its id,
-  /// with its log; others as a new incarnation with the old name.
+  /// Restarts a node, and crashes it first if it still runs. A durable node keeps its id and its
+  /// log. Any other node becomes a new incarnation with the old name.
   member_id restart(member_id node);
-  /// A node that does not run loses its disk: it comes back as a new incarnation.
+  /// Erases the disk of a stopped node, which then restarts as a new incarnation.
   void wipe(member_id node);
   void pause(member_id node);
   void resume(member_id node);
-  /// A part of a node takes nothing for so long: a disk that hangs, a machine that computes.
+  /// Stalls one component of a node. Models a hanging disk or a busy state machine.
   void stall(member_id node, place_of part, interval how_long);
-  /// A node's disk has no room for its log any more, or has room again.
+  /// Fills a node's disk so that its log cannot grow, or frees the space again.
   void fill_disk(member_id node, bool full);
-  /// A node's clock goes so fast from now on; 1,000: as it should.
+  /// Sets the rate of a node's clock. 1,000 is exact.
   void set_clock(member_id node, std::int64_t permille);
   void jump_clock(member_id node, interval ahead);
 
   // -- an operator --------------------------------------------------------------------------------
 
-  /// Has a node leave. When it has, its process ends.
+  /// Makes a node leave. Its process ends afterwards.
   void leave(member_id node, interval limit = {});
-  /// Has a node stop and keep its seat.
+  /// Stops a node, which keeps its seat.
   void shut_down(member_id node, interval limit = {});
   void give_order(member_id at, order what);
-  /// Has a node write a snapshot of what it has applied.
+  /// Makes a node write a snapshot of its applied state.
   void snapshot_now(member_id node);
 
   // -- the network --------------------------------------------------------------------------------
 
   void cut(member_id a, member_id b);
-  /// Lets only the members of one set reach each other.
+  /// Cuts the links between members of different sets.
   void partition(const std::vector<std::vector<member_id>>& sets);
   void heal();
-  /// For single messages.
+  /// Returns the network, for rules about single messages.
   [[nodiscard]] network& net();
 
   // -- time ---------------------------------------------------------------------------------------
 
   [[nodiscard]] instant now() const;
   void run_for(interval time);
-  /// Lets time pass until `done`, for at most `limit`. Returns whether it was done.
+  /// Lets time pass until `done`, for at most `limit`. Returns false on timeout.
   bool run_until(const std::function<bool()>& done, interval limit);
   /// Calls `what` after `delay`.
   void schedule(interval delay, std::function<void()> what);
 
   // -- calls --------------------------------------------------------------------------------------
 
-  /// Asks a node or a client for something.
+  /// Sends a request through a node or a client.
   ticket call(member_id at, request_body what, then next = {});
-  /// What became of a call; nothing: not answered yet.
+  /// Returns the result of a call, or nothing while the call is open.
   [[nodiscard]] std::optional<expected<reply>> answer(ticket id) const;
-  /// The encoded reply to a call, which must have been answered.
+  /// Returns the encoded reply to a call, which must have ended.
   [[nodiscard]] expected<bytes> encoded_result(ticket id) const;
   [[nodiscard]] std::size_t open_calls() const;
 
-  // -- looking ------------------------------------------------------------------------------------
+  // -- inspection ---------------------------------------------------------------------------------
 
-  /// The nodes that run, in the order in which they were started.
+  /// Returns the running nodes, in the order in which they were started.
   [[nodiscard]] std::vector<member_id> nodes() const;
   [[nodiscard]] bool runs(member_id node);
   [[nodiscard]] bool paused(member_id node);
-  /// The node that leads in the highest term; none if nobody does.
+  /// Returns the leader with the highest term, or an empty id if there is no leader.
   [[nodiscard]] member_id leader();
-  /// Whether there is one leader, and everybody has committed and applied all that it has.
+  /// Returns true if there is one leader, and all nodes have committed and applied its whole log.
   [[nodiscard]] bool settled();
-  /// Compares everything with everything: logs, states and configurations of all nodes. Then it
-  /// applies the log once more to copies of the machine, from the beginning and from snapshots: see
-  /// testing/rehearsal.hpp. To be called when the nodes have settled.
+  /// Compares the logs, states and configurations of all nodes. Then applies the log again to
+  /// copies of the state machine, from the beginning and from snapshots: see testing/rehearsal.hpp.
+  /// Call it when the nodes have settled.
   void check_all();
-  /// One row for each node: role, term, log and voters.
+  /// Returns one row for each node: role, term, log and voters.
   [[nodiscard]] std::vector<std::string> status();
-  /// What a node said last when it could not enter.
+  /// Returns the last reason that a node reported for failing to enter.
   [[nodiscard]] errc obstacle(member_id node) const;
   [[nodiscard]] std::string name_of(member_id id) const;
 
-  /// What has happened so far; see testing/trace.hpp.
+  /// Returns the trace of the events so far: see testing/trace.hpp.
   [[nodiscard]] const class trace& trace() const;
 
-  /// All that a run is made of; to look into it takes testing/simulated_cluster.hpp.
+  /// Returns the internals of the run. Include testing/simulated_cluster.hpp to use them.
   [[nodiscard]] simulated_cluster& cluster() { return *all_; }
 
 protected:

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A cluster in one thread, under virtual time, on a hostile network; with every rule checked after
+/// Runs a cluster in one thread, in virtual time, on a hostile network. Checks every rule after
 /// every event.
 ///
 /// \code
@@ -17,8 +17,8 @@
 /// CHECK(run.result<inventory::restock>(sold).value() == 6);
 /// \endcode
 ///
-/// A broken rule ends the run: every call that lets time pass may throw `run_failed`, which says
-/// what was seen, what led to it, and how each node stands.
+/// A broken rule ends the run, so every call that lets time pass may throw `run_failed`. The
+/// exception reports the violation, the events before it, and the status of each node.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/machine.hpp>
@@ -33,7 +33,7 @@
 
 namespace understudy::testing {
 
-/// A run with machine `M`.
+/// A run with the state machine `M`.
 template <state_machine M>
 class simulation : public first_machine<M>,
                    public simulated_run,

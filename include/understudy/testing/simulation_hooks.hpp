@@ -9,13 +9,13 @@
 
 namespace understudy::testing {
 
-/// What a run asks of whoever made it, if it is set.
+/// Optional callbacks from a run to its creator.
 struct simulation_hooks {
-  /// Whether a node whose time to leave was up before it had left may end by now; always if unset.
+  /// Returns true if a node whose leave timed out may end now. If unset, it ends at once.
   std::function<bool(member_id)> may_end = {};
 
-  /// The newest version of the machine that a node knows which is about to start with what is on
-  /// its disk; 1 if unset.
+  /// Returns the newest state machine version that a starting node knows, given the content of its
+  /// disk. If unset, the version is 1.
   std::function<std::uint32_t(member_id, const recovered_state&)> build = {};
 };
 

@@ -18,29 +18,29 @@
 
 namespace understudy::testing {
 
-/// What all nodes of a run have in common. The defaults are a quiet network and quick nodes.
+/// The options that all nodes of a run share. The defaults are a quiet network and quick nodes.
 struct simulation_options {
   settings rules = {};
   core_options core = {};
   puller_options puller = {};
-  monitor_options membership = {}; ///< all that tells one node from another is set for each
+  monitor_options membership = {}; ///< the run sets the fields that differ between nodes
   forwarder_options forwarder = {};
-  /// The run tells clients of every node that starts, unless they follow the members.
+  /// The run notifies clients of every node that starts, unless they follow the members.
   client_options client = {.follow_members = false};
   network_options links = {};
   pace_options pace = {};                ///< the offset of each clock is drawn
-  std::int64_t clock_drift_permille = 0; ///< each clock goes so much faster or slower at most
-  double durable = 0; ///< probability that a node keeps its log on a disk and comes back with it
-  /// The segments of the `durable_store` that such a node has, 4 KiB or more; 0: its disk is a
-  /// model of what any store promises.
+  std::int64_t clock_drift_permille = 0; ///< maximum deviation of each clock's rate
+  double durable = 0; ///< probability that a node keeps its log on a disk and restarts with it
+  /// Segment size of each durable node's `durable_store`, 4 KiB or more. With 0, the node uses a
+  /// model of the store contract instead.
   std::uint64_t segment_bytes = 0;
-  double crash_noticed = 1;          ///< probability that the others are told when a node crashes
-  std::uint64_t digest_every = 16;   ///< states are compared at every so many-th index; > 0
-  std::size_t events_kept = 200;     ///< the last ones, for the report of a run that failed
-  std::vector<node_part> parts = {}; ///< of every node: see docs/parts.md
+  double crash_noticed = 1;          ///< probability that other nodes are notified of a crash
+  std::uint64_t digest_every = 16;   ///< states are compared at multiples of this index; > 0
+  std::size_t events_kept = 200;     ///< number of recent events in the report of a failed run
+  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/parts.md
 };
 
-/// How one node of the run goes: each has a clock of its own.
+/// Draws the pace of one node. Each node has its own clock.
 [[nodiscard]] inline pace draw_pace(const simulation_options& options, random_stream& random) {
   auto drawn = options.pace;
   drawn.clock_offset = random.between(std::chrono::hours{1}, std::chrono::hours{1'000});

@@ -2,10 +2,12 @@
 #pragma once
 
 /// \file
-/// I15: nothing in a node, and nothing that it sends, is larger than its limit says.
+/// Checks that a node's data and messages keep to their size limits (I15).
 ///
-/// What is under way to a peer or to the replica, and what is not committed yet, is weighed in the
-/// checker's own copy of the log; the node's own account of it is not asked for.
+/// The checker measures uncommitted entries, and entries in flight to a peer or the replica, in its
+/// own copy of the log. It ignores the node's accounting.
+///
+/// Ids such as I15: docs/testing.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
@@ -35,7 +37,7 @@ inline void require_room(member_id who, std::string_view what, std::uint64_t now
                                  + ", but the maximum is " + std::to_string(most)};
 }
 
-/// Entries in one message: one may always go, however large it is.
+/// Checks the entries of one message. A single entry may have any size.
 inline void check_batch(member_id who, std::string_view what, const std::vector<entry>& batch,
                         std::size_t entries_max, std::size_t bytes_max) {
   require_room(who, what, batch.size(), entries_max);
@@ -46,18 +48,18 @@ inline void check_batch(member_id who, std::string_view what, const std::vector<
     require_room(who, "bytes of " + std::string{what}, bytes, bytes_max);
 }
 
-/// How far the peer's log has got with what the leader has, up to `newest`.
+/// Returns the last index of the leader's log, up to `newest`, that has reached the peer.
 [[nodiscard]] inline log_index arrived(const log_mirror& log, const progress& peer,
                                        const node_record& theirs, log_index newest) {
   auto at = std::max(peer.match(), std::min(theirs.log.last().index, newest));
-  // What lies below its base is committed. Of the rest, it may end otherwise, after another leader.
+  // Entries up to the peer's base are committed. Later entries may come from another leader.
   while (at > peer.match() && at > theirs.log.base().index && theirs.log.chain(at) != log.chain(at))
     at = at.previous();
-  // What a crash has taken had arrived; the leader need not know of that yet.
+  // Entries lost in a crash count as arrived, because the leader may not know of the crash yet.
   return std::max(at, std::min(theirs.reached, newest));
 }
 
-/// Commands that a leader has taken and not committed. The last of them may have been too many.
+/// Checks the size of a leader's uncommitted commands. The last command may exceed the limit.
 inline void check_uncommitted(const observation& o, const log_mirror& log, log_index led_from) {
   const auto committed = std::max(o.commit, led_from.previous());
   auto newest = log.last().index;
@@ -71,13 +73,13 @@ inline void check_uncommitted(const observation& o, const log_mirror& log, log_i
 
 } // namespace detail
 
-/// The node itself.
+/// Checks the data that the node holds.
 inline void check_sizes(const observation& o, const node_record& n, seen_counters& counters) {
   for (const auto& h : o.holdings)
     detail::require_room(o.id, h.what, h.now, h.most);
   if (!o.limits)
     return;
-  // A snapshot is put in the place of all that it covers, and none of that is handed over.
+  // A snapshot replaces the entries that it covers, so the replica never receives them.
   const auto taken = std::max(o.applied, o.image ? o.image->at.index : log_index{});
   const auto in_hand = o.handed > taken ? o.handed - taken : 0;
   detail::require_room(o.id, "entries that the replica has to apply", in_hand,
@@ -87,8 +89,8 @@ inline void check_sizes(const observation& o, const node_record& n, seen_counter
     detail::check_uncommitted(o, n.log, n.led_from);
 }
 
-/// What a leader has sent to one peer, and is neither stored there nor in its log. A window that
-/// has room takes one more message, so that much it may overflow. `theirs`: null if the peer was
+/// Checks the entries that a leader has sent to a peer and that have not arrived. A window with any
+/// space takes one more message, so it may overflow by that much. `theirs` is null if the peer was
 /// never seen.
 inline void check_window(const observation& o, const log_mirror& log, const progress& peer,
                          const node_record* theirs, seen_counters& counters) {
@@ -109,7 +111,7 @@ inline void check_window(const observation& o, const log_mirror& log, const prog
   counters.windows_full += entries >= limits.window_entries || bytes >= limits.window_bytes ? 1 : 0;
 }
 
-/// What it sends.
+/// Checks a message that the node sends.
 inline void check_size(const observation& o, const letter& sent) {
   if (!o.limits)
     return;

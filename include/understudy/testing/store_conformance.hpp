@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Whether a store keeps what `node_store` promises: the suite that understudy's own stores pass.
+/// Tests a store against the contract of `node_store`. The built-in stores pass this suite.
 ///
 /// \code
 /// CHECK(check_store(my_opener, {.seed = 1}) == "");
@@ -22,19 +22,19 @@
 
 namespace understudy::testing {
 
-/// How a store is tried.
+/// The options of `check_store`.
 struct conformance_options {
   std::uint64_t seed = 1;
-  std::size_t lives = 20;  ///< how often it is opened
-  std::size_t writes = 60; ///< in each life
-  /// Loses what had not been synced, as a power failure would, while no store is open. A store
-  /// whose disk can not be made to do so is only closed, or dropped without being closed.
+  std::size_t lives = 20;  ///< number of times that the store is opened
+  std::size_t writes = 60; ///< number of writes after each opening
+  /// Discards unsynced data, as a power failure would. Called while no store is open. If unset, the
+  /// store is only closed, or dropped without being closed.
   std::function<void()> lose_power = {};
 };
 
 namespace detail {
 
-/// One store after the other in one place.
+/// Opens and tests a store repeatedly in one location.
 class store_trial {
 public:
   store_trial(store_opener opener, conformance_options options)
@@ -52,7 +52,7 @@ public:
 private:
   static constexpr node_identity first{{7}, 99};
 
-  /// Opens, compares, writes, and ends in one way or another.
+  /// Opens the store, compares its content, writes, and then closes or abandons it.
   void live(std::size_t number) {
     auto store
         = open("start " + std::to_string(number), {.newcomer = number == 0 ? first : later()});
@@ -85,20 +85,19 @@ private:
       options_.lose_power();
   }
 
-  /// Now and then the ballot alone is made certain, if the store can do that. Returns whether that
-  /// went well.
+  /// Sometimes syncs only the ballot, if the store supports that. Returns false on failure.
   bool keep_ballot(any_store& store) {
     if (!random_.chance(0.1))
       return true;
     const auto done = store.sync_ballot();
     if (!done && done.error().code == errc::storage_full)
-      return true; // it keeps ballots with the log
+      return true; // the store keeps ballots in the log
     if (went_well(done, "sync_ballot"))
       certain_.ballots = work_.model().told().ballots;
     return done.has_value();
   }
 
-  /// Once a store is retired, the next one is new and another's; so it is if the wish says so.
+  /// Checks that a store opens empty and with a new identity after `retire`, and with `anew`.
   void end_of_a_life() {
     if (auto store = open("the last start", {.newcomer = later()})) {
       if (!went_well(store->retire(), "retire") || !went_well(store->close(), "close"))
@@ -120,8 +119,8 @@ private:
     }
   }
 
-  /// What is found is what was certain, and maybe some of what was told; from then on it is what
-  /// there is.
+  /// Checks that the store recovers all synced writes, and possibly some later writes. The model
+  /// continues from the recovered state.
   bool compare(any_store& store) {
     auto found = store.recover();
     if (!found) {
@@ -168,8 +167,8 @@ private:
 
 } // namespace detail
 
-/// What is wrong with the stores that `opener` opens in one and the same place, which is empty at
-/// the start; empty if nothing is.
+/// Tests the stores that `opener` opens, and describes the first violation. Returns an empty text
+/// if there is none. `opener` must always use the same location, which is empty at the start.
 [[nodiscard]] inline std::string check_store(store_opener opener,
                                              conformance_options options = {}) {
   return detail::store_trial{std::move(opener), std::move(options)}.run();

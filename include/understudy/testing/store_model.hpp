@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// What a log store may hold after a crash.
+/// Models the states that a log store may hold after a crash.
 ///
-/// `log_store` leaves a store one freedom: of what was written since the last `sync` it may have
-/// kept a beginning, and any one of the ballots. The model is told what the store is told, steps
-/// through it one snapshot, truncation and entry at a time, and knows a recovered state again.
+/// Of the writes since the last `sync`, a `log_store` may keep any prefix, and any one of the
+/// ballots. The model receives the same writes as the store. It records the state after each
+/// snapshot, truncation and entry, to recognize a recovered state.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
@@ -23,8 +23,7 @@
 
 namespace understudy::testing {
 
-/// A number that stands for a log and the snapshot below it: what matters of them, and nothing of
-/// how they are held.
+/// Returns a hash of the content of a log and its snapshot, independent of how they are stored.
 [[nodiscard]] inline std::uint64_t fingerprint_of(const recovered_state& state) {
   std::uint64_t print = 0;
   if (state.base) {
@@ -44,16 +43,16 @@ namespace understudy::testing {
   return print;
 }
 
-/// How much of what a store was told something is about: steps of the log, and ballots.
+/// A position in the writes to a store, counted in log steps and in ballots.
 struct store_extent {
   std::size_t steps = 0;
   std::size_t ballots = 0;
 };
 
-/// The model.
+/// Records every state that a store passes through.
 class store_model {
 public:
-  /// The store is told the same.
+  /// Records a write that the store also receives.
   void write(const store_write& what) {
     if (what.base)
       step({.base = what.base});
@@ -65,7 +64,7 @@ public:
       ballots_.push_back(*what.vote);
   }
 
-  /// Another process has found this, and goes on from there.
+  /// Continues from the state that a restarted process has recovered.
   void go_on_from(const recovered_state& found) {
     now_ = {};
     const auto done
@@ -75,11 +74,11 @@ public:
     ballots_ = {found.vote};
   }
 
-  /// All that was told so far.
+  /// Returns the extent of all writes so far.
   [[nodiscard]] store_extent told() const { return {prints_.size() - 1, ballots_.size() - 1}; }
 
-  /// Why a store of which `certain` had been synced, and that had been told up to `told`, can not
-  /// hold `found`; empty if it can.
+  /// Returns the reason why a store that synced up to `certain` and received writes up to `told`
+  /// cannot hold `found`. Empty if it can.
   [[nodiscard]] std::string complaint(const recovered_state& found, store_extent certain,
                                       store_extent told) const {
     const auto has = [](const auto& all, std::size_t from, std::size_t to, const auto& one) {
@@ -100,7 +99,7 @@ public:
     return {};
   }
 
-  /// The log as it is with all that was told.
+  /// Returns the log with all writes applied.
   [[nodiscard]] const memory_store& now() const { return now_; }
 
 private:

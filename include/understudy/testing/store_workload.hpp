@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a raft core asks of its log store, at random: everything that it may ask, and nothing else.
+/// Generates random writes to a log store: exactly the kinds that a raft core may request.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
@@ -23,23 +23,22 @@
 
 namespace understudy::testing {
 
-/// What a workload has asked for so far.
+/// Counts the writes of a workload by kind.
 struct workload_counts {
   std::size_t truncations = 0;
-  std::size_t snapshots = 0; ///< of the store's own log
-  std::size_t installs = 0;  ///< of another one
+  std::size_t snapshots = 0; ///< snapshots of the store's own log
+  std::size_t installs = 0;  ///< snapshots from another node
   std::size_t terms = 0;
 };
 
-/// Draws writes one after the other, for a store of the node `self`. What is committed is never
-/// truncated.
+/// Draws writes for a store of the node `self`. Never truncates committed entries.
 class store_workload {
 public:
   explicit store_workload(std::uint64_t seed, member_id self = {7},
                           std::size_t body_bytes_max = 300)
       : self_{self}, random_{seed}, body_bytes_max_{body_bytes_max} {}
 
-  /// The next write; the model has it already.
+  /// Returns the next write, which is already recorded in the model.
   store_write next() {
     auto what = draw();
     what.write = (generation_ = generation_.next());
@@ -47,10 +46,10 @@ public:
     return what;
   }
 
-  /// Tells the model what somebody else tells the store.
+  /// Records in the model a write that the store receives from another source.
   void also(const store_write& what) { model_.write(what); }
 
-  /// Another process has found this in the store, and goes on from there.
+  /// Continues from the state that a restarted process has recovered.
   void go_on_from(const recovered_state& found) {
     model_.go_on_from(found);
     committed_ = std::clamp(committed_, found.base ? found.base->at.index : log_index{},
@@ -109,7 +108,7 @@ private:
     term_ = term_.next();
     committed_ = last.index + random_.between<std::uint64_t>(1, 9);
     store_write what{.base = image_at({committed_, term_}), .vote = ballot{term_, {}}};
-    if (counts_.installs % 2 == 1) // as the raft core says it; the store sees it by itself
+    if (counts_.installs % 2 == 1) // the raft core sets `keep`, but a store must work without it
       what.keep = committed_;
     if (random_.chance(0.5))
       what.entries = entries_behind(committed_);

@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// Many random runs, on all cores: what a test run and the simulator's program do.
+/// Executes many random runs on all cores, for the tests and the simulator's program.
+///
+/// Ids such as I16: docs/testing.md.
 
 #include <understudy/core/seam.hpp>
 #include <understudy/parts/node_part.hpp>
@@ -24,39 +26,39 @@ namespace understudy::testing {
 
 class random_run; // testing/random_run.hpp
 
-/// Which runs, and how.
+/// Selects and configures the runs of a sweep.
 struct sweep_options {
-  std::uint64_t first = 1; ///< seed
+  std::uint64_t first = 1; ///< the first seed
   std::uint64_t seeds = 500;
   unsigned threads = std::max(1u, std::thread::hardware_concurrency()); ///< > 0
-  std::size_t events_kept = 200;      ///< that the report of a failure shows, the last ones
-  plan_cuts cuts = {};                ///< of every plan
-  bool twice = false;                 ///< each run is made again, and must be the same (I16)
-  std::chrono::seconds time_limit{0}; ///< after which no run is begun any more; 0: none
+  std::size_t events_kept = 200;      ///< number of recent events in the report of a failure
+  plan_cuts cuts = {};                ///< applied to every plan
+  bool twice = false;                 ///< repeats each run, which must give the same trace (I16)
+  std::chrono::seconds time_limit{0}; ///< time after which no run begins; 0: no limit
   /// Called after each run that kept the rules, one at a time.
   std::function<void(const run_plan&, random_run&, const run_summary&)> done = {};
-  std::vector<node_part> parts = {}; ///< of every node: see docs/parts.md
+  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/parts.md
 };
 
 /// A run that broke a rule.
 struct broken_run {
   std::uint64_t seed = 0;
-  std::string rule = {}; ///< empty: something else was thrown
+  std::string rule = {}; ///< empty if the exception was not a `run_failed`
   std::string report = {};
 };
 
-/// The sum of the runs, and the first that failed: no later seed is begun then.
+/// The sum of the runs, and the first failure. No further run begins after a failure.
 struct sweep_result {
   std::uint64_t runs = 0;
   run_summary total = {};
   std::optional<broken_run> failure = {};
 };
 
-/// Sweeps that are smaller may miss what is rare.
+/// Minimum number of runs for checking coverage. Smaller sweeps may miss rare situations.
 inline constexpr std::uint64_t telling_sweep_min = 500;
 
-/// What a sweep that broke no rule has left out, and so fails for; nothing if it is small, or none
-/// of the faults and histories were missing.
+/// Returns the coverage gaps that fail a sweep: situations that never occurred, or too many
+/// unchecked histories. Empty for a small sweep.
 [[nodiscard]] inline std::vector<std::string> gaps(const sweep_result& of) {
   std::vector<std::string> found;
   if (of.runs < telling_sweep_min)
@@ -69,13 +71,13 @@ inline constexpr std::uint64_t telling_sweep_min = 500;
   return found;
 }
 
-/// How a plan fails, if it does.
+/// Runs a plan and returns its failure, if any.
 [[nodiscard]] UNDERSTUDY_SEAM std::optional<broken_run> failure_of(const run_plan& plan);
 
-/// Runs the seeds. Runs share nothing, so those on several threads are what they are on one.
+/// Runs the seeds. Runs share nothing, so their results are independent of the number of threads.
 [[nodiscard]] UNDERSTUDY_SEAM sweep_result sweep(const sweep_options& how);
 
-/// How each node of a run stands, a line for each.
+/// Returns one status line for each node of a run.
 [[nodiscard]] UNDERSTUDY_SEAM std::vector<std::string> standing_of(random_run& run);
 
 } // namespace understudy::testing

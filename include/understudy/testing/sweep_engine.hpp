@@ -34,7 +34,9 @@ UNDERSTUDY_SEAM std::optional<broken_run> failure_of(const run_plan& plan) {
 
 namespace detail {
 
-/// The work of one thread of a sweep, and what all of them share.
+/// The state that the threads of a sweep share. Each thread calls `work`.
+///
+/// Ids such as I16: docs/testing.md.
 class sweeper {
 public:
   explicit sweeper(const sweep_options& how) : how_{how}, next_{how.first} {}
@@ -75,7 +77,7 @@ private:
   void fail(broken_run what) {
     const std::lock_guard lock{mutex_};
     stop_ = true;
-    // Of several, the one that a single thread would have met first.
+    // Keeps the failure that a single thread would have found first.
     if (!result_.failure || what.seed < result_.failure->seed)
       result_.failure = std::move(what);
   }

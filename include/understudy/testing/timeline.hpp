@@ -12,23 +12,23 @@
 
 namespace understudy::testing {
 
-/// Virtual time: what is to happen, and when. Time passes only by taking the next event; of two for
-/// the same moment the one that was added first comes first.
+/// A queue of events in virtual time. Taking an event advances the time. Events for the same moment
+/// keep the order in which they were added.
 template <class Event> class timeline {
 public:
-  /// The moment of the event taken last.
+  /// Returns the current virtual time.
   [[nodiscard]] instant now() const { return now_; }
 
   [[nodiscard]] bool empty() const { return heap_.empty(); }
   [[nodiscard]] std::size_t size() const { return heap_.size(); }
 
-  /// The moment of the next event; there must be one.
+  /// Returns the time of the next event, which must exist.
   [[nodiscard]] instant next() const {
     UNDERSTUDY_ASSERT(!empty(), "there is a next event");
     return heap_.front().when;
   }
 
-  /// Adds an event; one for a moment in the past happens now.
+  /// Adds an event. An event for a past moment happens now.
   void add(instant when, Event what) {
     std::uint32_t slot;
     if (free_.empty()) {
@@ -43,7 +43,7 @@ public:
     std::ranges::push_heap(heap_, later);
   }
 
-  /// Moves time to the next event and hands it out; there must be one.
+  /// Advances the time to the next event, which must exist, and returns that event.
   Event take() {
     now_ = next();
     std::ranges::pop_heap(heap_, later);
@@ -53,14 +53,14 @@ public:
     return std::move(events_[slot]);
   }
 
-  /// Lets time pass without an event; none may be due before.
+  /// Advances the time to `when`. No event may be due earlier.
   void pass_until(instant when) {
     UNDERSTUDY_ASSERT(empty() || next() >= when, "time does not skip an event");
     now_ = std::max(now_, when);
   }
 
 private:
-  /// Small, because a heap moves its items about; the event itself stays in its slot.
+  /// Kept small, because a heap moves its items. The event itself stays in its slot.
   struct item {
     instant when;
     std::uint64_t number;

@@ -2,10 +2,12 @@
 #pragma once
 
 /// \file
-/// What happened in a run: one number for all of it, and the last events for reading.
+/// Records a run: a hash of all events, and the last events in readable form.
 ///
-/// Two runs with the same seed have the same hash, or something in them reads what it must not: a
-/// clock, an address, the order of a hash table (I16).
+/// Two runs with the same seed have the same hash (I16). A difference means that code depends on a
+/// real clock, an address or the order of a hash table.
+///
+/// Ids such as I16: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -23,25 +25,25 @@
 
 namespace understudy::testing {
 
-/// What kind of thing happened.
+/// The kind of an event.
 enum class step : std::uint8_t {
   arrival = 0, ///< a message arrived
-  lost = 1,    ///< a message arrived nowhere: its receiver is gone or cut off
-  notice = 2,  ///< a component was told something late, or by the driver
+  lost = 1,    ///< a message was lost, because its receiver is gone or cut off
+  notice = 2,  ///< a component received a notice late, or from the driver
   wake = 3,    ///< a timer
   settle = 4,  ///< the end of a batch
   fault = 5,   ///< the run did something to a node or to the network
-  event = 6,   ///< a node said that something happened
+  event = 6,   ///< a node emitted a notice that no component takes
 };
 
-/// One thing that happened.
+/// One event.
 struct traced {
   instant at = {};
   enum step step = step::arrival;
-  member_id who = {};   ///< to whom
-  member_id other = {}; ///< from whom; none where that means nothing
+  member_id who = {};   ///< the affected node
+  member_id other = {}; ///< the sender, if there is one
   summary what = {};
-  std::string text = {}; ///< more, where numbers do not say it
+  std::string text = {}; ///< optional details
 };
 
 /// The hash of all events, and the last of them.
@@ -66,7 +68,7 @@ public:
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
   [[nodiscard]] std::uint64_t count() const { return count_; }
 
-  /// The last events, oldest first, one line each.
+  /// Returns the last events, oldest first, one line each.
   [[nodiscard]] std::vector<std::string> last(const naming& name) const {
     const auto lines = std::min<std::size_t>(ring_.size(), count_);
     std::vector<std::string> text;
@@ -90,7 +92,7 @@ private:
     return t.text.empty() ? text : text + " " + t.text;
   }
 
-  /// Seconds since the start of the run, to the microsecond.
+  /// Formats the seconds since the start of the run, to the microsecond.
   static std::string clock_text(instant at) {
     const auto us
         = std::chrono::duration_cast<std::chrono::microseconds>(at.time_since_epoch()).count();

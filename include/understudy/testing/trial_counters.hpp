@@ -6,19 +6,19 @@
 
 namespace understudy::testing {
 
-/// What clusters at rest were put through, and what it cost them.
+/// Counts the trials of clusters at rest, and their effects.
 struct trial_counters {
-  std::uint64_t meshes = 0;               ///< in which only a majority stayed connected
-  std::uint64_t leader_changes = 0;       ///< in those
-  std::uint64_t voters_replaced = 0;      ///< whose process had ended
-  std::uint64_t leaders_replaced = 0;     ///< of those
-  std::uint64_t majorities_held = 0;      ///< that stood still
-  std::uint64_t majorities_restarted = 0; ///< of those
-  std::uint64_t strangers = 0;            ///< that lived beside the cluster
-  std::uint64_t founders_refused = 0;     ///< since there was a cluster
+  std::uint64_t meshes = 0;               ///< trials in which only a majority stayed connected
+  std::uint64_t leader_changes = 0;       ///< leader changes during `meshes`
+  std::uint64_t voters_replaced = 0;      ///< crashed voters whose seat a listener took
+  std::uint64_t leaders_replaced = 0;     ///< replaced voters that were leaders
+  std::uint64_t majorities_held = 0;      ///< majorities that were paused or switched off
+  std::uint64_t majorities_restarted = 0; ///< majorities that were switched off and restarted
+  std::uint64_t strangers = 0;            ///< second clusters in the same network
+  std::uint64_t founders_refused = 0;     ///< founders that entered the existing cluster instead
   std::uint64_t switched_off = 0; ///< nodes that were evicted, or one voter of three or more
-  /// What the slowest replacement took beyond `evict_after`, in thousandths of the longest election
-  /// timeout.
+  /// Time that the slowest replacement took beyond `evict_after`, in thousandths of the longest
+  /// election timeout.
   std::uint64_t slowest_step_in = 0;
 
   trial_counters& operator+=(const trial_counters& other) {

@@ -15,7 +15,7 @@ namespace understudy::testing {
 /// then)` and `encoded_result(ticket)`.
 template <class Run, state_machine M> class typed_calls {
 public:
-  /// What becomes of a call: its answer, or `outcome_unknown` where the node that took it crashed.
+  /// Receives the reply to a call, or `outcome_unknown` if the node that took the call crashed.
   using then = std::function<void(const expected<reply>&)>;
 
   template <command_of<M> C> ticket submit(member_id at, const C& what, then next = {}) {
@@ -29,7 +29,7 @@ public:
                       std::move(next));
   }
 
-  /// The reply to `C`, which must have been answered.
+  /// Returns the decoded reply to a call of `C`, which must have ended.
   template <asked_and_answered C>
   [[nodiscard]] expected<typename C::reply> result(ticket id) const {
     return static_cast<const Run*>(this)->encoded_result(id).and_then(decode_reply<C>);

@@ -15,7 +15,7 @@
 
 namespace understudy::testing {
 
-/// A `simulated_cluster` with machine `M`: a `simulation` that shows all of its parts.
+/// A `simulated_cluster` with the state machine `M`: a `simulation` that exposes its internals.
 template <state_machine M>
 class typed_cluster : public first_machine<M>,
                       public simulated_cluster,

@@ -14,11 +14,13 @@
 
 namespace understudy::testing {
 
-/// Every vote that was given in a cluster, as the messages say it.
+/// Records every vote that the messages of a cluster grant.
+///
+/// Ids such as I1b: docs/testing.md.
 class vote_ledger {
 public:
-  /// `voter` told `candidate` that it has its vote. In one term it says so to one candidate only,
-  /// and only once the vote is stored (I1b); `stored` is what its store holds.
+  /// Records that `voter` sent its vote to `candidate`. Checks that it votes for one candidate per
+  /// term, and only after storing the vote (I1b). `stored` is the ballot in its store.
   void granted(member_id voter, member_id candidate, term_number term, ballot stored) {
     auto& here = votes_[term];
     for (const auto& given : here)
@@ -32,7 +34,7 @@ public:
     here.push_back({voter, candidate});
   }
 
-  /// Whether `voter` has said so.
+  /// Returns true if `voter` has sent its vote to `candidate` in `term`.
   [[nodiscard]] bool has(member_id voter, member_id candidate, term_number term) const {
     const auto here = votes_.find(term);
     return here != votes_.end() && std::ranges::any_of(here->second, [&](const vote& v) {

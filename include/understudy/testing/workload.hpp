@@ -2,12 +2,13 @@
 #pragma once
 
 /// \file
-/// A machine that counts, and a ledger that knows what it may have counted.
+/// A state machine that counts, and a ledger that checks its replies.
 ///
-/// Every caller has a counter of its own, and each command raises it by one and says what it has
-/// become. So the replies to one caller tell all: a command applied twice leaves a gap, one that
-/// was lost after it was acknowledged gives a number out again, and the order of the numbers is the
-/// order in which they were applied.
+/// Every caller has its own counter. Each command increments it and returns the new value, so the
+/// replies show the order of application. A command applied twice leaves a gap. A command lost
+/// after its acknowledgement makes a number repeat.
+///
+/// Ids such as I7: docs/testing.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -26,17 +27,18 @@ namespace understudy::testing {
 
 /// Counts, for each caller, the commands that were applied.
 struct tally {
-  /// One more for `who`; the reply is how many there are now.
+  /// Increments the counter of `who`. The reply is the new value.
   struct bump {
     using reply = std::uint64_t;
     std::uint64_t who = 0;
-    std::string ballast = {}; ///< makes commands large; with an `r` at the end: only from an even
-                              ///< number on, so that a refused command could be applied later
+    /// Pads the command. If it ends in `r`, the command is refused while the counter is odd. So a
+    /// refused command could succeed if it were applied again later.
+    std::string ballast = {};
 
     template <class Archive> void serialize(Archive& archive) { archive(who, ballast); }
   };
 
-  /// How many are there for `who`?
+  /// Reads the counter of `who`.
   struct count {
     using reply = std::uint64_t;
     std::uint64_t who = 0;
@@ -54,7 +56,7 @@ struct tally {
       refuse("the number is odd");
     return ++counts[c.who];
   }
-  /// Noted where it is compared: nodes that are told at different places are different.
+  /// Records the version in the state, so nodes that switch at different entries differ.
   void use_version(std::uint32_t version) { counts[noted_versions] += version; }
 
   std::uint64_t query(const count& q) const {
@@ -62,26 +64,26 @@ struct tally {
     return found == counts.end() ? 0 : found->second;
   }
 
-  static constexpr std::uint64_t noted_versions = ~std::uint64_t{0}; ///< nobody is called so
+  static constexpr std::uint64_t noted_versions = ~std::uint64_t{0}; ///< a key of no caller
   std::map<std::uint64_t, std::uint64_t> counts = {};
-  const bool* broken = nullptr; ///< if it comes to be true, this machine throws from then on
+  const bool* broken = nullptr; ///< `apply` throws while this flag is true
 
   template <class Archive> void serialize(Archive& archive) { archive(counts); }
 };
 
-/// What one caller of a `tally` asked and was told. Each function returns what is wrong, or
-/// nothing.
+/// Records the requests and replies of one caller of a `tally`. Each check returns the violation,
+/// or nothing.
 class tally_ledger {
 public:
-  /// A command or a linearizable query was sent off. Returns the highest number that was known when
-  /// it was: what comes back must be above it, or for a query not below it (I7).
+  /// Records that a command was sent, and returns the highest number known so far. The reply to a
+  /// command must exceed that number, and the reply to a linearizable query must reach it (I7).
   std::uint64_t asked_to_bump() {
     ++asked_;
     return highest_;
   }
   [[nodiscard]] std::uint64_t asked_to_count() const { return highest_; }
 
-  /// A bump that was asked for at `floor` has ended.
+  /// Checks the result of a `bump` that was sent when `floor` was known.
   [[nodiscard]] std::optional<std::string> bumped(std::uint64_t floor,
                                                   const expected<std::uint64_t>& count) {
     ++ended_;
@@ -98,7 +100,7 @@ public:
     return std::nullopt;
   }
 
-  /// A count that was asked for at `floor` has come back.
+  /// Checks the reply to a `count` that was sent when `floor` was known.
   [[nodiscard]] std::optional<std::string> counted(std::uint64_t floor, std::uint64_t count) {
     highest_ = std::max(highest_, count);
     if (count < floor)
@@ -110,7 +112,7 @@ public:
     return std::nullopt;
   }
 
-  /// What the machine holds in the end agrees with what was told: I8.
+  /// Checks that the state machine's final counter agrees with the replies (I8).
   [[nodiscard]] std::optional<std::string> wrong_in_the_end(std::uint64_t held) const {
     const auto certain = counted_.size();
     if (held < certain || held > certain + uncertain_)

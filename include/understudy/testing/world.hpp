@@ -4,9 +4,8 @@
 /// \file
 /// Hosts on one timeline, joined by one network: a whole cluster in one thread.
 ///
-/// Everything that happens is an event on the timeline, and everything that is drawn comes from one
-/// seed, so a run can be repeated bit for bit. What runs are the components themselves; only what
-/// lies around them is made up.
+/// Every event is on the timeline and every draw comes from one seed, so a run can be repeated bit
+/// for bit. The components are the real ones. Only their environment is simulated.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
@@ -50,7 +49,7 @@ public:
     class pace pace = {};
     std::variant<std::unique_ptr<Hosts>...> parts = {};
 
-    /// The host, if it is of this kind and has not crashed.
+    /// Returns the host, or null if it is of another kind or has crashed.
     template <class Host> [[nodiscard]] Host* as() const {
       const auto* held = std::get_if<std::unique_ptr<Host>>(&parts);
       return held ? held->get() : nullptr;
@@ -60,11 +59,11 @@ public:
     friend world;
     std::optional<instant> timer = {};
     bool batch_open = false;
-    std::vector<instant> mailboxes = {}; ///< until when each component is busy
+    std::vector<instant> mailboxes = {}; ///< time until which each component is busy
     std::vector<std::function<void()>> backlog = {};
   };
 
-  /// `events_kept`: how many of the last events the trace can show.
+  /// `events_kept` is the number of recent events that the trace can show.
   world(network_options links, std::uint64_t seed, std::size_t events_kept)
       : trace_{events_kept}, random_{random_stream{seed}.fork("world")},
         network_{links, random_stream{seed}.fork("network")} {}
@@ -77,8 +76,7 @@ public:
   [[nodiscard]] const class trace& trace() const { return trace_; }
   [[nodiscard]] const std::vector<std::unique_ptr<party>>& parties() const { return parties_; }
 
-  /// Adds a host, and wakes it for the first time. Under an id whose process has ended, it is what
-  /// lives there from now on.
+  /// Adds a host and wakes it for the first time. It may take over the id of an ended process.
   template <class Host> party& add(member_id id, std::string name, Host what, class pace speed) {
     auto p = std::make_unique<party>();
     p->id = id;
@@ -100,7 +98,8 @@ public:
     return at == places_.end() ? nullptr : parties_[at->second].get();
   }
 
-  /// The end of a process: all it had is gone. Others notice with a probability, each by itself.
+  /// Ends a process and destroys its state. Notifies each other party independently, with the
+  /// probability `noticed`.
   void kill(party& p, double noticed) {
     UNDERSTUDY_ASSERT(p.alive, "only a running process can end");
     trace_.add({now(), step::fault, p.id, {}, {.name = "crashes"}});
@@ -113,7 +112,7 @@ public:
                random_.between(interval{0}, network_.options().delay_max));
   }
 
-  /// The process stands still: nothing is lost, all is late.
+  /// Pauses a process. Its events wait until it resumes.
   void pause(party& p) {
     trace_.add({now(), step::fault, p.id, {}, {.name = "pauses"}});
     p.paused = true;
@@ -122,21 +121,21 @@ public:
   void resume(party& p) {
     trace_.add({now(), step::fault, p.id, {}, {.name = "resumes"}});
     p.paused = false;
-    // What is told from now on must not overtake what comes out of the backlog.
+    // New notices must not overtake the backlog.
     for (auto& busy_until : p.mailboxes)
       busy_until = std::max(busy_until, now());
     for (auto& late : std::exchange(p.backlog, {}))
       timeline_.add(now(), action{std::move(late)});
   }
 
-  /// A component of a party takes nothing for so long: a disk that hangs, a machine that computes.
+  /// Stalls one component of a party. Models a hanging disk or a busy state machine.
   void stall(party& p, std::size_t component, interval how_long) {
     trace_.add({now(), step::fault, p.id, {}, {.name = "stalls"}, std::to_string(component)});
     auto& busy_until = p.mailboxes.at(component);
     busy_until = std::max(busy_until, now() + how_long);
   }
 
-  /// Does something to the clock of a party; its timers are set anew.
+  /// Applies `change` to the clock of a party, and sets its timer again.
   template <class Change> void change_clock(party& p, Change change) {
     trace_.add({now(), step::fault, p.id, {}, {.name = "clock changes"}});
     change(p.pace);
@@ -145,7 +144,7 @@ public:
       arm(p);
   }
 
-  /// Tells a party something, as its driver.
+  /// Delivers a notice to a party, as its driver.
   void tell(party& p, sibling_message what) {
     trace_.add({now(), step::notice, p.id, {}, summary_of(what)});
     if (!runs(p, [this, &p, what] { tell(p, what); }))
@@ -155,20 +154,20 @@ public:
     });
   }
 
-  /// The same, later.
+  /// Delivers a notice to a party after a delay.
   void notify(party& p, sibling_message what, interval after) {
     schedule(after, [this, &p, what = std::move(what)] { tell(p, what); });
   }
 
-  /// Does something later.
+  /// Calls `what` after a delay.
   void schedule(interval after, std::function<void()> what) {
     timeline_.add(now() + after, action{std::move(what)});
   }
 
-  /// From now on the party `who` receives what is sent to `address`, which is no party's id.
+  /// Routes messages for `address` to the party `who`. `address` is not the id of a party.
   void answer_at(member_id address, member_id who) { addresses_[address] = who; }
 
-  /// Lets what is held, and `about` says yes to, travel on.
+  /// Releases the held messages that match `about`.
   void release(const network::predicate& about) {
     network_.release(about, now(), [&](instant when, in_flight letter) {
       const auto* meant = find(letter.to);
@@ -181,7 +180,7 @@ public:
     post(from, letter{to, std::move(what)});
   }
 
-  /// Writes a line of one's own into the trace.
+  /// Adds a custom line to the trace.
   void note(member_id who, std::string_view name, std::string text = {}) {
     trace_.add({now(), step::fault, who, {}, {.name = name}, std::move(text)});
   }
@@ -195,14 +194,14 @@ public:
     return true;
   }
 
-  /// Lets everything happen that is due until `when`.
+  /// Executes all events that are due by `when`.
   void advance_until(instant when) {
     while (!timeline_.empty() && timeline_.next() <= when)
       advance();
     timeline_.pass_until(when);
   }
 
-  /// Lets things happen until `done`, for at most `limit`. Returns whether it was done.
+  /// Executes events until `done`, for at most `limit`. Returns true if `done` held.
   template <class Predicate> bool advance_until(Predicate done, interval limit) {
     const auto end = now() + limit;
     while (!done()) {
@@ -216,7 +215,7 @@ public:
 private:
   struct arrival {
     in_flight letter;
-    const party* meant; ///< who lived there when it was sent
+    const party* meant; ///< the party that had the receiver's id when the letter was sent
   };
   struct late_notice {
     party* to;
@@ -234,11 +233,11 @@ private:
   };
   using event = std::variant<arrival, late_notice, timer, batch_end, action>;
 
-  /// What a host needs of the world while one event is handled.
+  /// The driver that a host uses while it handles one event.
   struct surroundings {
     world& around;
     party& who;
-    std::size_t seen = 0; ///< letters that were looked at
+    std::size_t seen = 0; ///< number of letters already passed to `stepped`
 
     void send(letter&& what) { around.sent_.push_back(std::move(what)); }
     void observed(sibling_message&& what) {
@@ -256,10 +255,10 @@ private:
     }
   };
 
-  /// How fine timers are; also keeps a component that always asks for "now" from stopping time.
+  /// Minimum delay of a timer. Keeps a component that always asks for "now" from stopping time.
   static constexpr interval timer_resolution = std::chrono::microseconds{10};
 
-  /// Runs `what` in a party, and then does all that follows from it.
+  /// Runs `what` in a party. Then settles or batches, sets the timer and posts the letters.
   template <class F> void act(party& p, F&& what) {
     sent_.clear();
     surroundings d{*this, p, 0};
@@ -305,7 +304,7 @@ private:
     timeline_.add(fires, timer{&p});
   }
 
-  /// A busy component gets what it is told later, in order.
+  /// Delays a notice for a busy component, in order. Returns true if it was delayed.
   bool postpone(party& p, std::size_t component, sibling_message& what) {
     auto& busy_until = p.mailboxes[component];
     const auto delay = p.pace.mailbox(component, random_);
@@ -317,7 +316,7 @@ private:
     return true;
   }
 
-  /// Whether a party can act now. If it only stands still, `later` is done when it goes on.
+  /// Returns true if a party can act now. A paused party runs `later` when it resumes.
   template <class F> bool runs(party& p, F&& later) {
     if (!p.alive)
       return false;
@@ -356,7 +355,7 @@ private:
   void happen(timer& t) {
     auto& p = *t.of;
     if (!p.alive || p.timer != now())
-      return; // an earlier wish has replaced this one
+      return; // an earlier wake time has replaced this timer
     if (!runs(p, [this, copy = t]() mutable {
           copy.of->timer = now();
           happen(copy);
@@ -384,7 +383,7 @@ private:
   timeline<event> timeline_;
   std::vector<std::unique_ptr<party>> parties_;
   std::unordered_map<member_id, std::size_t> places_;
-  std::unordered_map<member_id, member_id> addresses_; ///< who answers there
+  std::unordered_map<member_id, member_id> addresses_; ///< the party at each address
   std::vector<letter> sent_;
 };
 

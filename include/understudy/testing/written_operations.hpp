@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Makes operations of a model out of the events that were read from a file.
+/// Converts the events read from a file into the operations of a model.
 
 #include <understudy/testing/edn.hpp>
 #include <understudy/testing/history_formats.hpp>
@@ -20,7 +20,7 @@
 
 namespace understudy::testing {
 
-/// A history that was read, and where each of its operations stands in the file.
+/// A parsed history, with the position of each operation in the file.
 template <class Model> struct read_operations {
   history_of<Model> history = {};
   std::vector<written_event> invocations = {};
@@ -33,7 +33,7 @@ namespace detail {
   return v.what == edn_value::kind::sequence && v.items.size() == 2;
 }
 
-/// Reads what is asked of a register, and what it answers.
+/// Reads the calls and replies of a register.
 struct register_reader {
   using model = cas_register;
 
@@ -67,13 +67,14 @@ struct register_reader {
     return register_reply{value(what)};
   }
 
-  /// With a key of its own, a value is a pair; that of a cas is a pair in any case.
+  /// Returns true if the value may be a `[key value]` pair. The value of a cas is a pair even
+  /// without a key.
   static bool may_have_key(const written_event& e) {
     return is_pair(e.value) && (e.function.text != ":cas" || is_pair(e.value.items[1]));
   }
 };
 
-/// Reads what is asked of texts, and what they answer.
+/// Reads the calls and replies of a key-value store of texts.
 struct text_reader {
   using model = key_value;
 
@@ -122,7 +123,7 @@ private:
   [[nodiscard]] bool all_have_keys() const {
     bool any = false;
     for (const auto& e : from_.events) {
-      // What failed, or may have, is often told with a reason in place of the value.
+      // A failed or uncertain operation often has a reason in place of the value.
       if (e.what != written_event::kind::invoke && e.what != written_event::kind::ok)
         continue;
       if (e.key || !reader_.may_have_key(e))
@@ -152,7 +153,7 @@ private:
     operation<typename model::call, typename model::reply> asked;
     asked.process = e.process;
     asked.key = key_of(e);
-    // What a read is told, and more, is often written with its invocation already.
+    // The invocation of a read often contains the result already.
     asked.call = reader_.call(e.function, value_of(e));
     asked.called = next_++;
     all_.history.push_back(std::move(asked));
@@ -194,14 +195,14 @@ private:
 
 } // namespace detail
 
-/// The operations on registers. Throws `unreadable_text` at the first event that can not be.
+/// Returns the operations on registers. Throws `unreadable_text` at the first invalid event.
 [[nodiscard]] inline read_operations<cas_register> register_operations(const written_history& from,
                                                                        bool has_cas = true) {
   const detail::register_reader reader{has_cas, from.nil_is_a_value};
   return detail::operation_reader{reader, from}.read();
 }
 
-/// The operations on texts under keys, likewise.
+/// Returns the key-value operations. Throws `unreadable_text` at the first invalid event.
 [[nodiscard]] inline read_operations<key_value> text_operations(const written_history& from) {
   const detail::text_reader reader;
   return detail::operation_reader{reader, from}.read();
