@@ -61,7 +61,8 @@ inline constexpr std::size_t host_bytes_max = 255;
 
 /// Returns true if only this host can connect to `host`.
 [[nodiscard]] inline bool is_loopback(std::string_view host) {
-  return host == "localhost" || host == "::1" || host.starts_with("127.");
+  return host == "localhost" || host == "::1"
+         || (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
 /// Returns true if `host` stands for all addresses of this host.
