@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a voter owes a leader that reads under a lease: it votes for nobody for a while.
+/// With read leases, a voter withholds its vote until the leader's lease has expired.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
@@ -13,44 +13,42 @@
 
 namespace understudy {
 
-/// How long a leader may answer reads after a round that a quorum has echoed; zero: not at all, as
-/// long as no configuration says otherwise.
+/// Returns the time for which a leader may serve reads after a round that a quorum has echoed.
+/// Zero, the default, turns leases off.
 [[nodiscard]] inline interval lease_of(const placed_configuration& in) {
   return in.content ? std::chrono::milliseconds{in.content->rules.lease_ms} : interval{0};
 }
 
-/// How long a node votes for nobody after the last message of a leader; zero: there is no lease,
-/// and it may vote as soon as it takes the leader for lost.
+/// Returns the time for which a node withholds its vote after the last message of a leader. Without
+/// a lease it is zero: the node may vote as soon as it has lost the leader.
 ///
-/// Twice the lease, so one clock may go twice as fast as another: a leader with the slowest clock
-/// still stops before a voter with the fastest one begins. Two heartbeats more are for one jump of
-/// the voter's clock, of whatever length (see `abstention`). Never less than the own election
-/// timeout.
+/// The time is twice the lease, so one clock may run twice as fast as another. The slowest leader
+/// still stops reading before the fastest voter votes. Two more heartbeats allow for one jump of
+/// the voter's clock, of any length (see `abstention`). The minimum is `election_timeout_min`.
 [[nodiscard]] inline interval abstention_for(interval lease, const core_options& options) {
   if (lease <= interval{0})
     return interval{0};
   return std::max(options.election_timeout_min, 2 * (lease + options.heartbeat));
 }
 
-/// How long ago a leader gave a sign to this node, whatever role the node has had since and in
-/// whatever term it is: the promise was made to that leader, and does not end with a term of
-/// someone else. A node does not remember what it heard in an earlier life, so its start counts as
-/// a sign.
+/// Measures the time since the last contact with any leader. Changes of role or term do not reset
+/// it, because they do not end that leader's lease. The node's start counts as contact, because the
+/// contacts of a previous incarnation are unknown.
 ///
-/// No step of this clock is longer than two heartbeats. A core is woken at each heartbeat, so a
-/// longer one is a process that stood still, or a clock that jumped: as much of it may be untrue.
+/// Each step of this clock counts as at most two heartbeats. The core wakes at each heartbeat, so a
+/// longer step means that the process was paused or the clock jumped.
 class abstention {
 public:
   explicit abstention(interval heartbeat) : step_max_{2 * heartbeat} {}
 
-  /// A leader wrote to this node.
+  /// Records a message from a leader.
   void heard(instant now) {
     begun_ = true;
     passed_ = interval{0};
     last_ = now;
   }
 
-  /// Called often. The first time, the process has begun.
+  /// Advances the clock, and must be called often. The first call marks the start of the process.
   void pass(instant now) {
     if (!begun_)
       return heard(now);
@@ -58,7 +56,7 @@ public:
     last_ = now;
   }
 
-  /// How much time has passed since, for certain.
+  /// Returns a lower bound of the time since the last contact.
   [[nodiscard]] interval passed(instant now) const {
     return begun_ ? passed_ + std::min<interval>(now - last_, step_max_) : interval{0};
   }

@@ -3,6 +3,8 @@
 
 /// \file
 /// Publishes Raft core state changes to the node's other components and the application.
+///
+/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
@@ -15,11 +17,11 @@
 
 namespace understudy {
 
-/// Sends a `core_view` when something in it changed that others act on, and every heartbeat; and an
-/// event for each change that an application may want to see.
+/// Sends a `core_view` at each heartbeat, and after each change that other components act on. Emits
+/// an event for each change that may interest an application.
 class announcer {
 public:
-  /// Whether `view` has to be told at once.
+  /// Returns true if `view` must be published immediately.
   [[nodiscard]] bool is_news(const core_view& view) const {
     return view.term != last_.term || view.leader != last_.leader || view.leads != last_.leads
            || view.campaigning != last_.campaigning || view.term_committed != last_.term_committed

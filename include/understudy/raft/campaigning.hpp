@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// A candidate, in the pre-vote or in the vote itself (§5.2, §9.6 of the thesis).
+/// Implements the candidate, in the pre-vote and in the vote (§5.2, §9.6 of the thesis).
+///
+/// Ids such as E2: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -12,12 +14,12 @@
 
 namespace understudy {
 
-/// Asks every voter of the newest configuration in its own log, and needs a majority of each half.
-/// It counts itself only in those that list it.
+/// Asks every voter of the newest configuration in its log, and needs a majority of each half. The
+/// candidate counts itself only in the halves that list it.
 class campaigning {
 public:
-  /// Starts a round. In the vote itself the term is raised and the own vote given; both are durable
-  /// before anyone is asked (§5.2, E2).
+  /// Starts a round. In the vote, the candidate raises its term and votes for itself. Both are
+  /// durable before it sends a request (§5.2, E2).
   campaigning(core_state& state, become_candidate how, instant now, outbox& out)
       : round_{how.round}, began_{now}, lost_answers_{how.lost_answers || how.by_transfer},
         give_up_at_{now
@@ -46,7 +48,7 @@ public:
 
   [[nodiscard]] enum round round() const { return round_; }
 
-  /// Counts an answer to this round's question; all others are out of date (E15).
+  /// Counts a reply to this round's request. Replies to other rounds are outdated (E15).
   void on(member_id from, const vote_reply& m, core_state& state) {
     silent_.erase(from);
     lost_answers_ = lost_answers_ || from == state.lost_leader;
@@ -56,13 +58,13 @@ public:
       granted_.insert(from);
       refused_.erase(from);
     } else if (m.verdict != verdict::hears_leader && !granted_.contains(from)) {
-      refused_.insert(from); // one that still hears the leader may yet say otherwise
+      refused_.insert(from); // a voter that reports a live leader may still grant its vote
       outdated_ = outdated_ || m.verdict == verdict::newer_log;
     }
     count(state);
   }
 
-  /// Looks whether the round is decided; called when something may have changed that.
+  /// Checks whether the round is decided. Call it after each change that may decide the round.
   void count(core_state& state) {
     if (!silent_.empty())
       return;
@@ -95,8 +97,9 @@ public:
   }
 
 private:
-  /// So many votes went to others that this node can not win. The leader that was lost is not
-  /// waited for, unless it answers. Who was refused for its log is no match for the others.
+  /// Returns true if this node cannot win because voters chose other candidates. It waits for the
+  /// lost leader only if that leader replies. Returns false after a refusal for an outdated log,
+  /// because this node then cannot compete.
   [[nodiscard]] bool is_outvoted(const core_state& state) const {
     return round_ == round::vote && !refused_.empty() && !outdated_
            && quorum_lost(*state.newest().content, [&](member_id id) {
@@ -111,12 +114,12 @@ private:
 
   enum round round_;
   instant began_;
-  bool lost_answers_; ///< so it is not lost after all
+  bool lost_answers_; ///< the lost leader replied or handed over, so its vote may arrive
   instant give_up_at_;
-  generation own_vote_; ///< the write that makes the own vote count
+  generation own_vote_; ///< the write that stores this node's vote
   std::set<member_id> granted_;
   std::set<member_id> refused_;
-  bool outdated_ = false; ///< one of those has a newer log
+  bool outdated_ = false; ///< a refusing voter has a newer log
   /// Members whose terms the only voter still waits for. A listener that campaigned may have a
   /// newer term, and could not follow a leader of an older one.
   std::set<member_id> silent_;

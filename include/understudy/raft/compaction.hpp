@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// When the log is cut, and how much of it is kept all the same (§7).
+/// Decides when to compact the log, and how much of it to keep (§7).
 
 #include <understudy/core/notices.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -17,8 +17,8 @@
 
 namespace understudy {
 
-/// Asks the replica for a snapshot when the log has grown enough, and drops what it covers, but for
-/// a tail for those who are a little behind.
+/// Requests a snapshot from the replica when the log has grown enough. Then drops the covered
+/// entries, except for a tail for nodes that lag slightly.
 class compaction {
 public:
   void consider(core_state& state, instant now, outbox& out) {
@@ -27,12 +27,11 @@ public:
     orders_.answer(state.durable, out);
   }
 
-  /// Takes a snapshot of all that is applied by now, however little that is.
+  /// Takes a snapshot of the applied state, however little the log has grown.
   void order(ticket id) { orders_.give(id); }
 
-  /// The replica's state is written down. Where it has to be stored it is brought to the disk
-  /// before the log writer hears of it. `needed_from`: the lowest index somebody still has to be
-  /// sent from.
+  /// Takes the replica's snapshot. A durable node stages it on the disk before the log writer
+  /// receives it. Peers or pullers still need the entries after `needed_from`.
   void on(snapshot_taken& taken, core_state& state, log_index needed_from, outbox& out) {
     if (is_overtaken(taken.at.index, state))
       return end(state);
@@ -43,8 +42,8 @@ public:
       out.tell(stage_snapshot{staging_});
   }
 
-  /// It is on the disk, but for its name; or there was no room, and the log stays as it is for a
-  /// while: nobody tells when there is room again.
+  /// Takes the result of staging. On success the snapshot is on the disk and lacks only its final
+  /// name. On a full disk the log stays, and a timer retries because nothing reports free space.
   void on(snapshot_staged& staged, core_state& state, log_index needed_from, instant now,
           outbox& out) {
     if (!staging_ || staging_->key() != staged.what)
@@ -63,7 +62,7 @@ private:
   void ask(core_state& state, instant now, outbox& out) {
     if (state.machine_failed)
       return orders_.refuse(errc::machine_stopped, out);
-    // One at a time, and the last one has its name: else the next would take its place on the disk.
+    // Wait until the last snapshot has its final name, or the next would replace it on the disk.
     if (asked_ || !state.durable.is_durable(stored_by_) || !(orders_.wait() || has_grown(state)))
       return;
     if (!orders_.wait() && now < retry_at_)
@@ -78,7 +77,7 @@ private:
     out.tell(take_snapshot{});
   }
 
-  /// The last one is still to be had, and there may be room for it by now.
+  /// Stages the last snapshot again, because the disk may have space by now.
   void stage_again(const core_state& state, outbox& out) {
     asked_ = true;
     orders_.asked();
@@ -86,7 +85,7 @@ private:
     out.tell(stage_snapshot{staging_});
   }
 
-  /// Whether one from elsewhere covers more by now.
+  /// Returns true if another snapshot covers `at` by now, or the log no longer has that entry.
   [[nodiscard]] static bool is_overtaken(log_index at, const core_state& state) {
     return at <= covered(state) || !state.log.holds(at);
   }
@@ -113,8 +112,8 @@ private:
     end(state);
   }
 
-  /// Another one may be taken, once there is enough above what the last one covers: more than what
-  /// was appended since, if the replica had not applied all or this one came to nothing.
+  /// Allows the next snapshot. All entries after the last snapshot count as growth, including those
+  /// that the replica had not applied or that a failed attempt covered.
   void end(core_state& state) {
     asked_ = false;
     staging_ = nullptr;
@@ -125,11 +124,12 @@ private:
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{8};
 
-  /// What is dropped at once. To free a hundred thousand entries takes as long as a client may be
-  /// made to wait, and all nodes come to it at the same time.
+  /// Maximum number of entries dropped in one step. Freeing 100,000 entries would delay clients,
+  /// and all nodes compact at the same time.
   static constexpr std::uint64_t entries_at_once = 2'048;
 
-  /// A state that is larger than the log since the last snapshot is not written down yet.
+  /// Returns true if the log since the last snapshot has reached both `snapshot_after_bytes` and
+  /// the size of that snapshot.
   [[nodiscard]] bool has_grown(const core_state& state) const {
     const auto last = state.image ? state.image->image.size() : std::size_t{0};
     return state.log.appended_bytes() - appended_at_last_
@@ -153,7 +153,7 @@ private:
     return state.image ? state.image->at.index : log_index{};
   }
 
-  /// The last index to drop: what laggards need is kept, as long as it weighs little enough.
+  /// Returns the last index to drop. Keeps entries for lagging nodes, up to `retain_bytes_max`.
   static log_index keep_behind(const core_state& state, log_index needed_from) {
     const auto& o = state.options;
     const auto end = state.image->at.index;
@@ -172,12 +172,12 @@ private:
 
   snapshot_orders orders_;
   bool asked_ = false;
-  std::shared_ptr<const snapshot> staging_; ///< on its way to the disk
-  generation stored_by_;                    ///< the write that stores the last one
+  std::shared_ptr<const snapshot> staging_; ///< being written to the disk
+  generation stored_by_;                    ///< the write that stores the last snapshot
   std::size_t appended_at_last_ = 0;
-  interval pause_{0}; ///< after the snapshots in a row for which there was no room
+  interval pause_{0}; ///< backoff after consecutive snapshots that did not fit on the disk
   instant retry_at_ = {};
-  log_index cut_through_; ///< entries up to here are on their way out
+  log_index cut_through_; ///< the last entry that `cut` will drop
 };
 
 } // namespace understudy

@@ -9,6 +9,8 @@
 /// quorum.hpp. Only the core writes the log, also on listeners.
 ///
 /// Sections (§) are of the Raft paper (Ongaro and Ousterhout 2014) unless the thesis is named.
+///
+/// Ids such as E4: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/raft/announcer.hpp>
@@ -41,8 +43,8 @@ public:
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
                   found_together>;
 
-  /// `seed` decides the jitter of timeouts, and nothing else. `found`: what the store kept of an
-  /// earlier life of `self`; it must be without gaps.
+  /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
+  /// incarnation of `self`, and must have no gaps.
   raft_core(member_id self, const core_options& options, std::uint64_t seed,
             const recovered_state& found = {})
       : state_{self, options, seed}, roles_{state_}, intake_{options} {
@@ -70,8 +72,8 @@ public:
     take_role(now, out);
   }
 
-  /// The leader hands over. Only a voter of the configuration in force follows the call; to all
-  /// others it means nothing (E4).
+  /// Campaigns because the leader transfers leadership. Only a voter of the configuration in force
+  /// does so (E4).
   void on(member_id from, timeout_now& m, instant now, outbox& out) {
     const auto* follower = roles_.as<following>();
     if (!follower || m.term != state_.term() || follower->leader() != from || !state_.is_voter()
@@ -107,7 +109,7 @@ public:
     answer.received = intake_.received(m.chunk.key);
     if (answer.done)
       state_.durable.send_when_durable(out, from, answer);
-    else // what has come of it says nothing of the disk: where that is full, no piece is sent twice
+    else // this reply confirms nothing durable, so a full disk need not cause resent chunks
       state_.durable.send_when_voted(out, from, answer);
   }
 
@@ -287,7 +289,7 @@ private:
     roles_.see_term(term, {}, state_, now, out);
   }
 
-  /// The leader may be lost since a candidate was refused for its sake.
+  /// Replies again to a candidate that was refused because of a live leader, if that is now lost.
   void reconsider_vote(instant now, outbox& out) {
     if (roles_.hears_leader(state_, now))
       return;
@@ -322,7 +324,7 @@ private:
     out.tell(change_taken{m.id, fail(errc::not_leader, {}, leader_now(now))});
   }
 
-  /// The lowest index, up to `at`, that somebody still has to be sent from.
+  /// Returns the lowest index, at most `at`, after which a peer or puller still needs entries.
   [[nodiscard]] log_index needed_from(log_index at, instant now) {
     const auto pulled = desk_.needed_from(at, now, state_.options.election_timeout_max);
     const auto* leader = roles_.as<leading>();
@@ -368,7 +370,7 @@ private:
     announcer_.announce(state_.self, std::move(view), out);
   }
 
-  /// Returns the part of the view that costs little, which is enough to detect news.
+  /// Returns the cheap part of the view, which is enough to detect changes.
   [[nodiscard]] core_view look(instant now) const {
     const auto* leader = roles_.as<leading>();
     return {.term = state_.term(),

@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// What a raft core has in every role: ballot, log, commit index, and what is durable of them.
+/// The state of a raft core in every role: ballot, log, commit index, and their durability.
+///
+/// Ids such as E12: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/latency_histogram.hpp>
@@ -30,36 +32,36 @@
 
 namespace understudy {
 
-/// Go on as a follower; of `leader`, if one is known.
+/// Continue as a follower, of `leader` if it is known.
 struct become_follower {
   member_id leader = {};
-  std::optional<instant> stood_since = {}; ///< and was outvoted
+  std::optional<instant> stood_since = {}; ///< start of the election that this node lost
 };
 
-/// Stand for election.
+/// Start a campaign.
 struct become_candidate {
   enum round round = round::pre_vote;
   bool by_transfer = false;
-  bool lost_answers = false; ///< the leader that was lost has answered the pre-vote
+  bool lost_answers = false; ///< the lost leader has replied to the pre-vote
 };
 
 /// The election is won.
 struct become_leader {};
 
-/// The role a handler asks for; taken when it returns.
+/// The role that a handler requests. The core takes it when the handler returns.
 using next_role = std::variant<become_follower, become_candidate, become_leader>;
 
-/// What a core has been through.
+/// Statistics of a core.
 struct core_counts {
-  std::uint64_t truncations = 0;         ///< how often an uncommitted tail was dropped
-  std::uint64_t installs = 0;            ///< how many snapshots were put in force
-  std::uint64_t lease_reads = 0;         ///< how often questions were answered without a round
+  std::uint64_t truncations = 0;         ///< uncommitted tails dropped
+  std::uint64_t installs = 0;            ///< snapshots installed
+  std::uint64_t lease_reads = 0;         ///< batches of reads served without a round
   std::uint64_t snapshots = 0;           ///< snapshots taken of this node's own state
   latency_histogram commit_latency = {}; ///< of proposals, in all terms that this node led
 };
 
-/// State and steps that all roles share. Roles change it only through these functions, so each rule
-/// about ballot, log and commit index stands in one place.
+/// State and steps that all roles share. Roles change the state only through these functions, so
+/// each rule about ballot, log and commit index is in one place.
 class core_state {
 public:
   core_state(member_id id, const core_options& limits, std::uint64_t seed)
@@ -71,24 +73,24 @@ public:
   random_source random;
   raft_log log;
   durability durable;
-  abstention silence;                    ///< since the last sign of any leader
+  abstention silence;                    ///< time since the last contact with any leader
   std::shared_ptr<const snapshot> image; ///< the newest snapshot of this node's state
   log_index entered;                     ///< this node's enter entry, once the leader has named it
-  log_index applied;                     ///< what the replica has confirmed
+  log_index applied;                     ///< the last entry that the replica reported as applied
   std::optional<log_time> tick_at;       ///< see `applied_through`
-  member_id lost_leader;                 ///< whose loss this node noticed last
-  std::uint32_t defeats = 0;             ///< votes lost in a row, since there was a leader
-  log_position refused_with;             ///< the log by which it refused a candidate last
+  member_id lost_leader;                 ///< the leader that this node lost last
+  std::uint32_t defeats = 0;             ///< elections lost since the last known leader
+  log_position refused_with;             ///< the log's end at the last `newer_log` refusal
   term_number led;                       ///< the term in which this node led last
   bool half_installed = false;           ///< a snapshot has arrived in part
-  bool machine_failed = false;           ///< it can not apply, so it should not lead
-  std::string why_stopped;               ///< what made it fail
-  bool removed = false;       ///< a committed configuration has left this node out for good
-  bool may_lead_alone = true; ///< a group in which it has the only vote
+  bool machine_failed = false;           ///< this node cannot apply, so it should not lead
+  std::string why_stopped;               ///< the reason for `machine_failed`
+  bool removed = false;       ///< a committed configuration has removed this node permanently
+  bool may_lead_alone = true; ///< this node may campaign as the only voter
   bool may_start = false;     ///< all founders have stored the first configuration: see `can_found`
-  std::optional<next_role> next; ///< asked for by the handler that runs now
-  generation streams;            ///< numbers every life of a peer's stream, in every leadership
-  generation rounds;             ///< numbers every round of reads, in every leadership
+  std::optional<next_role> next; ///< requested by the running handler
+  generation streams;            ///< numbers the streams to peers, across all leaderships
+  generation rounds;             ///< numbers the read rounds, across all leaderships
   core_counts counts;
 
   /// Restores the state that the store kept of the previous incarnation with the same id. It
@@ -146,7 +148,7 @@ public:
   [[nodiscard]] const ballot& vote() const { return ballot_; }
   [[nodiscard]] log_index commit() const { return commit_; }
 
-  /// Returns everything durable that other nodes may count on. Of a node without a vote these are
+  /// Returns the durable state that other nodes may rely on. For a node without a vote, it includes
   /// no entries.
   [[nodiscard]] confirmed_state confirmed() const {
     const auto last = durable.durable();
@@ -156,45 +158,44 @@ public:
   }
   [[nodiscard]] log_index handed() const { return handed_; }
 
-  /// The configuration in force: the newest in the log, committed or not (thesis §4.1).
+  /// Returns the configuration in force: the newest in the log, committed or not (thesis §4.1).
   [[nodiscard]] const placed_configuration& newest() const { return log.newest_configuration(); }
 
-  /// The newest committed configuration: ranks and claims.
+  /// Returns the newest committed configuration, which determines ranks and claims.
   [[nodiscard]] const placed_configuration& committed() const {
     return log.configuration_at(commit_);
   }
 
-  /// Whether this node votes in the configuration in force.
+  /// Returns true if this node votes in the configuration in force.
   [[nodiscard]] bool is_voter() const {
     return newest().content && has_vote(*newest().content, self);
   }
 
-  /// Whether this node alone makes up the quorum of the configuration in force.
+  /// Returns true if this node alone makes up the quorum of the configuration in force.
   [[nodiscard]] bool votes_alone() const {
     const auto& in_force = newest().content;
     return in_force && !in_force->joint() && in_force->voters == std::vector{self};
   }
 
-  /// Whether this node is the listener who asks for votes when the leader is lost (S5): by the
-  /// committed roster, which must show this node's own entry, with nothing half done, and room on
-  /// the disk.
+  /// Returns true if this node is the listener that campaigns when the leader is lost (S5). The
+  /// committed roster decides, and must list this node. The node needs a running state machine and
+  /// disk space, and must not be receiving a snapshot.
   [[nodiscard]] bool is_understudy() const {
     const auto& ranks = committed();
     return lost_leader && ranks.content && !half_installed && !machine_failed && !durable.is_full()
            && understudy_of(*ranks.content, *newest().content, lost_leader) == self;
   }
 
-  /// Whether this node led, maybe without a vote, and its log ends with what nobody else need have:
-  /// a change of the voters that it took back may be what all others wait for.
+  /// Returns true if the log ends with uncommitted entries that this node appended as leader,
+  /// possibly without a vote. They may roll back a change of voters that blocks all other nodes.
   [[nodiscard]] bool has_unfinished() const {
     return led != term_number{} && log.last().term == led && log.last().index > commit();
   }
 
-  /// Whether this node's log has kept another one from being elected, is what it was then, and is
-  /// not known to be committed. Who is in the way may have to lead, vote or no vote: where a change
-  /// of the voters failed, its entries may lie only with those who were to have a vote, or lost it
-  /// (E12). Whoever is asked is a voter in the eyes of the one who asks, so nobody who was removed
-  /// comes back this way.
+  /// Returns true if this node refused a candidate because of its log, which is unchanged and not
+  /// known to be committed. The node may then have to lead, even without a vote. After a failed
+  /// change of voters, only intended or former voters may hold its entries (E12). Candidates ask
+  /// only their voters, so a removed node cannot return this way.
   [[nodiscard]] bool is_in_the_way() const {
     return refused_with == log.last() && log.last().index > commit();
   }
@@ -206,36 +207,35 @@ public:
            && (log.last() == log_position{} || is_first_only(newest(), log.last().index));
   }
 
-  /// Whether this node may stand for election. A change that takes its vote away may yet be undone
-  /// as long as it is not known to be committed, and until then only this node may have the log
-  /// that wins (§4.2.2 of the thesis, E12). For the same reason a node whose machine has failed may
-  /// stand, though only to hand on. Configurations from before its own entry are history, and it
-  /// acts on none of them (B5).
+  /// Returns true if this node may campaign. A change that removes its vote can be undone until it
+  /// is committed. Meanwhile this node may have the only log that can win (§4.2.2 of the thesis,
+  /// E12). For that reason a node with a failed state machine may also campaign, but only to hand
+  /// over. A node never acts on configurations from before it entered (B5).
   [[nodiscard]] bool may_campaign() const {
     return (holds_seat() || is_understudy() || has_unfinished() || is_in_the_way())
            && log.last().index >= entered && !removed && (may_lead_alone || !votes_alone())
            && (may_start || !can_found());
   }
 
-  /// How long this node still votes for nobody, itself included, for the sake of a leader that may
-  /// be reading under a lease: for all it has said to any leader, and maybe in an earlier life.
+  /// Returns the remaining time for which this node withholds its vote, also from itself. A
+  /// leader's read lease may rely on replies of this node or of its previous incarnation.
   [[nodiscard]] interval abstains_for(instant now) const {
     const auto whole = abstention_for(lease_of(newest()), options);
     return std::max(interval{0}, whole - silence.passed(now));
   }
 
-  /// Whether this node's disk hangs or is full, so that whatever it is sent waits (D14).
+  /// Returns true if writes are waiting because this node's disk hangs or is full (D14).
   [[nodiscard]] bool disk_stalls(instant now) const {
     return durable.stalls(now, options.election_timeout_max);
   }
 
-  /// Whether this node has a vote, or is not known to have lost it for good.
+  /// Returns true if this node has a vote in the newest or in the committed configuration.
   [[nodiscard]] bool holds_seat() const {
     return is_voter() || (committed().content && has_vote(*committed().content, self));
   }
 
-  /// A term above the own one was seen: the vote of the old one is void (§5.1). The vote is reset
-  /// only here, when the term grows, never within one (E1).
+  /// Adopts a newer term and clears the vote (§5.1). Only this function clears the vote, so that
+  /// never happens within a term (E1).
   void raise_term(term_number to) {
     if (to <= ballot_.term)
       return;
@@ -253,18 +253,17 @@ public:
     durable.ballot_changed(ballot_);
   }
 
-  /// Appends what is not in the log yet. Storing an entry of a term raises the own term to it,
-  /// whichever way the entry came: otherwise a node could hold a newer leader's entry and still
-  /// vote in an older term.
+  /// Appends a new entry from any source, and raises this node's term to the entry's term.
+  /// Otherwise a node could hold a newer leader's entry and still vote in an older term.
   void append(entry&& what) {
     raise_term(what.term);
     durable.appended(what);
     log.append(std::move(what));
   }
 
-  /// Stores `entries`, which follow `previous` in some leader's log, or that another node has
-  /// committed. What stands there already is kept; only a conflicting tail is dropped, and nothing
-  /// committed ever is (§5.3, R2). Returns the last index on which both logs agree.
+  /// Stores `entries` that follow `previous`, from a leader or a pull source. Keeps matching
+  /// entries and drops only a conflicting tail, never a committed entry (§5.3, R2). Returns the
+  /// last index at which both logs agree.
   log_index merge(log_position previous, std::vector<entry>& entries) {
     auto agreed = previous.index;
     for (auto& e : entries) {
@@ -284,7 +283,7 @@ public:
     return std::max(agreed, previous.index);
   }
 
-  /// Whether the log holds the entry at `place`, or a snapshot covers it.
+  /// Returns true if the log holds the entry at `place`, or a snapshot covers it.
   [[nodiscard]] bool agrees_at(log_position place) const {
     if (place.index < log.base().index)
       return true;
@@ -298,9 +297,8 @@ public:
     commit_ = std::max(commit_, index);
   }
 
-  /// Puts a snapshot in the place of the log, if it is ahead of what is committed here; an older
-  /// one is history (N10). A log that holds the snapshot's last entry keeps it and what follows
-  /// (§7).
+  /// Replaces the log with a snapshot that is ahead of the commit index. Ignores an older snapshot
+  /// (N10). A log that holds the snapshot's last entry is kept (§7).
   void install(std::shared_ptr<const snapshot> what, outbox& out) {
     raise_term(what->at.term);
     if (what->at.index <= commit_)
@@ -317,7 +315,7 @@ public:
     out.tell(restore_snapshot{std::move(what)});
   }
 
-  /// Hands committed entries up to `through` to the replica, as many as may be under way.
+  /// Hands committed entries up to `through` to the replica, within `apply_window`.
   void hand_over(log_index through, bool answer, std::uint32_t copies, outbox& out) {
     const auto limit = std::min({through, commit_, applied + options.apply_window});
     if (machine_failed || limit <= handed_)

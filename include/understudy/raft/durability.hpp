@@ -2,36 +2,37 @@
 #pragma once
 
 /// \file
-/// What is durable, and what waits for it.
+/// Tracks which changes are durable, and holds the messages that wait for them.
 ///
-/// Every change of ballot, log or snapshot is numbered with the write that will carry it. A message
-/// that asserts something (a vote, an acknowledgement) is held until the write that covers it is
-/// confirmed (I14). Confirmations name the write, not an index: after a truncation the same index
-/// may hold another entry, and the old write must not vouch for it (R3). When they stop coming, the
-/// disk hangs.
+/// Each change of ballot, log or snapshot gets the number of the write that will store it. A vote
+/// or an acknowledgement is held until the write that covers it is confirmed (I14). Confirmations
+/// name the write, because an index may hold another entry after a truncation (R3). Missing
+/// confirmations mean that the disk hangs.
 ///
-/// A full disk says that it is full, and confirms ballots ahead of what waits for room: of the log,
-/// of truncations, of a snapshot (D5). Then a message that asserts nothing but the ballot, and of
-/// the log only what is durable, leaves when its ballot is durable. After a crash such a node comes
-/// back with a ballot that is newer than its log: with a log L that it had some time before, where
-/// another one, M, was in memory. That is safe, for what was said with M in memory:
+/// On a full disk, the log writer confirms ballots while entries, truncations and snapshots wait
+/// for space (D5). A message that asserts only the ballot and durable entries then waits only for
+/// its ballot. After a crash the node's ballot may be newer than its log. It restarts with an
+/// earlier log L, although it had a log M in memory. Everything that it did with M remains safe:
 ///
-/// - That an entry is stored: said of durable entries only. They are in L, or a committed snapshot
-///   that is in L covers them; and a node never truncates what it acknowledged and a leader has
-///   committed. So L holds all of the node's part in any commit, as after any other crash.
-/// - A vote for a candidate whose log is no older than M. A later leader must have what is
-///   committed, and has it through a voter that had acknowledged it before it voted (§5.4.3). That
-///   was durable, and no leader in between lacked it, so it was in M when M was compared, and is in
-///   L. What else L may hold, such as a tail that M had dropped, counted in no commit. L may be
-///   newer than the winner's log: then this node refuses more from now on, which is no harm.
-/// - The own candidacy with the end of M: who wins leads with M, from memory. If the process ends,
-///   so does the leadership, and never comes back in that term, for the own vote of it is durable:
-///   so no two entries of one term and index ever differ. Its copy of M counted in no commit.
-/// - Configurations in M: the node that acts on M is one that has M. With L it is as if what came
-///   behind L had never arrived, which may happen to any node.
-/// - An echo of a round of reads: that this node had voted in no later term. Terms never go back.
+/// - Acknowledgements cover only durable entries. These are in L, or in a committed snapshot in L.
+///   A node never truncates entries that it acknowledged and a leader committed. So L holds the
+///   node's part in every commit, as after any other crash.
+/// - Votes go to candidates whose log is at least as new as M. A later leader has each committed
+///   entry because some voter acknowledged it before voting (§5.4.3). That entry was durable, and
+///   every leader in between had it. So it was in M at the comparison, and is in L. Other entries
+///   of L, such as a tail that M had dropped, counted in no commit. If L is newer than the winner's
+///   log, this node only refuses more candidates, which is harmless.
+/// - A candidate that wins with M leads from memory. A crash ends the leadership. The node never
+///   leads in that term again, because its own vote is durable. So entries of equal term and index
+///   never differ. The leader's copy of M counted in no commit.
+/// - The node acts on configurations in M only while it has M. With L it behaves as if the later
+///   entries had never arrived, which may happen to any node.
+/// - An echo of a read round asserts that the node has not voted in a later term. Terms never
+///   decrease.
 ///
-/// The ballot is what nobody may forget (E1, E2), and it is never claimed before it is durable.
+/// A node must never forget its ballot (E1, E2), so it asserts a ballot only once that is durable.
+///
+/// Ids such as R3: tests/scenarios/README.md. Ids such as I14: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -45,14 +46,13 @@
 
 namespace understudy {
 
-/// Collects changes into writes, and holds messages back until theirs is confirmed.
+/// Collects changes into writes, and holds each message until its write is confirmed.
 class durability {
 public:
   explicit durability(bool volatile_log) : volatile_{volatile_log} {}
 
-  /// The log came back from the store, up to `last`. How much of it was synced nobody knows: a
-  /// process that was killed leaves what only the system's memory has. So all of it counts as
-  /// written and not as durable, until the store has synced once more.
+  /// Records a log recovered up to `last`. A killed process may leave unsynced data in the page
+  /// cache. So the log counts as durable only after the store has synced again.
   void recovered(log_index last, ballot vote) {
     pending_last_ = last;
     newest_vote_ = vote;
@@ -62,7 +62,7 @@ public:
       open();
   }
 
-  // -- what changed -------------------------------------------------------------------------
+  // -- changes ------------------------------------------------------------------------------
 
   void ballot_changed(ballot vote) {
     if (volatile_)
@@ -93,8 +93,8 @@ public:
     pending_last_ = keep;
   }
 
-  /// The log starts anew at `base`, the end of which is not durable before the snapshot is: until
-  /// then the store has another log.
+  /// Restarts the log at `base`. Its last index is durable only once the snapshot is, because the
+  /// store has another log until then.
   void restarted(std::shared_ptr<const snapshot> base) {
     const auto at = base->at.index;
     durable_ = volatile_ ? at : std::min(durable_, at.previous());
@@ -104,54 +104,54 @@ public:
       w.last = std::min(w.last, at.previous());
     open();
     pending_.entries.clear();
-    pending_.keep = at; // also where the store still has what was dropped in this same batch
+    pending_.keep = at; // the store may still have entries that this batch dropped
     pending_.base = std::move(base);
     pending_last_ = at;
     restart_ = covering();
   }
 
-  /// A snapshot of what the log holds already was taken; the log goes on behind it.
+  /// Records a snapshot of entries that the log already holds. The log continues after it.
   void snapshot_taken(std::shared_ptr<const snapshot> image) {
     if (volatile_)
       return;
     open();
-    // What the snapshot covers need not be written any more.
+    // Entries that the snapshot covers no longer need to be written.
     std::erase_if(pending_.entries, [&](const entry& e) { return e.index <= image->at.index; });
     pending_.base = std::move(image);
   }
 
-  // -- what is durable ----------------------------------------------------------------------
+  // -- durable state ------------------------------------------------------------------------
 
-  /// All entries up to here are durable, as the log has them now.
+  /// Returns the index up to which the current log is durable.
   [[nodiscard]] log_index durable() const { return durable_; }
 
-  /// The newest ballot that is durable.
+  /// Returns the newest durable ballot.
   [[nodiscard]] const ballot& durable_vote() const { return durable_vote_; }
 
-  /// What may be acknowledged while other things wait. Until a snapshot that has taken the log's
-  /// place is stored, what is stored below it may be another log: that is of no use to anybody.
+  /// Returns the index that may be acknowledged while writes wait. It is 0 until a snapshot that
+  /// replaced the log is stored, because the stored entries may belong to another log.
   [[nodiscard]] log_index acknowledged() const {
     return is_durable(restart_) ? durable_ : log_index{};
   }
 
-  /// The write that covers all changes so far.
+  /// Returns the write that covers all changes so far.
   [[nodiscard]] generation covering() const { return is_open_ ? newest_.next() : newest_; }
 
   [[nodiscard]] bool is_durable(generation write) const { return write <= confirmed_; }
 
-  /// Whether the ballot of this write is, with the log or without.
+  /// Returns true if the ballot of `write` is durable, even if its entries are not.
   [[nodiscard]] bool is_voted(generation write) const { return write <= ballots_; }
 
-  /// Whether the disk is full, and all but ballots waits for room.
+  /// Returns true if the disk is full, so that everything except ballots waits for space.
   [[nodiscard]] bool is_full() const { return full_; }
 
-  /// Whether there was no room for the snapshot up to here, and its log stays in its place.
+  /// Returns true if the snapshot up to `covers` did not fit, so the store keeps the log instead.
   [[nodiscard]] bool lacks_snapshot(log_index covers) const {
     return left_out_ != log_index{} && left_out_ == covers;
   }
 
-  /// Whether a write is under way, and none was confirmed for longer than `limit`. Many that are
-  /// slow, one behind the other, are no standstill.
+  /// Returns true if a write is in flight and no write was confirmed for longer than `limit`. A
+  /// series of slow writes is not a stall.
   [[nodiscard]] bool stalls(instant now, interval limit) const {
     return !in_flight_.empty() && now - waits_since_ > limit;
   }
@@ -161,13 +161,13 @@ public:
     hold({covering(), false, {to, std::move(what)}}, out);
   }
 
-  /// The same for what asserts nothing but the ballot, and of the log what is durable already: if
-  /// the disk is full, it leaves as soon as the ballot is.
+  /// Sends a message that asserts only the ballot and durable entries. It waits for all changes so
+  /// far, but on a full disk only for the ballot.
   void send_when_voted(outbox& out, member_id to, peer_message what) {
     hold({covering(), true, {to, std::move(what)}}, out);
   }
 
-  /// Drops what is held: it asserts something in a term that has passed.
+  /// Drops the held messages, because they belong to a past term.
   void forget_held() { held_.clear(); }
 
   /// Hands the collected changes to the log writer as one write.
@@ -182,7 +182,7 @@ public:
     out.tell(std::exchange(pending_, {}));
   }
 
-  /// The log writer confirms writes, or of some only their ballots.
+  /// Takes the log writer's confirmation of writes, or of their ballots only.
   void confirmed(const store_written& what, instant now, outbox& out) {
     if (what.write > confirmed_)
       waits_since_ = now;
@@ -203,7 +203,7 @@ public:
     }
     if (!full_ || held_.empty())
       return;
-    for (auto& letter : std::exchange(held_, {})) // what needs only its ballot overtakes the rest
+    for (auto& letter : std::exchange(held_, {})) // ballot-only messages overtake the rest
       hold(std::move(letter), out);
   }
 
@@ -236,11 +236,11 @@ private:
   bool is_open_ = false;
   generation newest_;    ///< the write last handed over
   generation confirmed_; ///< the write last confirmed
-  generation ballots_;   ///< the write whose ballot last was
-  generation restart_;   ///< the write with which the log started anew last
+  generation ballots_;   ///< the last write whose ballot is confirmed
+  generation restart_;   ///< the last write that restarted the log
   bool full_ = false;
   log_index left_out_;
-  instant waits_since_; ///< for the next confirmation
+  instant waits_since_; ///< start of the wait for the next confirmation
   store_write pending_;
   log_index pending_last_;
   log_index durable_;

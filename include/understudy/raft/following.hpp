@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// A node that does not stand for election: voters between elections, and every listener.
+/// Implements the follower: a voter between elections, or a listener.
+///
+/// Ids such as R8: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -16,10 +18,10 @@
 
 namespace understudy {
 
-/// The follower's part of §5.2 and §5.3: take entries from the leader, and notice when it is gone.
+/// Takes entries from the leader, and detects its loss (§5.2, §5.3).
 class following {
 public:
-  /// Without a leader the term has none yet that this node knows of.
+  /// `how.leader` is empty if the leader of this term is unknown.
   following(core_state& state, become_follower how, instant now) : leader_{how.leader} {
     if (leader_)
       hear(now);
@@ -29,12 +31,12 @@ public:
       campaign_at_ = state.votes_alone() ? now : now + fallback(state);
   }
 
-  /// Whose entries it takes: the leader of this term, once that has written to it.
+  /// Returns the leader of this term, once it has sent a message to this node.
   [[nodiscard]] member_id leader() const { return leader_; }
   [[nodiscard]] instant heard() const { return heard_; }
 
-  /// Whether the leader gave a sign lately: then no other candidate gets a vote. What others say of
-  /// a leader is no such sign.
+  /// Returns true if this node had recent contact with the leader, and so refuses candidates.
+  /// Second-hand reports do not count.
   [[nodiscard]] bool hears_leader(const core_state& state, instant now) const {
     return leader_ && !(lost_ && watched_ == leader_) && now - heard_ < state.options.suspect_after;
   }
@@ -57,23 +59,23 @@ public:
     state.advance_commit(std::min(m.commit, std::min(answer.match, state.log.last().index)));
     if (!state.durable.is_full())
       return state.durable.send_when_durable(out, from, answer);
-    // The leader need not go, and its reads go on, while entries wait for room: but none of these
-    // is claimed (D5).
+    // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The
+    // reply acknowledges only durable entries (D5).
     answer.hint = {answer.match, state.log.term_at(answer.match).value_or(term_number{})};
     answer.match = std::min(answer.match, state.durable.acknowledged());
     state.durable.send_when_voted(out, from, answer);
   }
 
-  /// The leader sent a chunk of a snapshot: a sign of life like any other.
+  /// Records contact with the leader, which sent entries, a heartbeat or a snapshot chunk.
   void follow(member_id from, instant now) {
     UNDERSTUDY_ASSERT(!leader_ || leader_ == from, "one leader in each term (§5.2)");
     leader_ = from;
     hear(now);
   }
 
-  /// A source of this listener's pulls said who leads, and when it heard that leader. A listener
-  /// hears nothing else of one, so the loss that starts the schedule is seen this way (S5). What
-  /// was heard before the loss is no news, and mere hearsay never is.
+  /// Takes a pull source's report of the leader and of its last contact. A listener detects the
+  /// loss of the leader from these reports (S5). Ignores contact from before the loss, and reports
+  /// that the source itself has at second hand.
   void told_of(member_id leader, instant heard, const core_state& state, instant now) {
     const bool alive = leader != state.self && now - heard < state.options.suspect_after;
     if (!alive || state.is_voter() || heard <= (watched_ == leader ? watched_heard_ : lost_at_))
@@ -83,7 +85,7 @@ public:
     lost_ = false;
   }
 
-  /// This node has answered one that stands.
+  /// Reschedules this node's campaign after it has replied to a candidate.
   void ruled(verdict what, round in, core_state& state, instant now) {
     if (what == verdict::newer_log)
       refused_older_log(state, now);
@@ -93,14 +95,14 @@ public:
       pre_voted(state, now);
   }
 
-  /// The link to `who` broke. If that is the leader, the schedule starts at once; but not where the
-  /// leader may be reading under a lease, for then only silence counts.
+  /// Starts the schedule immediately if the broken connection was to the leader. With read leases
+  /// only silence starts it, because the leader may still serve reads.
   void lost(member_id who, core_state& state, instant now) {
     if (who && who == watched_ && !lost_ && lease_of(state.newest()) == interval{0})
       lose(state, now);
   }
 
-  /// The node may stand from now on. It does so at once, unless it hears a leader or owes it time.
+  /// Campaigns immediately, unless this node has contact with a leader or must wait for its lease.
   void hurry(core_state& state, instant now) {
     campaign_at_ = std::min(campaign_at_, now);
     wake(state, now);
@@ -120,7 +122,7 @@ public:
       state.next = become_candidate{};
   }
 
-  /// When `wake` has something to do.
+  /// Returns the time at which `wake` is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
     return watched_ && !lost_ ? watched_heard_ + patience(state) : campaign_at_;
   }
@@ -139,27 +141,28 @@ private:
     campaign_at_ = now + place_in_schedule(state);
   }
 
-  /// A vote was given: whoever got it is given an election timeout to win.
+  /// Gives the candidate that received this node's vote an election timeout to win.
   void voted(core_state& state, instant now) {
     leader_ = watched_ = {};
     campaign_at_ = now + fallback(state);
   }
 
-  /// A pre-vote was given: who asked for it gets two steps to win, even if it was not its turn. The
-  /// schedule goes on behind that, and no later than a timeout: others may ask who can never win.
+  /// Gives the candidate that received a pre-vote two steps to win, even out of turn. Then the
+  /// schedule resumes. The delay is at most an election timeout, because some candidates cannot
+  /// win.
   void pre_voted(core_state& state, instant now) {
     const auto own = 2 * state.options.campaign_step + place_among_voters(state, 0);
     campaign_at_ = std::max(campaign_at_, now + std::min(own, state.options.election_timeout_min));
   }
 
-  /// A candidate whose log is older asked for a vote: this node takes its own place in the
-  /// schedule, and waits for no listener.
+  /// Schedules a campaign after refusing a candidate with an older log. This node takes its place
+  /// among the voters without waiting for a listener.
   void refused_older_log(core_state& state, instant now) {
     if (!hears_leader(state, now))
       campaign_at_ = std::min(campaign_at_, now + place_among_voters(state, 0));
   }
 
-  /// For how long a leader may be silent.
+  /// Returns the time after which a silent leader counts as lost.
   static interval patience(const core_state& state) {
     return std::max(state.options.suspect_after,
                     abstention_for(lease_of(state.newest()), state.options));
@@ -169,16 +172,16 @@ private:
     return state.options.election_timeout_min + spread(state);
   }
 
-  /// So that not all who waited equally long stand at the same moment.
+  /// Returns a random delay, so that nodes with equal timeouts campaign at different times.
   static interval spread(core_state& state) {
     return state.random.between(interval{0}, state.options.election_timeout_max
                                                  - state.options.election_timeout_min);
   }
 
-  /// Others got the votes, and it took so long to learn that. One of them may have won and learn it
-  /// as much later, when the last vote for it is stored, and then write to all: this node must not
-  /// depose it. So it stands again after twice that time, at its place in the schedule, and within
-  /// a span that grows with each defeat (§9.3: it is chance that ends a tie).
+  /// Returns the delay after a lost election that lasted `took`. The winner may need as long again
+  /// to receive its last stored vote and contact all nodes. To avoid deposing it, this node waits
+  /// twice `took` plus its place in the schedule. A random delay that grows with each defeat breaks
+  /// ties (§9.3).
   interval after_defeat(core_state& state, interval took) const {
     const auto step = std::max(state.options.campaign_step, 2 * took);
     const auto span = step * (std::int64_t{1} << std::min(++state.defeats, 16u));
@@ -186,7 +189,8 @@ private:
                     fallback(state));
   }
 
-  /// The own turn after the leader was lost: the listener who would have its seat comes first.
+  /// Returns this node's delay after the leader's loss. The listener that would get the seat is
+  /// first.
   interval place_in_schedule(core_state& state) const {
     if (!state.newest().content)
       return fallback(state);
@@ -196,8 +200,9 @@ private:
     return first == state.self ? interval{0} : place_among_voters(state, first ? 1 : 0);
   }
 
-  /// A node without a vote has no place, and looks again later; so does one that can not apply, or
-  /// not store: others go first, but it may be the only one with the log that wins.
+  /// Returns this node's delay among the voters. A node without a vote checks again after an
+  /// election timeout. A node that cannot apply or store also waits that long. It still campaigns,
+  /// because it may have the only log that can win.
   interval place_among_voters(core_state& state, std::size_t first) const {
     const auto& in_force = state.newest().content;
     const auto place
@@ -208,10 +213,10 @@ private:
   }
 
   member_id leader_;
-  instant heard_ = {};         ///< when it last wrote to this node
-  member_id watched_;          ///< the leader whose loss starts the schedule; maybe only told of
-  instant watched_heard_ = {}; ///< its last sign, by whatever way
-  bool lost_ = false;          ///< the watched one's link broke, or it fell silent
+  instant heard_ = {};         ///< time of the leader's last message to this node
+  member_id watched_;          ///< the leader whose loss starts the schedule, possibly second-hand
+  instant watched_heard_ = {}; ///< last contact with `watched_`, direct or reported
+  bool lost_ = false;          ///< `watched_` is disconnected or silent
   instant lost_at_ = {};
   instant campaign_at_ = {};
 };

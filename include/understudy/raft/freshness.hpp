@@ -6,25 +6,25 @@
 
 namespace understudy {
 
-/// How old the data of a node that does not lead may be.
+/// Bounds the age of the data on a node that does not lead.
 ///
-/// Contact with a leader says nothing of the data: a node that is sent a snapshot hears heartbeats
-/// all the time. So what counts is when a leader said, or a source heard from one, up to where all
-/// is committed, and that this node has applied as much since.
+/// Contact with a leader does not prove fresh data, because a node receives heartbeats even during
+/// a snapshot transfer. So this class records when a leader reported a commit index, directly or to
+/// a source. That time counts once this node has applied the index.
 class freshness {
 public:
-  /// By `when`, everything up to `commit` was committed.
+  /// Records that everything up to `commit` was committed by `when`.
   void told(log_index commit, instant when, log_index applied) {
     this->applied(applied);
     if (waits_ || when <= at_)
-      return; // one promise at a time: it is kept soon, and then the next one counts
+      return; // track one report at a time, until its index is applied
     promised_ = commit;
     promised_at_ = when;
     waits_ = true;
     this->applied(applied);
   }
 
-  /// Everything up to `index` is applied here.
+  /// Records that this node has applied everything up to `index`.
   void applied(log_index index) {
     if (waits_ && index >= promised_) {
       at_ = promised_at_;
@@ -32,7 +32,7 @@ public:
     }
   }
 
-  /// What was committed at this moment is applied.
+  /// Returns the latest time whose committed entries are all known to be applied.
   [[nodiscard]] instant at() const { return at_; }
 
 private:

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node can say of the leader: at first hand, or only what it was told.
+/// Tracks the leader, from direct contact and from second-hand reports.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
@@ -14,11 +14,11 @@
 
 namespace understudy {
 
-/// Puts together what the role knows and what the sources of pulls have said.
+/// Combines the state of the role with the reports of pull sources.
 class leader_sight {
 public:
-  /// What a source says of the leader serves to find it, and a listener to notice its loss. It
-  /// never makes this node refuse a vote.
+  /// Takes a source's report of the leader. It serves to find the leader, and lets a listener
+  /// detect its loss. It never makes this node refuse a vote.
   ///
   /// Like every reply it spreads the newest term (§5.1). This node ignores a leader of an older
   /// term, which would not learn why. So this node sends its own term to that leader.
@@ -40,28 +40,28 @@ public:
       follower->told_of(m.leader, m.heard, state, now);
   }
 
-  /// The leader itself says what is committed.
+  /// Records a commit index received directly from the leader.
   void heard(log_index commit, const core_state& state, instant now) {
     committed_ = std::max(committed_, commit);
     fresh_.told(commit, now, state.applied);
   }
 
-  /// What a leader has said itself to be committed.
+  /// Returns the highest commit index received directly from a leader.
   [[nodiscard]] log_index committed() const { return committed_; }
 
   void applied(const core_state& state) { fresh_.applied(state.applied); }
 
-  /// The name counts for as long as others go on saying it.
+  /// Returns the leader, if known. A second-hand report expires unless sources repeat it.
   [[nodiscard]] member_id leader(const roles& part, const core_state& state, instant now) const {
     if (const auto known = at_first_hand(part, state))
       return known;
     const bool counts
-        = hint_.leader != state.self // other nodes have not heard that it stepped down
+        = hint_.leader != state.self // sources may still name this node after it stepped down
           && hint_.term >= state.term() && now - told_at_ < lasts(state);
     return counts ? hint_.leader : member_id{};
   }
 
-  /// When the leader last gave a sign to this node itself.
+  /// Returns the time of this node's last direct contact with the leader.
   [[nodiscard]] static instant last_sign(const roles& part, instant now) {
     if (part.as<leading>())
       return now;
@@ -69,19 +69,19 @@ public:
     return follower && follower->leader() ? follower->heard() : instant{};
   }
 
-  /// When it last gave a sign to this node, or to one that told this node of it.
+  /// Returns the time of the leader's last contact with this node or with one of its sources.
   [[nodiscard]] instant last_news(const roles& part, instant now) const {
     return std::max(last_sign(part, now), hint_.leader ? hint_.heard : instant{});
   }
 
-  /// All that was committed at this moment, as far as this node was told, is applied here.
+  /// Returns the latest time whose committed entries, as reported to this node, are all applied.
   [[nodiscard]] instant fresh_at(const roles& part, instant now) const {
     return part.as<leading>() ? now : fresh_.at();
   }
 
-  /// What pullers are told. Hearsay is passed on by name only: of a sign of life that goes from
-  /// mouth to mouth the age is lost, and a dead leader would seem alive for ever. It is passed on
-  /// once: of those who name the leader to others, each has heard of a sign of life itself.
+  /// Returns the leader to report to pullers. A second-hand report omits the time of contact,
+  /// because relaying loses its age and a dead leader would seem alive forever. A report is relayed
+  /// only once: this node's source must have had direct contact.
   [[nodiscard]] known_leader for_pullers(const roles& part, const core_state& state,
                                          instant now) const {
     if (const auto known = at_first_hand(part, state))
@@ -98,7 +98,7 @@ private:
     return follower ? follower->leader() : member_id{};
   }
 
-  /// By then there is another leader, if there can be one.
+  /// Returns the lifetime of a report. By then a new leader is elected, if that is possible.
   [[nodiscard]] static interval lasts(const core_state& state) {
     return state.options.election_timeout_max;
   }

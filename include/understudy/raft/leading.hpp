@@ -3,6 +3,8 @@
 
 /// \file
 /// Takes proposals as the leader, replicates them and determines what is committed.
+///
+/// Ids such as M1: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/commit_timer.hpp>
@@ -38,7 +40,7 @@ public:
         weighed_through_{state.commit()}, had_vote_{state.holds_seat()} {
     for (auto i = weighed_through_.next(); i < first_index_; ++i)
       uncommitted_bytes_ += state.log.at(i).weight_bytes();
-    choose_peers(state, now); // before the entry: so they are sent it with the first message
+    choose_peers(state, now); // before the entry, so that the first message carries it
     append(share(no_op{}), state, now);
     replication_.hurry_through(first_index_);
     state.led = state.term();
@@ -83,7 +85,7 @@ public:
     auto next = apply(*base.content, m.what, at);
     if (!next)
       return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
-    if (*next == *base.content) // a retry: it stands there already
+    if (*next == *base.content) // a retry of a change that is already in the log
       return out.tell(change_taken{m.id, base.index});
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at});
@@ -118,14 +120,14 @@ public:
 
   void on(const transfer_leadership& m, core_state& state, instant now) {
     const auto to = m.to ? m.to : best_successor(replication_, state, now);
-    // In the middle of a change only this leader may take it back.
+    // During a change of voters, only this leader can roll it back.
     if (!to || transfer_.active() || !can_succeed(to, replication_, state, now)
         || changes_voters(state))
       return;
     transfer_.begin(to, now + state.options.transfer_limit);
   }
 
-  // -- what the peers answer ----------------------------------------------------------------
+  // -- replies of peers ---------------------------------------------------------------------
 
   void on(member_id from, const append_reply& m, core_state& state, instant now) {
     if (m.term != state.term())
@@ -154,7 +156,7 @@ public:
     if (transfer_.active() && now >= transfer_.until())
       end_transfer(state, now, out);
     if (!in_contact_with_quorum(state, now))
-      state.next = become_follower{}; // another may lead already (check-quorum, E11)
+      state.next = become_follower{}; // another node may lead already (check-quorum, E11)
     if (should_pass_on(state, now))
       pass_on(state, now);
     expire_idle_sessions(state, now);
@@ -184,18 +186,18 @@ public:
       hand_on(state, now, out);
   }
 
-  /// The leadership ends: whoever waits for it is told.
+  /// Ends the leadership, and refuses the waiting reads and proposals.
   void step_down(outbox& out) {
     reads_.refuse_all(out);
     for (auto& kept : transfer_.end())
       out.tell(proposed{.batch = kept.batch, .why = {errc::not_leader, {}, {}}});
   }
 
-  // -- for everyone to see ------------------------------------------------------------------
+  // -- status -------------------------------------------------------------------------------
 
   [[nodiscard]] const std::map<member_id, progress>& peers() const { return replication_.peers(); }
 
-  /// Whether an entry of the own term is committed.
+  /// Returns true if an entry of this leader's term is committed.
   [[nodiscard]] bool term_committed(const core_state& state) const {
     return state.commit() >= first_index_;
   }
@@ -203,15 +205,16 @@ public:
   /// Returns the index of the first entry of this leader's term.
   [[nodiscard]] log_index first_index() const { return first_index_; }
 
-  /// Whether reads are answered without a round at the moment.
+  /// Returns true if the lease holds, so that reads need no round.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
     return lease_.holds(state, replication_, reads_, now);
   }
 
-  /// Whether a claimant has caught up, or fallen back, since this was last asked.
+  /// Returns true if a claimant has caught up or fallen back since the last call.
   [[nodiscard]] bool take_news() { return std::exchange(news_, false); }
 
-  /// Whether a quorum answers: then no other leader can have been elected.
+  /// Returns true if a quorum has replied within `election_timeout_max`. New peers count as having
+  /// replied.
   [[nodiscard]] bool in_contact_with_quorum(const core_state& state, instant now) const {
     return quorum_of(*state.newest().content, [&](member_id id) {
       if (id == state.self)
@@ -221,7 +224,7 @@ public:
     });
   }
 
-  /// The lowest index that some peer still has to be sent from.
+  /// Returns the lowest index, at most `otherwise`, after which a peer still needs entries.
   [[nodiscard]] log_index needed_from(log_index otherwise) const {
     for (const auto& [id, peer] : replication_.peers())
       otherwise = std::min(otherwise, peer.needs_behind());
@@ -267,7 +270,7 @@ private:
   }
 
   void append(std::shared_ptr<const payload>&& what, core_state& state, instant now) {
-    // Log time goes on from where the log left it, at the pace of this leader's clock.
+    // Log time continues from the end of the log, at the pace of this leader's clock.
     const auto stamp = std::max(state.log.last_stamp(), time_base_ + (now - since_));
     entry e{state.log.last().index.next(), state.term(), stamp, std::move(what)};
     uncommitted_bytes_ += e.weight_bytes();
@@ -301,9 +304,9 @@ private:
     replication_.choose_peers(state, claimants_, now);
   }
 
-  /// Commits what a quorum holds durably. Only an entry of the own term is committed by counting;
-  /// those before it come with it (§5.4.2, R1). The leader counts itself where it is listed, and
-  /// only what it has made durable itself (R6).
+  /// Commits the entries that a quorum holds durably. Only an entry of this term is committed by
+  /// counting, and it commits the earlier entries (§5.4.2, R1). The leader counts itself in the
+  /// halves that list it, and only with its durable entries (R6).
   void commit(core_state& state) {
     const auto held = quorum_value(*state.newest().content, [&](member_id id) {
       if (id == state.self)
@@ -320,13 +323,14 @@ private:
       uncommitted_bytes_ -= state.log.at(++weighed_through_).weight_bytes();
   }
 
-  /// Takes a joint configuration on to its new voters, or back to the old ones.
+  /// Completes a joint change, or rolls it back to the old voters.
   ///
-  /// On or back once an entry of the own term is committed under it: until then another leader may
-  /// know nothing of it, and choose otherwise. One exception: the leader that began the change in
-  /// this very term may take it back while it is uncommitted, when the new voters have lost their
-  /// majority: nobody else can have finished it, for that takes an entry of a later term on a
-  /// majority of the old voters, and then this leader's own would not be committed any more.
+  /// Both wait until an entry of this term is committed under the joint configuration. Until then
+  /// another leader may lack that configuration and decide differently.
+  ///
+  /// A leader that began the change in this term may roll it back earlier, if the new voters have
+  /// lost their majority. To complete the change, another leader needs an entry of a later term on
+  /// a majority of the old voters. Then the rollback could not be committed.
   void continue_change(core_state& state, instant now) {
     const auto newest = state.newest();
     const auto contact = [&](member_id id) { return is_reachable(id, state, now); };
@@ -340,8 +344,7 @@ private:
       put_in_force(go_back(*newest.content), state, now);
   }
 
-  /// A committed configuration took this node's vote: it led the change to the end, and is done
-  /// (§6).
+  /// Returns true if a committed configuration has removed this leader's vote (§6).
   [[nodiscard]] bool is_dismissed(const core_state& state) const {
     return had_vote_ && state.newest().index <= state.commit() && !state.is_voter();
   }
@@ -353,8 +356,8 @@ private:
     state.next = become_follower{};
   }
 
-  /// A leader that can not apply should not lead, and neither should one that can not store, while
-  /// the others can do without it (D14): where its vote is needed, so is its disk.
+  /// Returns true if this leader cannot apply, or if it cannot store and the other voters form a
+  /// quorum (D14). A quorum that needs its vote also needs its disk.
   [[nodiscard]] bool should_pass_on(const core_state& state, instant now) const {
     if (transfer_.active())
       return false;
@@ -364,8 +367,8 @@ private:
                }));
   }
 
-  /// Hands over to one voter after the other, until one takes it. The leader does not step down
-  /// before that: it may be the only one with all that is committed.
+  /// Offers the leadership to each voter in turn. The leader stays until a voter takes over,
+  /// because it may be the only node with all committed entries.
   void pass_on(core_state& state, instant now) {
     const auto next = std::ranges::find_if(replication_.peers(), [&](const auto& p) {
       return p.first > offered_to_ && can_succeed(p.first, replication_, state, now);
@@ -389,12 +392,12 @@ private:
       on(kept, state, now, out);
   }
 
-  /// Whether a change of the voters is not committed yet.
+  /// Returns true if a joint configuration is in force but not yet committed.
   [[nodiscard]] static bool changes_voters(const core_state& state) {
     return state.newest().content->joint() && state.log.voters_since() > state.commit();
   }
 
-  /// Whether `id` has answered within the last few heartbeats, and what was sent not long before.
+  /// Returns true if `id` has replied within three heartbeats, and to a recent request.
   [[nodiscard]] bool answers(member_id id, const core_state& state, instant now) const {
     const auto* peer = replication_.find(id);
     const auto limit = 3 * state.options.heartbeat;
@@ -424,17 +427,17 @@ private:
   transfer transfer_;
   commit_timer commit_timer_;
   std::vector<member_id> claimants_;
-  instant expired_at_;        ///< when sessions were last looked through
+  instant expired_at_;        ///< time of the last `expire_sessions` entry
   instant proposed_at_ = {};  ///< time of the last proposal
   instant ticked_at_ = {};    ///< time of the last tick
-  log_index tick_index_;      ///< its entry
-  instant since_;             ///< when this node was elected
-  log_time time_base_;        ///< log time at that moment
-  log_index first_index_;     ///< of the first entry of this term
-  log_index weighed_through_; ///< what `uncommitted_bytes_` does not count any more
+  log_index tick_index_;      ///< index of the last tick
+  instant since_;             ///< time of this node's election
+  log_time time_base_;        ///< log time at the election
+  log_index first_index_;     ///< index of the first entry of this term
+  log_index weighed_through_; ///< the last entry that `uncommitted_bytes_` excludes
   std::size_t uncommitted_bytes_ = 0;
-  bool had_vote_;        ///< at some time in this leadership
-  member_id offered_to_; ///< to whom it was passed on last
+  bool had_vote_;        ///< this node had a vote at some time in this leadership
+  member_id offered_to_; ///< the last voter that `pass_on` chose
   bool news_ = false;    ///< a claimant has caught up, or fallen back
 };
 

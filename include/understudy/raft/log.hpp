@@ -3,6 +3,8 @@
 
 /// \file
 /// The raft core's view of the log: every entry since a base, and the configurations among them.
+///
+/// Ids such as M9: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
@@ -18,16 +20,16 @@
 
 namespace understudy {
 
-/// A gapless run of entries behind `base()`, kept in memory.
+/// A gapless run of entries after `base()`, kept in memory.
 ///
-/// The configuration in force is part of it: appending a configuration entry puts it in force,
-/// truncating the entry puts the one before it in force again (thesis §4.1, M9).
+/// The log determines the configuration in force. Appending a configuration puts it in force, and
+/// truncating it restores the previous configuration (thesis §4.1, M9).
 class raft_log {
 public:
-  /// The place before the first entry kept; all up to there is in a snapshot, or nothing was.
+  /// Returns the position before the first entry kept. A snapshot covers any entries up to it.
   [[nodiscard]] log_position base() const { return base_; }
 
-  /// The index of the first entry kept, or the one it will have.
+  /// Returns the index of the first entry kept, or of the next entry if the log is empty.
   [[nodiscard]] log_index first() const { return base_.index.next(); }
 
   [[nodiscard]] log_position last() const { return last_; }
@@ -40,7 +42,7 @@ public:
     return entries_[i - first()];
   }
 
-  /// The term of the entry at `i`, also at the base itself; none where that is not known.
+  /// Returns the term at `i`, which may be the base; none outside the log.
   [[nodiscard]] std::optional<term_number> term_at(log_index i) const {
     if (i == last_.index)
       return last_.term;
@@ -51,7 +53,7 @@ public:
     return at(i).term;
   }
 
-  /// Log time at the end of the log.
+  /// Returns the log time at the end of the log.
   [[nodiscard]] log_time last_stamp() const {
     return entries_.empty() ? base_stamp_ : entries_.back().stamp;
   }
@@ -60,10 +62,10 @@ public:
     return i == base_.index ? base_stamp_ : at(i).stamp;
   }
 
-  /// What all entries kept weigh.
+  /// Returns the total weight of the entries kept.
   [[nodiscard]] std::size_t weight_bytes() const { return weight_; }
 
-  /// What all entries that were ever appended weigh.
+  /// Returns the total weight of all entries ever appended.
   [[nodiscard]] std::size_t appended_bytes() const { return appended_; }
 
   void append(const entry& what) { append(entry{what}); }
@@ -107,8 +109,7 @@ public:
     std::erase_if(configurations_, [&](const auto& c) { return c.index <= through; });
   }
 
-  /// Starts anew from a snapshot. Its configuration is in force from now on, whatever stood in the
-  /// log before (M14).
+  /// Replaces the log with a snapshot, and puts the snapshot's configuration in force (M14).
   void restart_from(const snapshot& image) {
     entries_.clear();
     configurations_.clear();
@@ -118,7 +119,7 @@ public:
     base_members_ = image.members;
   }
 
-  /// Entries from `from` on, until one of the limits is reached; always at least one if there is.
+  /// Returns the entries from `from` until a limit is reached. The first may exceed `bytes_max`.
   [[nodiscard]] std::vector<entry> slice(log_index from, log_index through, std::size_t entries_max,
                                          std::size_t bytes_max) const {
     if (!holds(from) || through < from)
@@ -134,9 +135,8 @@ public:
     return {begin, end};
   }
 
-  /// The newest place at or below `from` whose term is at most `limit`: where two logs that differ
-  /// in a whole term can agree at the earliest (§5.3, fast backtracking; R12). Below the base, the
-  /// base.
+  /// Returns the newest position up to `from` whose term is at most `limit`, but at least the base.
+  /// This skips whole terms in which two logs differ (§5.3, fast backtracking; R12).
   [[nodiscard]] log_position agreement_at_most(log_index from, term_number limit) const {
     auto i = std::min(from, last().index);
     while (i > base_.index && at(i).term > limit)
@@ -146,12 +146,12 @@ public:
     return at(i).position();
   }
 
-  /// The newest configuration, committed or not; index 0 where there is none.
+  /// Returns the newest configuration, committed or not. Its index is 0 if there is none.
   [[nodiscard]] const placed_configuration& newest_configuration() const {
     return configurations_.empty() ? base_members_ : configurations_.back();
   }
 
-  /// The configuration that was in force when `i` was the end of the log.
+  /// Returns the configuration that was in force when `i` was the end of the log.
   [[nodiscard]] const placed_configuration& configuration_at(log_index i) const {
     for (auto c = configurations_.rbegin(); c != configurations_.rend(); ++c)
       if (c->index <= i)
@@ -159,7 +159,7 @@ public:
     return base_members_;
   }
 
-  /// The first of the run of configurations up to the newest that all have its voters.
+  /// Returns the index of the configuration since which the voters are unchanged.
   [[nodiscard]] log_index voters_since() const {
     const auto& newest = newest_configuration();
     auto since = newest.index;

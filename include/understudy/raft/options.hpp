@@ -9,51 +9,54 @@
 
 namespace understudy {
 
-/// Times and limits of one node's raft core. Times may differ from node to node without harm to
-/// safety; for a group that heals quickly they should not.
+/// Times and limits of one node's raft core. Different times on different nodes are safe, but may
+/// slow down failover.
 struct core_options {
-  interval heartbeat = std::chrono::milliseconds{50}; ///< > 0, less than `suspect_after`
-  /// Silence of a leader after which the campaign schedule starts, and for which a voter that heard
-  /// it refuses to vote for anyone else; at most `election_timeout_min`. Longer where leaders read
-  /// under a lease, see abstention.hpp.
+  /// Time between heartbeats; > 0 and less than `suspect_after`.
+  interval heartbeat = std::chrono::milliseconds{50};
+  /// Time without contact with the leader after which the campaign schedule starts; at most
+  /// `election_timeout_min`. Until then a voter refuses candidates. Read leases extend this time,
+  /// see abstention.hpp.
   interval suspect_after = std::chrono::milliseconds{300};
-  interval election_timeout_min = std::chrono::milliseconds{300}; ///< the fallback, drawn anew each
-  interval election_timeout_max = std::chrono::milliseconds{600}; ///< time between these two
+  /// Minimum of the random election timeout, which is the fallback for the campaign schedule.
+  interval election_timeout_min = std::chrono::milliseconds{300};
+  /// Maximum of the random election timeout, which is drawn again for each wait.
+  interval election_timeout_max = std::chrono::milliseconds{600};
   interval campaign_step
-      = std::chrono::milliseconds{5}; ///< between two places of the schedule; > 0
-  interval transfer_limit = std::chrono::milliseconds{50}; ///< proposals wait at most this; > 0
+      = std::chrono::milliseconds{5}; ///< time between two places of the schedule; > 0
+  /// Maximum time for which proposals wait during a leadership transfer; > 0.
+  interval transfer_limit = std::chrono::milliseconds{50};
   /// If proposals follow each other within this time, the leader sends a new commit index with the
   /// next entries, and followers apply in batches. Each waits at most this long, or for a
   /// heartbeat. Commands and linearizable queries never wait for it. 0: off.
   interval commit_delay = std::chrono::milliseconds{1};
 
-  std::size_t append_entries_max = 1'024;       ///< in one message; > 0
-  std::size_t append_bytes_max = 1 << 20;       ///< in one message, but always one entry; > 0
-  std::size_t window_entries = 16'384;          ///< sent to a peer and unanswered; > 0
-  std::size_t window_bytes = 16 << 20;          ///< likewise; > 0
+  std::size_t append_entries_max = 1'024; ///< maximum entries in one message; > 0
+  /// Maximum bytes of entries in one message; > 0. A single entry may exceed it.
+  std::size_t append_bytes_max = 1 << 20;
+  std::size_t window_entries = 16'384;          ///< maximum entries in flight to a peer; > 0
+  std::size_t window_bytes = 16 << 20;          ///< maximum bytes in flight to a peer; > 0
   std::size_t uncommitted_bytes_max = 64 << 20; ///< beyond it proposals are `overloaded`; > 0
-  std::size_t apply_window = 16'384;            ///< handed to the replica and not yet applied; > 0
-  std::size_t catch_up_gap = 1'024; ///< how far behind still counts as caught up, in entries
-  std::size_t pullers_max = 1'024;  ///< questions of pullers that wait at a time; > 0
+  std::size_t apply_window = 16'384;            ///< maximum entries queued at the replica; > 0
+  std::size_t catch_up_gap = 1'024;             ///< maximum lag in entries that counts as caught up
+  std::size_t pullers_max = 1'024;              ///< maximum number of waiting pull requests; > 0
 
-  /// Of log since the last one, but not before that has outgrown the last one; > 0.
+  /// Growth of the log in bytes after which the node takes a snapshot; > 0. The growth must also
+  /// reach the size of the last snapshot.
   std::size_t snapshot_after_bytes = 4 << 20;
-  std::size_t snapshot_chunk_bytes = 1 << 20;            ///< > 0
-  std::size_t snapshot_bytes_max = std::size_t{4} << 30; ///< a larger one is refused; > 0
-  std::size_t retain_entries = 4'096;                    ///< kept behind a snapshot for laggards
-  std::size_t retain_bytes_max = 32 << 20; ///< most that is kept for slow pullers and peers
+  std::size_t snapshot_chunk_bytes = 1 << 20;            ///< maximum size of a chunk; > 0
+  std::size_t snapshot_bytes_max = std::size_t{4} << 30; ///< larger snapshots are refused; > 0
+  std::size_t retain_entries = 4'096;                    ///< covered entries kept for lagging nodes
+  std::size_t retain_bytes_max = 32 << 20; ///< maximum kept for slow pullers and peers
 
-  /// The log ends with the process: what is written counts as stored at once, and nothing is told
-  /// to a log writer.
+  /// The log is only in memory. Entries count as stored immediately, without a log writer.
   bool volatile_log = true;
 
-  /// A node that resumes a group in which it has the only vote waits for a `lead_alone` before it
-  /// stands for election.
+  /// A node that resumes as the only voter waits for `lead_alone` before it campaigns.
   bool asks_to_lead_alone = false;
 };
 
-/// What is wrong with the options, each with the names and values of the offending ones; empty if
-/// they can be used.
+/// Returns the errors in the options, each with names and values; empty if they are valid.
 [[nodiscard]] inline std::vector<std::string> complaints(const core_options& o) {
   std::vector<std::string> found;
   const auto ms = [](interval t) {

@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// What a leader knows of one peer's log, and how much it may send it.
+/// Tracks one peer's log for the leader, and limits the data in flight to that peer.
+///
+/// Ids such as R4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
@@ -18,33 +20,32 @@
 
 namespace understudy {
 
-/// How a leader sends to a peer.
+/// The mode in which a leader sends to a peer.
 enum class flow : std::uint8_t {
-  probe,     ///< where the logs agree is not known: one message at a time
-  replicate, ///< they agree up to `next`: as much as the windows allow, without waiting
-  snapshot,  ///< the peer needs what the log no longer has: a chunk at a time
+  probe,     ///< the point of agreement is unknown: one message at a time
+  replicate, ///< the logs agree: as much as the windows allow, without waiting
+  snapshot,  ///< the peer needs compacted entries: one chunk at a time
 };
 
-/// One peer, as seen by a leader. Begins anew with each leadership and each time a peer is taken up
-/// again; `stream` tells these lives apart, so that a late answer is never credited to a later one
-/// (R4).
+/// The leader's state for one peer. Each leadership, and each new addition of the peer, starts a
+/// new `stream`. So a late reply never counts for a later stream (R4).
 class progress {
 public:
   progress(generation stream, log_index last) : stream_{stream}, next_{last.next()} {}
 
-  /// All up to here is stored at the peer. Never falls, and is always less than `next()` (R5).
+  /// Returns the last index known to be stored at the peer. It never decreases, and is always less
+  /// than `next()` (R5).
   [[nodiscard]] log_index match() const { return match_; }
-  /// The first entry to send.
+  /// Returns the index of the next entry to send.
   [[nodiscard]] log_index next() const { return next_; }
   [[nodiscard]] generation stream() const { return stream_; }
   [[nodiscard]] flow mode() const { return mode_; }
-  /// Counts how often it had to be found out anew where the logs agree. What was sent before is on
-  /// its way still, and its refusals say nothing that is not known: if each of them began another
-  /// attempt, and each acceptance between two of them had all sent again, a window that arrived out
-  /// of order would be sent again once for each message in it.
+  /// Returns the number of times that probing has restarted. Replies to earlier attempts do not
+  /// change the mode. Otherwise the leader would resend a reordered window once for each message in
+  /// it.
   [[nodiscard]] generation attempt() const { return attempt_; }
 
-  /// Whether another entry of `bytes` may be sent now.
+  /// Returns true if more entries may be sent now.
   [[nodiscard]] bool has_room(std::size_t window_entries, std::size_t window_bytes) const {
     switch (mode_) {
     case flow::probe:
@@ -57,7 +58,7 @@ public:
     return false;
   }
 
-  /// Entries up to `last` went out.
+  /// Records that the entries up to `last` were sent.
   void sent(log_index last, std::size_t entries, std::size_t bytes) {
     if (mode_ == flow::probe) {
       probing_ = true;
@@ -71,8 +72,8 @@ public:
     next_ = last.next();
   }
 
-  /// The peer holds everything up to `index`: true whenever it was sent. That the logs are known to
-  /// agree, only an answer to this attempt says.
+  /// Records that the peer holds everything up to `index`, which even a late reply proves. Only a
+  /// reply to the current attempt ends probing.
   void accepted(log_index index, generation attempt) {
     if (index > match_)
       match_ = index;
@@ -89,12 +90,12 @@ public:
       probing_ = false;
       mode_ = flow::replicate;
     } else if (match_ >= image_->at.index) {
-      snapshot_done(); // it got there by pulling
+      snapshot_done(); // the peer caught up by pulling
     }
   }
 
-  /// The peer refused; the logs may agree at `agreement`. A refusal that has been overtaken, by an
-  /// acceptance or by an earlier refusal, changes nothing.
+  /// Resumes probing after a refusal. The logs may agree at `agreement`. Ignores refusals of
+  /// earlier attempts, and never resends entries up to `match()`.
   void refused(log_index agreement, generation attempt) {
     if (mode_ == flow::snapshot || attempt != attempt_)
       return;
@@ -106,7 +107,7 @@ public:
     back_to_probing();
   }
 
-  /// Nothing came back for what was sent: find out again where the peer stands.
+  /// Resumes probing after the connection to the peer broke. A snapshot transfer continues.
   void lost_track() {
     if (mode_ == flow::snapshot)
       return;
@@ -114,7 +115,7 @@ public:
     back_to_probing();
   }
 
-  /// The log is kept from behind here on, for the peer's sake.
+  /// Returns the index after which the peer still needs entries.
   [[nodiscard]] log_index needs_behind() const {
     return mode_ == flow::snapshot ? image_->at.index : match_;
   }
@@ -133,9 +134,9 @@ public:
   [[nodiscard]] const std::shared_ptr<const snapshot>& image() const { return image_; }
   [[nodiscard]] std::uint64_t offset() const { return offset_; }
 
-  /// Whether a chunk may be sent: none is on its way, or it is lost. It counts as lost when it was
-  /// not answered for `patience`, though a heartbeat that went out behind it was: a slow link and a
-  /// dead peer are not sent the same chunk again and again (N9).
+  /// Returns true if no chunk is in flight, or the last chunk is lost. It counts as lost after
+  /// `patience` without a reply, if the peer has replied to a later heartbeat. This avoids
+  /// repeating chunks over a slow connection or to a dead peer (N9).
   [[nodiscard]] bool chunk_due(instant now, interval patience, interval heartbeat) const {
     return !probing_
            || (now - chunk_sent_at_ >= patience && last_answer >= chunk_sent_at_ + heartbeat);
@@ -146,8 +147,8 @@ public:
     chunk_sent_at_ = now;
   }
 
-  /// The peer holds so much. Only news lets the next chunk go, so that a doubled answer does not
-  /// double what is under way.
+  /// Records that the peer holds `received` bytes. Only a new value releases the next chunk, so a
+  /// duplicated reply does not duplicate chunks.
   void chunk_received(std::uint64_t received) {
     if (received == offset_)
       return;
@@ -166,35 +167,35 @@ public:
 
   // -- contact ------------------------------------------------------------------------------
 
-  instant last_answer = {}; ///< when the peer last answered in this stream
-  instant last_sent = {};   ///< when something was last sent
+  instant last_answer = {}; ///< time of the peer's last reply in this stream
+  instant last_sent = {};   ///< time of the last `append_entries`
   /// The commit index that the peer takes from the last message: at most the last entry that the
   /// message matches (R8).
   log_index commit_sent = {};
-  generation round_sent = {}; ///< the newest round of heartbeats it was sent
-  generation read_round = {}; ///< the newest round it has echoed
-  bool link_lost = false;     ///< the link broke, and nothing was heard since
-  bool unfit = false;         ///< its machine has stopped
-  bool full = false;          ///< so is its disk: it agrees to more than it has stored
-  bool answered = false;      ///< ever, in this stream; until then it is given time to
+  generation round_sent = {}; ///< the newest round of heartbeats sent to the peer
+  generation read_round = {}; ///< the newest round that the peer has echoed
+  bool link_lost = false;     ///< the connection broke, and the peer has not replied since
+  bool unfit = false;         ///< the peer's state machine has stopped
+  bool full = false;          ///< the peer has accepted entries that its full disk cannot store
+  bool answered = false;      ///< the peer has replied in this stream, which ends its grace period
 
   [[nodiscard]] bool in_contact(instant now, interval limit) const {
     return !link_lost && last_answer != instant{} && now - last_answer <= limit;
   }
 
-  /// Whether it also stores what it is sent.
+  /// Returns true if the peer is in contact and has disk space.
   [[nodiscard]] bool is_of_use(instant now, interval limit) const {
     return !full && in_contact(now, limit);
   }
 
-  /// The same without the time that a peer is given for its first answer: for decisions that rest
-  /// on its being there.
+  /// Returns true if the peer has replied within `limit` and has disk space. The grace period of a
+  /// new peer does not count, so use this for decisions that need a live peer.
   [[nodiscard]] bool has_answered(instant now, interval limit) const {
     return answered && is_of_use(now, limit);
   }
 
-  /// Whether it could vote from now on and hold nobody up: it has something of the leader's own
-  /// term, which begins at `term`, and is at most `gap` behind `last`.
+  /// Returns true if the peer could vote without delaying commits. It must hold the leader's first
+  /// entry, at index `term`, and lag `last` by at most `gap`.
   [[nodiscard]] bool caught_up(log_index term, log_index last, std::size_t gap) const {
     return !unfit && mode() == flow::replicate && match() >= term && last - match() <= gap;
   }
@@ -224,7 +225,7 @@ private:
   log_index match_;
   log_index next_;
   flow mode_ = flow::probe;
-  bool probing_ = false; ///< a probe or a chunk is on its way
+  bool probing_ = false; ///< a probe or a chunk is in flight
   instant chunk_sent_at_ = {};
   std::deque<batch> in_flight_;
   std::size_t entries_in_flight_ = 0;

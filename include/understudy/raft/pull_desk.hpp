@@ -2,12 +2,14 @@
 #pragma once
 
 /// \file
-/// The source's side of a pull (S2): any member of the raft group hands out what is committed.
+/// Serves committed entries to pullers. Any voter can be a source (S2).
 ///
-/// A question waits here until there is something to send or its time is up, so listeners trail by
-/// about a round trip and an idle cluster costs almost nothing. Only committed entries are handed
-/// out, as a gapless chain behind the place asked for (M19); a pull carries no authority: it is
-/// neither heartbeat nor vote.
+/// A request waits until there are new entries or its time is up (long polling). So listeners lag
+/// by about a round trip, and an idle cluster costs almost nothing. A reply has only committed
+/// entries, which follow the requested position without a gap (M19). A pull counts neither as a
+/// heartbeat nor as a vote.
+///
+/// Ids such as M19: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -22,30 +24,30 @@
 
 namespace understudy {
 
-/// Who leads, as this node can tell a puller.
+/// The leader that this node reports to pullers.
 struct known_leader {
-  /// How silent a leader is of whom this node has only been told.
+  /// The value of `silent` for a leader known only from a second-hand report.
   static constexpr interval hearsay = std::chrono::hours{1};
 
   member_id id = {};
   interval silent{0};
 };
 
-/// Holds pullers' questions, and remembers where each puller stands.
+/// Holds pull requests, and tracks the position of each puller.
 class pull_desk {
 public:
-  /// When a puller was last here, and up to where it has stored everything.
+  /// The time of a puller's last request, and the position up to which it has stored the log.
   struct visit {
     log_position stored = {};
     instant at = {};
     bool link_lost = false;
-    std::shared_ptr<const snapshot> image = nullptr; ///< being sent to it; goes on to its end
+    std::shared_ptr<const snapshot> image = nullptr; ///< the snapshot being sent, kept until done
   };
 
-  /// Takes a question. A newer one of the same puller replaces the older.
+  /// Takes a request, which replaces any older request of that puller.
   ///
-  /// Where too many wait already, one more is answered at once or sent elsewhere: only the waiting
-  /// is limited, so nobody who lacks something goes without it.
+  /// If `pullers_max` requests are waiting, replies immediately with data or a refusal. Only
+  /// waiting is limited, so a puller always receives the entries that it lacks.
   void ask(member_id from, const pull_request& what, const core_state& state, known_leader leader,
            instant now, outbox& out) {
     if (visits_.contains(from) || visits_.size() < state.options.pullers_max) {
@@ -63,7 +65,7 @@ public:
             state, leader, out);
   }
 
-  /// Answers every question that can be answered, or whose time is up.
+  /// Replies to each request that has a result or whose time is up.
   void serve(const core_state& state, known_leader leader, instant now, outbox& out) {
     for (auto q = questions_.begin(); q != questions_.end();) {
       auto answer = find_answer(q->first, q->second.what, state, now >= q->second.until);
@@ -76,9 +78,9 @@ public:
     }
   }
 
-  /// The leader gives a sign to the members that have not pulled for a while. One that was away for
-  /// long may know only voters that are gone; from this it learns whom to ask. And what is
-  /// committed: those whom it asks may be as far behind as itself, or its data pass for fresh.
+  /// Sends the leader's heartbeat to listeners that have not pulled recently. After a long absence
+  /// a listener may know only departed voters, so it needs a new source. It also needs the commit
+  /// index, or an equally outdated source would make its data seem fresh.
   void remind_absent(const core_state& state, instant now, outbox& out) {
     if (now < next_reminder_ || !state.newest().content)
       return;
@@ -104,12 +106,12 @@ public:
     return found == visits_.end() ? nullptr : &found->second;
   }
 
-  /// Questions that wait, and pullers that are remembered; neither exceeds `pullers_max`.
+  /// Returns the number of waiting requests. Like `remembered()`, it is at most `pullers_max`.
   [[nodiscard]] std::size_t waiting() const { return questions_.size(); }
   [[nodiscard]] std::size_t remembered() const { return visits_.size(); }
 
-  /// The lowest index that a puller who was here within `window` still has to be sent from. Those
-  /// who stayed away for longer are forgotten: they do not hold up compaction (M17).
+  /// Returns the lowest index after which a puller still needs entries. Forgets pullers without a
+  /// request within `window`, so that they do not delay compaction (M17).
   [[nodiscard]] log_index needed_from(log_index otherwise, instant now, interval window) {
     std::erase_if(visits_, [&](const auto& v) { return now - v.second.at > window; });
     for (const auto& [who, v] : visits_)

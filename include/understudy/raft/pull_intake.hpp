@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The puller's side of a pull, at the log: only the raft core writes there.
+/// Writes pulled data to the log. This runs in the raft core, the log's only writer.
 
 #include <understudy/core/notices.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -13,10 +13,10 @@
 
 namespace understudy {
 
-/// Stores what other members have committed, and tells the puller where to go on.
+/// Stores entries that other members have committed, and reports the next position to the puller.
 ///
-/// A pull asks from the commit index, not from the end of the log: what lies above it, left from an
-/// earlier life as a voter, is dropped only where a committed entry contradicts it.
+/// A pull starts at the commit index. A former voter may have entries after it. They are dropped
+/// only if a committed entry conflicts with them.
 class pull_intake {
 public:
   explicit pull_intake(const core_options& limits)
@@ -30,7 +30,7 @@ public:
     state.advance_commit(std::min({m.commit, agreed, state.log.last().index}));
   }
 
-  /// A piece of a snapshot, from a source or from the leader.
+  /// Takes a snapshot chunk from a source or from the leader.
   void on(const snapshot_chunk& chunk, core_state& state, instant now, outbox& out) {
     to_report_ = true;
     if (chunk.key.at.index <= state.commit())
@@ -39,18 +39,18 @@ public:
       state.install(std::move(whole), out);
   }
 
-  /// How much of this snapshot is here.
+  /// Returns the number of bytes received of the snapshot `key`.
   [[nodiscard]] std::uint64_t received(const snapshot_key& key) const {
     return chunks_.key() == key ? chunks_.received() : 0;
   }
 
-  /// Whether a snapshot has arrived in part.
+  /// Returns true if a snapshot has arrived in part.
   [[nodiscard]] bool half_installed() const { return chunks_.received() > 0; }
 
-  /// Tells the puller where to go on, once what it brought is durable.
+  /// Reports the next position to the puller, once the pulled data is durable.
   void report(const core_state& state, outbox& out) {
     if (chunks_.key().at.index <= state.commit())
-      chunks_.forget(); // entries came to the same
+      chunks_.forget(); // committed entries have made the snapshot unnecessary
     if (!to_report_ || !state.durable.is_durable(state.durable.covering()))
       return;
     to_report_ = false;
@@ -63,7 +63,7 @@ public:
 
 private:
   snapshot_intake chunks_;
-  bool to_report_ = true; ///< the puller waits to hear where to go on, first of all at the start
+  bool to_report_ = true; ///< the puller waits for a position, as it does at startup
 };
 
 } // namespace understudy

@@ -2,12 +2,11 @@
 #pragma once
 
 /// \file
-/// Who counts.
+/// Computes majorities for votes, commits, contact and reads.
 ///
-/// One rule for votes, commits, contact and reads: the members that the newest configuration in a
-/// node's own log lists as voters, committed or not, in both halves while it is joint (§6). A node
-/// counts itself exactly in those halves that list it, whatever its role: a leader on its way out
-/// counts itself nowhere, a candidate in one half only counts there.
+/// The voters of the newest configuration in a node's log count, whether it is committed or not. A
+/// joint configuration needs a majority of each half (§6). In every role, a node counts itself
+/// exactly in the halves that list it. So a leader without a vote never counts itself.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -21,24 +20,24 @@
 
 namespace understudy {
 
-/// How many of `n` are more than half.
+/// Returns the smallest number that is more than half of `n`.
 [[nodiscard]] constexpr std::size_t majority(std::size_t n) {
   return n / 2 + 1;
 }
 
-/// Whether more than half of `half` satisfy `yes`. Of nobody, no one is a majority.
+/// Returns true if a majority of `half` satisfies `yes`. An empty set has no majority.
 template <class Predicate>
 [[nodiscard]] bool majority_of(const std::vector<member_id>& half, Predicate yes) {
   const auto count = static_cast<std::size_t>(std::ranges::count_if(half, yes));
   return count >= majority(half.size());
 }
 
-/// Whether a quorum of the configuration satisfies `yes`: a majority of each half.
+/// Returns true if a majority of each half of the configuration satisfies `yes`.
 template <class Predicate> [[nodiscard]] bool quorum_of(const configuration& in, Predicate yes) {
   return majority_of(in.voters, yes) && (!in.joint() || majority_of(in.outgoing, yes));
 }
 
-/// Whether `no` has made a quorum impossible: a majority of some half can not be had any more.
+/// Returns true if so many voters satisfy `no` that some half cannot reach a majority.
 template <class Predicate> [[nodiscard]] bool quorum_lost(const configuration& in, Predicate no) {
   const auto lost = [&](const std::vector<member_id>& half) {
     const auto against = static_cast<std::size_t>(std::ranges::count_if(half, no));
@@ -47,7 +46,7 @@ template <class Predicate> [[nodiscard]] bool quorum_lost(const configuration& i
   return lost(in.voters) || (in.joint() && lost(in.outgoing));
 }
 
-/// The highest value that a majority of `half` has reached; `value(id)` says what one has.
+/// Returns the highest `value(id)` that a majority of `half` has reached.
 template <class Value>
 [[nodiscard]] auto majority_value(const std::vector<member_id>& half, Value value) {
   using number = decltype(value(member_id{}));
@@ -65,7 +64,7 @@ template <class Value>
   return highest;
 }
 
-/// The highest value that a quorum has reached: the lower of the two halves while joint.
+/// Returns the highest value that a quorum has reached: the lower of the two halves while joint.
 template <class Value> [[nodiscard]] auto quorum_value(const configuration& in, Value value) {
   auto reached = majority_value(in.voters, value);
   if (in.joint())
@@ -73,7 +72,7 @@ template <class Value> [[nodiscard]] auto quorum_value(const configuration& in, 
   return reached;
 }
 
-/// Every voter of both halves, each once, incoming ones first.
+/// Returns each voter of both halves once, the incoming voters first.
 [[nodiscard]] inline std::vector<member_id> all_voters(const configuration& in) {
   auto all = in.voters;
   for (auto id : in.outgoing)

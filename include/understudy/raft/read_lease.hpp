@@ -2,28 +2,29 @@
 #pragma once
 
 /// \file
-/// Reads without a round (§6.4.1 of the thesis): the leader answers at once, as long as nobody else
-/// can have been elected.
+/// Lets the leader serve reads without a round while no other node can have been elected (§6.4.1 of
+/// the thesis).
 ///
-/// Off unless the replicated setting `lease_ms` is set. Why no other node leads while it holds:
-/// whoever is elected next, the first in time and not by its term, has every committed entry, so
-/// also the configuration that this leader goes by, and none that came later, for only this leader
-/// can have made one. So it needs a quorum of the very voters among whom a quorum has echoed, and
-/// at least one is in both. That one had this configuration in its log as the newest, and a message
-/// of this leader that was sent when the lease began or later; from then on it votes for nobody for
-/// at least twice the lease, by a clock of its own (abstention.hpp). What it does not hold for:
+/// Leases are off unless the replicated setting `lease_ms` is set.
 ///
-/// - The one whom the leader told to stand at once: it does, whenever that message arrives. So the
-///   lease ends for good when that is sent; in a later term the message means nothing.
-/// - A voter that has not confirmed the newest configuration, or not the first entry of this
-///   leader's term: its log may end with a tail of an earlier leader in which the lease is off. It
-///   does not count. Nor can one whose release knows of no leases: it can not read the setting.
-/// - Clocks that stand still for as long as a machine is suspended, and clocks that go more than
-///   twice as fast as others. It is for the operator to know them (docs/operating.md).
+/// No other node leads while the lease holds. Consider the next leader by time, not by term. It has
+/// every committed entry, including this leader's configuration. It has no later configuration,
+/// because only this leader could have created one. So its quorum shares a voter with the quorum
+/// that echoed. That voter had this configuration as its newest, and received a message sent no
+/// earlier than the start of the lease. From then on it withholds its vote for at least twice the
+/// lease, by its own clock (abstention.hpp). The argument has three exceptions:
 ///
-/// A process that stood still finds the lease over, since its clock went on: the time is read for
-/// each batch of messages, after the questions in it were taken, and the answer is true of that
-/// moment. That the machine is asked later, in another actor, makes the answer newer, not older.
+/// - A successor campaigns whenever `timeout_now` arrives. So sending that message ends the lease
+///   for this leadership. In a later term the message has no effect.
+/// - A voter counts only after it has confirmed the newest configuration and this leader's first
+///   entry. Until then its log may end with an earlier leader's tail that turns leases off. A
+///   release without leases never counts, because it cannot read the setting.
+/// - A clock may stop while its host is suspended, or run more than twice as fast as another. The
+///   operator must rule that out (docs/operating.md).
+///
+/// A paused process finds its lease expired, because its clock kept running. The driver reads the
+/// time after it has taken each batch of requests, and the reply is valid for that time. Another
+/// actor queries the state machine later, which can only make the reply newer.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -42,11 +43,11 @@ public:
   /// `first`: the leader's first entry.
   explicit read_lease(log_index first) : first_{first} {}
 
-  /// Another node is told to stand, and the voters will not wait for it.
+  /// Ends the lease when a successor is asked to campaign, because voters will not wait for expiry.
   void end_for_good() { ended_ = true; }
 
-  /// Whether no other node can have been elected by now. Counted from the sending of the newest
-  /// round that a quorum has echoed.
+  /// Returns true if no other node can have been elected yet. The lease starts when the leader sent
+  /// the newest round that a quorum has echoed.
   [[nodiscard]] bool holds(const core_state& state, const replication& peers,
                            const read_queue& rounds, instant now) const {
     const auto& rules = state.newest();

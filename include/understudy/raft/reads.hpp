@@ -2,8 +2,10 @@
 #pragma once
 
 /// \file
-/// Linearizable reads without writing to the log (§6.4 of the thesis), and what else the echo of a
-/// round of heartbeats proves: that whoever echoes it was there when it was sent.
+/// Serves linearizable reads without writing to the log (§6.4 of the thesis). An echo of a round of
+/// heartbeats also proves that the peer was alive when the round was sent.
+///
+/// Ids such as C2: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -17,19 +19,19 @@
 
 namespace understudy {
 
-/// The leader's queue of read questions.
+/// The leader's queue of read requests.
 ///
-/// All questions that queued up share one round of heartbeats. A question may be answered from the
-/// commit index it was given, once a quorum has echoed its round: then no other leader can have
-/// committed anything before it was asked. Rounds are never used twice and die with the leadership,
-/// so an echo from before a pause vouches for nothing that came after it (C2). No round starts
-/// before an entry of the own term is committed: until then the commit index may be behind (C1).
+/// All queued requests share one round of heartbeats. Once a quorum has echoed it, they are served
+/// at the commit index of its start. No other leader can then have committed anything before they
+/// arrived. Rounds are never reused and end with the leadership, so an echo from before a pause
+/// confirms no later read (C2). Reads wait until an entry of the leader's term is committed,
+/// because the commit index may lag until then (C1).
 class read_queue {
 public:
   void ask(read_request what) { newest_ = what.ask; }
 
-  /// Gives the questions that wait a round of their own. Without any there is one each heartbeat,
-  /// so that an echo tells how old the contact is.
+  /// Starts a round for the waiting requests. Also starts a round at each heartbeat, so that an
+  /// echo shows the age of the contact.
   void begin_round(core_state& state, bool term_committed, instant now) {
     const bool asked = newest_ && term_committed;
     const bool due = beats_.empty() || now - beats_.back().at >= state.options.heartbeat;
@@ -46,15 +48,15 @@ public:
     newest_.reset();
   }
 
-  /// When whoever echoed `round` was certainly there, or later; a process that was stopped reads
-  /// answers that are older than they look. The beginning of time if nobody remembers.
+  /// Returns a time at or after which a peer that echoed `round` was alive; `instant{}` for a
+  /// forgotten round. Arrival times prove less, because a paused process reads old replies.
   [[nodiscard]] instant proven_at(generation round) const {
     const auto later = std::ranges::upper_bound(beats_, round, {}, &beat::round);
     return later == beats_.begin() ? instant{} : std::prev(later)->at;
   }
 
-  /// Answers every question, those that wait for a round as well: there are some, and a lease
-  /// holds.
+  /// Replies to all requests, including those that wait for a round. Requires at least one request
+  /// and a valid lease.
   void answer_all(log_index commit, outbox& out) {
     const auto newest = newest_ ? *newest_ : waiting_.back().ask;
     out.tell(read_ready{.ask = newest, .index = commit});
@@ -62,7 +64,7 @@ public:
     waiting_.clear();
   }
 
-  /// Answers every question whose round a quorum has echoed.
+  /// Replies to the requests up to `round`, which a quorum has echoed.
   void confirm(generation round, outbox& out) {
     std::optional<waiting> answered;
     while (!waiting_.empty() && waiting_.front().round <= round) {
@@ -73,7 +75,7 @@ public:
       out.tell(read_ready{.ask = answered->ask, .index = answered->index});
   }
 
-  /// The leadership ends: nothing that waits will be answered here.
+  /// Refuses all waiting requests, because the leadership ends.
   void refuse_all(outbox& out) {
     if (!newest_ && waiting_.empty())
       return;
@@ -97,7 +99,7 @@ private:
   };
   static constexpr std::size_t beats_max = 64;
 
-  std::deque<beat> beats_; ///< the newest
+  std::deque<beat> beats_; ///< the newest periodic rounds
   generation newest_round_;
   std::optional<generation> newest_;
   std::deque<waiting> waiting_;

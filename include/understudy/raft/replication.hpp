@@ -2,7 +2,9 @@
 #pragma once
 
 /// \file
-/// A leader's sending side: who needs what, and how much of it is on its way (§5.3, §7).
+/// Sends the leader's entries and snapshots to its peers (§5.3, §7).
+///
+/// Ids such as N6: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -15,11 +17,10 @@
 
 namespace understudy {
 
-/// Replicates the log to all voters, and to claimants that asked for a seat: these are sent the
-/// same but count nowhere.
+/// Replicates the log to all voters, and to the claimants of a seat. Claimants count in no quorum.
 class replication {
 public:
-  /// Takes up and drops peers so that they are the voters of both halves and the claimants.
+  /// Adds and drops peers so that they are the voters of both halves and the claimants.
   void choose_peers(core_state& state, const std::vector<member_id>& claimants, instant now) {
     auto wanted = all_voters(*state.newest().content);
     wanted.insert(wanted.end(), claimants.begin(), claimants.end());
@@ -30,7 +31,7 @@ public:
         continue;
       auto& peer
           = peers_.emplace(id, progress{++state.streams, state.log.last().index}).first->second;
-      peer.last_answer = now; // a grace of one timeout to give a first sign
+      peer.last_answer = now; // a grace period of one timeout for the first reply
     }
   }
 
@@ -41,13 +42,13 @@ public:
 
   [[nodiscard]] const std::map<member_id, progress>& peers() const { return peers_; }
 
-  /// Sends whatever each peer can take now. `read_round`: the newest round of heartbeats that has
-  /// to reach everyone.
+  /// Sends each peer as much as it can take now. `read_round` is the newest round of heartbeats,
+  /// which must reach all peers.
   void send(core_state& state, generation read_round, instant now, outbox& out) {
     for (auto& [id, peer] : peers_) {
       if (peer.mode() != flow::snapshot && peer.next() <= state.log.base().index)
         peer.begin_snapshot(state.image);
-      if (peer.mode() == flow::snapshot && !peer.full) // else it would wait for room there
+      if (peer.mode() == flow::snapshot && !peer.full) // a full disk could not store the snapshot
         send_chunk(id, peer, state, now, out);
       const bool sent = send_entries(id, peer, state, read_round, now, out);
       if (!sent && (now >= due_at(peer, state) || peer.round_sent < read_round))
@@ -55,7 +56,7 @@ public:
     }
   }
 
-  /// Takes an answer to `append_entries`. False: it belongs to another life of this peer's stream.
+  /// Takes a reply to `append_entries`. Returns false if it belongs to an earlier stream.
   bool on(member_id from, const append_reply& m, const core_state& state, instant now) {
     auto* peer = current(from, m.stream);
     if (!peer)
@@ -66,14 +67,14 @@ public:
     peer->read_round = std::max(peer->read_round, m.read_round);
     if (m.accepted)
       peer->accepted(std::min(m.match, state.log.last().index), m.attempt);
-    else // what lies below the base can not be compared: then a snapshot is due (N6)
+    else // entries below the base cannot be compared, so the peer then needs a snapshot (N6)
       peer->refused(
           std::min(m.hint.index, state.log.agreement_at_most(m.hint.index, m.hint.term).index),
           m.attempt);
     return true;
   }
 
-  /// Takes an answer to `install_snapshot`.
+  /// Takes a reply to `install_snapshot`.
   void on(member_id from, const snapshot_reply& m, instant now) {
     auto* peer = current(from, m.stream);
     if (!peer)
@@ -98,9 +99,8 @@ public:
     peer.lost_track();
   }
 
-  /// The newest round of heartbeats that a quorum has echoed; of the peers, only those count that
-  /// are known to hold the log up to `having`. The leader's own echo, `own`, counts where it is
-  /// listed, like its own log.
+  /// Returns the newest round of heartbeats that a quorum has echoed. Only peers known to hold the
+  /// log up to `having` count. The leader's echo, `own`, counts in the halves that list the leader.
   [[nodiscard]] generation echoed_by_quorum(const core_state& state, generation own,
                                             log_index having = {}) const {
     return quorum_value(*state.newest().content, [&](member_id id) {
@@ -111,7 +111,7 @@ public:
     });
   }
 
-  /// Whether an entry could be committed, as far as it is known whose disks are full (D5).
+  /// Returns true unless the disks known to be full prevent a commit (D5).
   [[nodiscard]] bool can_store(const core_state& state) const {
     return quorum_of(*state.newest().content, [&](member_id id) {
       const auto* peer = find(id);

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Which role a node is in, and how it comes to another (§5.1).
+/// Holds a node's role and performs role changes (§5.1).
 
 #include <understudy/core/assert.hpp>
 #include <understudy/raft/campaigning.hpp>
@@ -17,16 +17,16 @@
 
 namespace understudy {
 
-/// Follower, candidate or leader; what belongs to a role ends with it.
+/// Follower, candidate or leader. The state of a role ends with that role.
 class roles {
 public:
   explicit roles(core_state& state) : role_{following{state, {}, instant{}}} {}
 
-  /// The role, if it is this one; else null.
+  /// Returns the current role if it is a `Role`, or null.
   template <class Role> [[nodiscard]] Role* as() { return std::get_if<Role>(&role_); }
   template <class Role> [[nodiscard]] const Role* as() const { return std::get_if<Role>(&role_); }
 
-  /// Carries out what a handler asked for; a role may at once ask for the next.
+  /// Takes the role that a handler requested. The new role may immediately request another.
   void take_next(core_state& state, instant now, outbox& out) {
     state.silence.pass(now);
     while (state.next) {
@@ -57,7 +57,8 @@ public:
     take_next(state, now, out);
   }
 
-  /// Takes up a term that a message showed to be newer; of its leader, if that is who sent it.
+  /// Adopts a newer term from a message, and becomes a follower. `leader` is set if the sender
+  /// leads.
   void see_term(term_number term, member_id leader, core_state& state, instant now, outbox& out) {
     if (term <= state.term())
       return;
@@ -66,7 +67,7 @@ public:
     take_next(state, now, out);
   }
 
-  /// The role in which messages of the leader of `term` are taken; the term is not an old one.
+  /// Follows the leader of `term`, and returns the follower role. `term` must not be outdated.
   following& follow(term_number term, member_id leader, core_state& state, instant now,
                     outbox& out) {
     see_term(term, leader, state, now, out);
@@ -80,8 +81,8 @@ public:
     return *as<following>();
   }
 
-  /// Whether this node knows of a leader that is alive, or that may still be reading under a lease:
-  /// then it votes for nobody else.
+  /// Returns true if a leader is alive or may still hold a read lease. This node then refuses
+  /// candidates.
   [[nodiscard]] bool hears_leader(const core_state& state, instant now) const {
     if (state.abstains_for(now) > interval{0})
       return true;
@@ -92,7 +93,7 @@ public:
     return false;
   }
 
-  /// When `wake` has something to do.
+  /// Returns the time at which `wake` is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
     if (const auto* follower = as<following>())
       return follower->deadline(state);

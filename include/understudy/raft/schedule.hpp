@@ -2,15 +2,18 @@
 #pragma once
 
 /// \file
-/// When a node that lost the leader asks for votes, and which listener may ask at all (S5).
+/// Determines the order in which nodes campaign after losing the leader (S5).
 ///
-/// Everybody keeps one schedule, read off the roster, so that nodes stand one after the other
-/// instead of against each other and the first one usually wins. The listener who would have the
-/// lost leader's seat asks first, at once: if it holds all that is committed it can lead and be
-/// seated, and the group is whole again. Voters whose log is newer refuse it, and go on without it.
-/// The k-th voter by join order, the leader left out, waits k steps, or k - 1 if there is no such
-/// listener. Who is outvoted stands again by the same order, a little apart by chance. The
-/// randomised election timeout (§5.2) remains as the fallback for when the schedule did not do it.
+/// All nodes derive one schedule from the roster. So they campaign in turn, and the first usually
+/// wins. The listener that would get the lost leader's seat campaigns immediately. If it holds all
+/// committed entries, it can lead and take the seat, which restores the group. Voters with a newer
+/// log refuse it and continue without it.
+///
+/// The k-th voter in join order, excluding the leader, waits k steps, or k - 1 without that
+/// listener. Candidates that lose campaign again in this order, with a random delay. The randomised
+/// election timeout (§5.2) remains as the fallback.
+///
+/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -24,9 +27,9 @@
 
 namespace understudy {
 
-/// The first listener whose claim is `voter` once `leader` is left out; none if all seats would be
-/// taken. `ranks` is a committed configuration, so every node that has it names the same one;
-/// `in_force` tells who votes already.
+/// Returns the first listener whose claim is `voter` without `leader`; none if all seats would be
+/// taken. `ranks` is committed, so all nodes that have it choose the same listener. `in_force` has
+/// the current voters.
 [[nodiscard]] inline member_id understudy_of(const configuration& ranks,
                                              const configuration& in_force, member_id leader) {
   auto left = ranks.members;
@@ -37,11 +40,10 @@ namespace understudy {
   return {};
 }
 
-/// How many steps voter `self` waits after losing `leader`, if `first` steps are left to others;
-/// none if it does not vote in `in_force`.
+/// Returns the number of steps that `self` waits after losing `leader`; none if it has no vote in
+/// `in_force`. The `first` steps are reserved for other nodes.
 ///
-/// Join order comes from the roster of `in_force`; a voter that is not in it (it was dropped while
-/// this configuration was on its way) comes last.
+/// The roster of `in_force` gives the join order. A voter that was dropped from it comes last.
 [[nodiscard]] inline std::optional<std::size_t> campaign_place(const configuration& in_force,
                                                                member_id self, member_id leader,
                                                                std::size_t first = 0) {

@@ -13,13 +13,14 @@
 
 namespace understudy {
 
-/// Puts a snapshot together from its chunks, whoever sends them.
+/// Assembles a snapshot from its chunks.
 ///
-/// Chunks of one snapshot may come from several sources, be doubled and late: only the next one
-/// counts, and `received()` says which that is. A newer snapshot displaces a half-received older
-/// one; the reverse only when that one has not grown for `patience`: whoever had it may be gone,
-/// and what is left in the group may be older (N4). Memory grows with what has arrived, not with
-/// what was announced.
+/// Chunks may come from several sources, and may be duplicated or late. Only the chunk at offset
+/// `received()` counts. A newer snapshot replaces a partial snapshot immediately. Any other
+/// snapshot replaces it after `patience` without progress, because the remaining sources may have
+/// nothing newer (N4). Memory grows with the received data, regardless of the announced size.
+///
+/// Ids such as N4: tests/scenarios/README.md.
 class snapshot_intake {
 public:
   snapshot_intake(std::size_t bytes_max, interval patience)
@@ -46,13 +47,13 @@ public:
                                               .image = bytes{std::span<const std::byte>{buffer_}},
                                               .digest = chunk.key.digest});
     forget();
-    return whole->intact() ? whole : nullptr; // else: from the beginning
+    return whole->intact() ? whole : nullptr; // a damaged snapshot must be sent again
   }
 
-  /// Which snapshot is half received; an empty key if none is.
+  /// Returns the key of the partial snapshot; empty if there is none.
   [[nodiscard]] snapshot_key key() const { return key_; }
 
-  /// How much of it.
+  /// Returns the size of the partial snapshot in bytes.
   [[nodiscard]] std::uint64_t received() const { return buffer_.size(); }
 
   void forget() {

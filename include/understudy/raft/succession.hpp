@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Who may lead after this leader, and who best (thesis §3.10).
+/// Chooses the successor for a leadership transfer (thesis §3.10).
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -16,7 +16,7 @@
 
 namespace understudy {
 
-/// Whether `id` could lead in this node's place: it votes, answers, and has a machine that runs.
+/// Returns true if `id` votes, replies, and has disk space and a running state machine.
 [[nodiscard]] inline bool can_succeed(member_id id, const replication& to, const core_state& state,
                                       instant now) {
   const auto* peer = to.find(id);
@@ -24,7 +24,7 @@ namespace understudy {
          && peer->has_answered(now, state.options.suspect_after);
 }
 
-/// The voter that has most; one that is on its way out itself only if there is no other.
+/// Returns the possible successor with the most entries. Marked or pinned voters come last.
 [[nodiscard]] inline member_id best_successor(const replication& among, const core_state& state,
                                               instant now) {
   member_id best;
@@ -42,8 +42,8 @@ namespace understudy {
   return best;
 }
 
-/// Why a leader whose machine has stopped takes no proposals. `machine_stopped` tells the caller
-/// that no other voter can lead either.
+/// Returns the error for proposals to a leader whose state machine has stopped. `machine_stopped`
+/// means that no other voter can lead either.
 [[nodiscard]] inline failure why_halted(const replication& among, const core_state& state,
                                         instant now) {
   if (best_successor(among, state, now))

@@ -11,10 +11,10 @@
 
 namespace understudy {
 
-/// A leadership on its way to another voter (thesis §3.10).
+/// A leadership transfer in progress (thesis §3.10).
 ///
-/// Proposals that come meanwhile are kept, not refused, so that a transfer costs callers a pause of
-/// at most its limit; when it fails, the leader goes on with them.
+/// Proposals are held meanwhile, so callers see a pause of at most `transfer_limit`. If the
+/// transfer fails, the leader appends them.
 class transfer {
 public:
   void begin(member_id to, instant until) {
@@ -23,7 +23,7 @@ public:
     asked_ = false;
   }
 
-  /// Ends it, and gives back the proposals that were kept.
+  /// Ends the transfer, and returns the held proposals.
   std::vector<propose> end() {
     to_ = {};
     return std::exchange(kept_, {});
@@ -40,7 +40,7 @@ public:
 private:
   member_id to_;
   instant until_ = {};
-  bool asked_ = false; ///< `timeout_now` went out
+  bool asked_ = false; ///< `timeout_now` was sent
   std::vector<propose> kept_;
 };
 

@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// With one voter, the second node is the only other copy.
+/// Makes the only voter wait until the temporary listener has stored each write.
 ///
-/// Two nodes make a raft group of one and a temporary listener. While that listener is in step, the
-/// leader lets nobody see a write that the listener has not stored: applying, and so replies and
-/// reads, wait for its next pull. When it falls out of step the leader goes on alone at once, and
-/// says so.
+/// Two nodes form a raft group of one voter and a temporary listener. While the listener is in
+/// step, the leader applies only writes that the listener has stored. So replies and reads wait for
+/// its next pull. When contact is lost, the leader immediately continues alone and reports one
+/// copy.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -20,13 +20,13 @@
 
 namespace understudy {
 
-/// What a leader may let its replica apply, and on how many nodes that is.
+/// The last index that a leader may apply, and the number of nodes that store it.
 struct release {
   log_index through = {};
   std::uint32_t copies = 1;
 };
 
-/// Decides how far a leader may go in front of the second copy.
+/// Limits the entries that a leader applies to those in the second copy.
 class two_node_copy {
 public:
   [[nodiscard]] release decide(const core_state& state, const pull_desk& desk, instant now) {
@@ -38,8 +38,8 @@ public:
       return {state.commit(), static_cast<std::uint32_t>(majority(fewest))};
     }
     const auto* copy = second_copy(state, desk, now);
-    // It counts once it is close behind, and from then on until contact is lost: what it has not
-    // stored yet waits for it, however much that is.
+    // The listener counts from when it is within `catch_up_gap` until contact is lost. Meanwhile
+    // writes wait for it, however far it lags.
     in_step_
         = copy && (in_step_ || state.commit() - copy->stored.index <= state.options.catch_up_gap);
     if (!in_step_)

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// The vote rule: who gets this node's vote, in either round.
+/// Decides which candidate gets this node's vote or pre-vote.
 ///
-/// It does not ask what this node's own role is: one that was promoted and does not know it yet
-/// must vote, or a live majority could be stuck (E5). Whether the vote counts is the candidate's
-/// configuration's business.
+/// The rule ignores this node's role. A node that has not yet learned of its promotion must vote,
+/// or a live majority could stall (E5). The candidate's configuration determines whether the vote
+/// counts.
+///
+/// Ids such as E5: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -17,9 +19,8 @@
 
 namespace understudy {
 
-/// Whether a committed configuration shows that the candidate left the roster: it is newer than the
-/// entry by which the candidate came in, and does not list it. Only then is a node told that it was
-/// removed, never because this node has not heard of it yet.
+/// Returns true if a committed configuration lacks the candidate, and is at least as new as the
+/// entry that admitted it. So a lagging voter never reports a new member as removed.
 [[nodiscard]] inline bool was_removed(const core_state& state, member_id candidate,
                                       const request_vote& asked) {
   const auto& known = state.committed();
@@ -28,11 +29,11 @@ namespace understudy {
   return find(*known.content, candidate) == nullptr;
 }
 
-/// Judges a request whose term has been dealt with: in a vote, the own term is at least the
-/// candidate's.
+/// Returns the verdict on a request. For a vote, the caller must already have handled the
+/// candidate's term.
 ///
-/// `hears_leader`: a leader has given a sign lately. Then nobody else gets a vote, whatever the
-/// term (thesis §4.2.3), unless the leader itself sent the candidate.
+/// `hears_leader` means recent contact with a leader. The node then refuses candidates of any term,
+/// except in a leadership transfer (thesis §4.2.3).
 [[nodiscard]] inline verdict judge(const core_state& state, member_id candidate,
                                    const request_vote& asked, bool hears_leader) {
   if (was_removed(state, candidate, asked))
@@ -50,11 +51,11 @@ namespace understudy {
   return verdict::granted;
 }
 
-/// Gives and refuses votes, and remembers a refusal that may soon have to be taken back.
+/// Grants and refuses votes. Remembers the last pre-vote refused because of a live leader.
 class ballot_box {
 public:
-  /// Answers a request. A vote raises the own term to the candidate's first, unless a leader is
-  /// heard or the candidate was removed: such a candidate must not disturb anyone (E6).
+  /// Replies to a request. A vote first raises this node's term to the candidate's, unless a leader
+  /// is alive or the candidate was removed. Those candidates must not disrupt the group (E6).
   verdict answer(member_id from, const request_vote& m, bool hears_leader, core_state& state,
                  instant now, outbox& out) {
     const bool heeded = (!hears_leader || m.by_transfer) && !was_removed(state, from, m);
@@ -76,10 +77,9 @@ public:
     return ruling;
   }
 
-  /// The leader is not heard any more. A candidate that was refused within the last step of the
-  /// schedule gets another answer: a loss is not noticed everywhere at once. With a lease the
-  /// candidate had waited for as long as this node, so it may be one heartbeat ahead. Returns the
-  /// answer to its pre-vote, if there is one.
+  /// Replies again to a pre-vote refused within the last `campaign_step`, because nodes detect the
+  /// leader's loss at different times. With a lease the candidate may be a heartbeat ahead, so the
+  /// limit is `suspect_after`. Returns the new verdict, if any.
   std::optional<verdict> leader_lost(core_state& state, instant now, outbox& out) {
     const auto question = std::exchange(put_off_, std::nullopt);
     const bool leased = lease_of(state.newest()) > interval{0};
