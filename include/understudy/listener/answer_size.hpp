@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// How much to ask a source for at a time (N9).
+/// Adapts the size of pull replies to the speed of the connection (N9).
 ///
-/// A line may be too slow to bring a whole piece in the time that a source has to answer in. It is
-/// then asked for less and less, since what is small may come; and for more again where all that
-/// was asked for comes quickly.
+/// A connection may be too slow to carry a full reply within `source_timeout`. The size halves
+/// after each timeout, and doubles after a large reply that arrives quickly.
+///
+/// Ids such as N9: tests/scenarios/README.md.
 
 #include <understudy/core/time.hpp>
 #include <understudy/listener/options.hpp>
@@ -17,8 +18,8 @@
 
 namespace understudy {
 
-/// The bytes to ask for: up to `puller_options::bytes_max`, never less than `answer_bytes_least`.
-/// It is of the node and not of one source: what is slow is mostly the line of the node itself.
+/// The number of bytes to request, from `answer_bytes_least` to `puller_options::bytes_max`. All
+/// sources share it, because the bottleneck is usually this node's own network.
 class answer_size {
 public:
   explicit answer_size(const puller_options& o)
@@ -26,11 +27,11 @@ public:
 
   [[nodiscard]] std::uint32_t bytes() const { return bytes_; }
 
-  /// No answer came in time.
+  /// Records a timeout.
   void missed() { bytes_ = std::max(bytes_ / 2, answer_bytes_least); }
 
-  /// An answer with so many bytes came so long after the question. One that is smaller than it
-  /// might have been says nothing of the line.
+  /// Records a reply of `bytes` that took `after`. Ignores small replies, which do not show the
+  /// speed of the connection.
   void came(std::size_t bytes, interval after) {
     if (bytes >= bytes_ / 2 && after <= quick_)
       bytes_ = bytes_ > most_ / 2 ? most_ : bytes_ * 2;

@@ -5,16 +5,16 @@
 
 namespace understudy {
 
-/// What a puller has done so far.
+/// Statistics of a puller.
 struct puller_counters {
   std::uint64_t asked = 0;
-  std::uint64_t from_leader = 0;    ///< answers that came from the leader
-  std::uint64_t from_followers = 0; ///< answers that came from others
+  std::uint64_t from_leader = 0;    ///< replies from the leader
+  std::uint64_t from_followers = 0; ///< replies from other members
   std::uint64_t entries = 0;
-  std::uint64_t bytes = 0;   ///< of entries and of snapshots
-  std::uint64_t late = 0;    ///< answers to a question that was given up
-  std::uint64_t refused = 0; ///< answers that did not continue the log
-  std::uint64_t silent = 0;  ///< questions that were not answered in time
+  std::uint64_t bytes = 0;   ///< bytes of entries and snapshots
+  std::uint64_t late = 0;    ///< replies to abandoned requests
+  std::uint64_t refused = 0; ///< replies that did not continue the log
+  std::uint64_t silent = 0;  ///< requests that timed out
 };
 
 } // namespace understudy

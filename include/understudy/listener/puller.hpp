@@ -2,17 +2,19 @@
 #pragma once
 
 /// \file
-/// How a node that does not vote gets the data (S2, S11, S12).
+/// Fetches committed entries for a node that does not vote (S2, S11, S12).
 ///
-/// It asks a raft member "what is committed behind this place?", hands what comes back to its own
-/// raft core, which is the only writer of the log, and asks again once that is durable. The source
-/// holds the question until it has something, so the lag is about one round trip and an idle
-/// cluster costs almost nothing. `from` in a question tells the source what is stored here: the
-/// copy that a cluster of two waits for rests on it, so it is never ahead of the disk.
+/// The puller requests the committed entries after a position from a voter. It passes them to the
+/// raft core, the log's only writer, and asks again once they are durable. The source holds the
+/// request until it has entries. So the lag is about one round trip, and an idle cluster costs
+/// almost nothing. `from` in a request is never ahead of the disk, because a cluster of two relies
+/// on it for the second copy.
 ///
-/// A voter that has heard no leader for a while pulls too. It may have been voted out without
-/// having heard of it, and then nobody but a pull will tell. One that a change is about to vote out
-/// pulls at once: the leader may have nothing more to say to it than what ends the change.
+/// A voter without recent contact with a leader also pulls. It may have lost its vote, which only a
+/// pull would reveal. An outgoing voter of a joint change pulls immediately, because the leader may
+/// stop sending to it when the change ends.
+///
+/// Ids such as C10: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>
@@ -27,23 +29,22 @@
 
 namespace understudy {
 
-/// The listener puller: asks one source at a time, one question at a time.
+/// Pulls from one source at a time, with one open request.
 ///
-/// It needs a `stored_through` once before its first question makes sense, and one after each
-/// `pulled_entries` and `pulled_chunk` that it tells, also when the core could use nothing of it.
+/// It needs a `stored_through` at the start, and after each `pulled_entries` and `pulled_chunk`,
+/// even if the core could not use the data.
 class puller {
 public:
   using peer_messages = type_list<pull_reply>;
   using notices = type_list<core_view, stored_through, entered_cluster, peer_lost>;
 
-  /// The questions are numbered from `random` on, so that an answer to an earlier process of this
-  /// node is not taken for one to this.
+  /// Request numbers start at `random`, so that replies to a previous incarnation do not match.
   puller(member_id self, puller_options options, std::uint64_t random = 0)
       : self_{self}, options_{std::move(options)}, choice_{self, options_}, size_{options_},
         last_ask_{random} {}
 
-  /// An answer. Anything but the answer to the open question, by the member that was asked, is
-  /// late: another source has been asked meanwhile, and the overlap is not wanted (C10).
+  /// Takes the source's reply to the open request. Drops any other reply as late, because it could
+  /// overlap with the data of a newer request (C10).
   void on(member_id from, pull_reply& m, instant now, outbox& out) {
     if (!question_ || m.ask != question_->ask || from != question_->source) {
       ++counters_.late;
@@ -62,7 +63,7 @@ public:
       take_chunk(from, m, now, out);
       break;
     case pull_verdict::diverged:
-      // For the core to judge; where the log stands does not depend on it.
+      // The core reports the divergence. The log's position is unchanged.
       out.tell(pulled_divergence{});
       choice_.failed(from, now);
       break;
@@ -72,8 +73,8 @@ public:
       break;
     }
     if (m.leader)
-      choice_.leader_is(m.leader); // one that refuses may so name the only one who will not
-    // After the entries: with a new term the core forgets what it has heard of leaders.
+      choice_.leader_is(m.leader); // a refusing source may name the only usable source
+    // Sent after the entries, because a new term makes the core forget the leader.
     out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit});
   }
 
@@ -86,13 +87,13 @@ public:
     choose_members();
   }
 
-  /// The core's log stands here now, durably: time for the next question.
+  /// Takes the durable position of the core's log, which allows the next request.
   void on(stored_through& s, instant, outbox&) {
     stored_ = s;
     storing_ = false;
   }
 
-  /// The first sources of a node whose log is still empty.
+  /// Takes the first sources of a node whose log is still empty.
   void on(entered_cluster& e, instant, outbox&) {
     cluster_ = e.cluster;
     roster_ = e.roster;
@@ -108,14 +109,14 @@ public:
       question_.reset();
   }
 
-  /// All is done by `settle`, which follows.
+  /// Does nothing, because the following `settle` does the work.
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
     if (leads_) {
       question_.reset();
       storing_ = false;
-      source_commit_ = {}; // all that is committed it has
+      source_commit_ = {}; // a leader has all committed entries
       return;
     }
     if (question_ && now >= ends(*question_)) {
@@ -124,11 +125,11 @@ public:
       choice_.failed(question_->source, now);
       question_.reset();
     }
-    // An open question runs to its end, or a source that is dead would never be found out: a sign
-    // of the leader now and then would end each question before its time.
+    // An open request runs until its timeout. Otherwise occasional contact with the leader would
+    // cancel each request, and a dead source would go undetected.
     if (!active(now) && !question_) {
       storing_ = false;
-      source_commit_ = {}; // whatever it was, the leader sends it now
+      source_commit_ = {}; // the leader sends any missing entries now
       return out.wake(leader_heard_ + options_.leaderless_after);
     }
     if (!question_ && !storing_ && active(now))
@@ -137,16 +138,16 @@ public:
       out.wake(ends(*question_));
   }
 
-  /// Whether this node pulls at `now`.
+  /// Returns true if this node pulls at `now`.
   [[nodiscard]] bool active(instant now) const {
     if (leads_)
       return false;
     return !votes_ || !leader_ || now >= leader_heard_ + options_.leaderless_after;
   }
 
-  /// Whom it asked last; none before the first question.
+  /// Returns the source of the last request; none before the first request.
   [[nodiscard]] member_id source() const { return source_; }
-  /// How many entries the sources are known to have committed that are not stored here.
+  /// Returns the number of entries that sources reported as committed and this node has not stored.
   [[nodiscard]] std::uint64_t lag() const {
     return source_commit_ > stored_.last.index ? source_commit_ - stored_.last.index : 0;
   }
@@ -161,8 +162,8 @@ private:
   };
   [[nodiscard]] instant ends(const question& q) const { return q.asked + options_.source_timeout; }
 
-  /// The configuration to go by: the newest in the log, which may also be rolled back. A node that
-  /// has just entered was shown the roster before its log holds it; until then the log is history.
+  /// Returns the newest configuration in the log, which may still be rolled back. A new node uses
+  /// the roster that admitted it until its log has caught up.
   [[nodiscard]] const placed_configuration& newest_roster() const {
     return newest_.content && newest_.index >= roster_.index ? newest_ : roster_;
   }
@@ -207,8 +208,8 @@ private:
                                    .received = stored_.received});
   }
 
-  /// Entries are handed on only if they are a chain that continues this log (M19). The core checks
-  /// again; this keeps a wrong source from being asked again and again.
+  /// Passes entries to the core only if they continue this log without a gap (M19). The core checks
+  /// again, but this check makes the puller leave a faulty source.
   void take_entries(member_id from, log_position asked_from, pull_reply& m, instant now,
                     outbox& out) {
     if (m.previous != asked_from || !chained(m)) {
@@ -217,9 +218,8 @@ private:
       return;
     }
     const bool news = !m.entries.empty() || m.commit > stored_.commit;
-    // Nothing new, from one who has itself lost the leader, or though the leader has said that
-    // there is more: the news are elsewhere. Without this, those whom a change left behind would
-    // ask each other for ever (M20).
+    // An empty reply is a failure if the source has lost the leader, or the leader has reported
+    // more entries. Otherwise nodes that missed a change would ask each other forever (M20).
     const bool elsewhere = !m.leader || m.leader_silent >= options_.leaderless_after
                            || leader_commit_ > stored_.commit;
     if (!news && elsewhere)
@@ -227,11 +227,11 @@ private:
     else
       choice_.succeeded(from);
     if (asked_from != stored_.last) {
-      ++counters_.refused; // the log moved on meanwhile, by its leader
+      ++counters_.refused; // the leader has advanced the log meanwhile
       return;
     }
     if (!news)
-      return; // the core need not hear of it
+      return; // the core has nothing to store
     counters_.entries += m.entries.size();
     counters_.bytes += bytes_in(m);
     storing_ = true;
@@ -250,7 +250,7 @@ private:
     out.tell(pulled_chunk{std::move(*m.chunk), m.term});
   }
 
-  /// Of entries or of a snapshot.
+  /// Returns the size of the entries or the snapshot chunk in a reply.
   [[nodiscard]] static std::uint64_t bytes_in(const pull_reply& m) {
     std::uint64_t sum = m.chunk ? m.chunk->data.size() : 0;
     for (const auto& e : m.entries)
@@ -258,8 +258,8 @@ private:
     return sum;
   }
 
-  /// Whether the entries follow each other without a gap, in terms that never fall, and all of
-  /// them committed at the source.
+  /// Returns true if the entries have no gaps, their terms never decrease, and the source has
+  /// committed them all.
   [[nodiscard]] static bool chained(const pull_reply& m) {
     auto last = m.previous;
     for (const auto& e : m.entries) {
@@ -276,8 +276,8 @@ private:
   answer_size size_;
 
   cluster_id cluster_ = {};
-  placed_configuration roster_ = {}; ///< as told when this node entered
-  placed_configuration newest_ = {}; ///< in this node's log
+  placed_configuration roster_ = {}; ///< the configuration that admitted this node
+  placed_configuration newest_ = {}; ///< the newest configuration in this node's log
   configuration_ptr members_ = nullptr;
   bool votes_ = false;
   bool leads_ = false;
@@ -286,7 +286,7 @@ private:
   instant leader_heard_ = {};
 
   stored_through stored_ = {};
-  bool storing_ = false; ///< the core has not said yet where the log stands
+  bool storing_ = false; ///< waiting for `stored_through` from the core
   std::optional<question> question_;
   generation last_ask_;
   member_id source_ = {};

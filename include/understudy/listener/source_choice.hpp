@@ -2,16 +2,17 @@
 #pragma once
 
 /// \file
-/// Whom to pull from (S2).
+/// Chooses the member to pull from (S2).
 ///
-/// Any raft member will do, and the leader has enough to do already: the others take turns, and the
-/// leader is asked when nobody else can be. Only voters are sources, never another listener, so
-/// that two listeners can not feed each other what neither has (M20). But who votes may have
-/// changed since this node last heard: when all voters that it knows have failed, it asks the other
-/// members of the roster as well, and whoever does not vote says so.
+/// Followers take turns. The leader is busy, so it is asked only if no follower is available. Only
+/// voters serve pulls, so two outdated listeners cannot keep pulling from each other (M20). If all
+/// known voters have failed, the node also asks the other members, because the voters may have
+/// changed. A member without a vote refuses.
 ///
-/// An application may say which are near (`puller_options::distance`); then the nearest of those
-/// that answer take turns. The leader comes last all the same.
+/// With `puller_options::distance`, the nearest followers that reply take turns. The leader still
+/// comes after all followers.
+///
+/// Ids such as M20: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/listener/options.hpp>
@@ -38,8 +39,7 @@ public:
   source_choice(member_id self, puller_options options)
       : self_{self}, options_{std::move(options)} {}
 
-  /// The voters of `known` are the sources from now on, both halves while it is joint; its other
-  /// members are the last resort.
+  /// Makes the voters of both halves of `known` the sources. Its other members are the last resort.
   void update(const configuration& known) {
     std::vector<source> next;
     const auto add = [&](member_id id, bool votes) {
@@ -60,8 +60,8 @@ public:
     sources_ = std::move(next);
   }
 
-  /// Who leads, and so is asked last. It may be one that this node's roster does not have yet.
-  /// `heard`: when it last gave a sign of life; one that came back is not gone any more.
+  /// Records the leader, which may be missing from this node's roster. It is asked after the
+  /// followers. Contact at `heard` cancels an earlier report that the leader is gone.
   void leader_is(member_id leader, instant heard = {}) {
     leader_ = leader;
     if (!leader || leader == self_)
@@ -74,11 +74,11 @@ public:
     find(sources_, leader)->gone = is_gone(leader);
   }
 
-  /// Whom to ask now; nothing if there is nobody to ask.
+  /// Returns the source to ask; none if there are no sources.
   ///
-  /// The current source stays for its turn, and beyond that if it is to `stay` because it has sent
-  /// half a snapshot: another source has another one. If all have failed lately it is the one whose
-  /// failure is the oldest, but not at once: a group that is down is not hammered.
+  /// The current source keeps its turn. `stay` extends the turn during a snapshot transfer, because
+  /// other sources have different snapshots. If all sources failed recently, picks the oldest
+  /// failure after a pause, to spare a group that is down.
   [[nodiscard]] std::optional<source_pick> pick(instant now, bool stay = false) {
     if (sources_.empty())
       return std::nullopt;
@@ -104,7 +104,7 @@ public:
     return source_pick{oldest->id, not_before};
   }
 
-  /// `id` did not answer, was lost, or had nothing to give.
+  /// Records that `id` timed out, was disconnected, or had no usable data.
   void failed(member_id id, instant now) {
     auto* s = find(sources_, id);
     if (!s)
@@ -115,8 +115,8 @@ public:
     s->rests_until = now + s->pause;
   }
 
-  /// The process of `id` has ended, as far as this node knows: it is asked when nobody else is
-  /// left. The roster that has it may yet be on its way to this node.
+  /// Records that the process of `id` seems to have ended, so it is asked last. `id` may be in a
+  /// roster that this node has not received yet.
   void gone(member_id id, instant now) {
     failed(id, now);
     std::erase_if(gone_, [&](const ended& e) { return e.id == id; });
@@ -127,7 +127,7 @@ public:
       s->gone = true;
   }
 
-  /// `id` gave what was asked for.
+  /// Records a usable reply from `id`.
   void succeeded(member_id id) {
     std::erase_if(gone_, [&](const ended& e) { return e.id == id; });
     if (auto* s = find(sources_, id))
@@ -140,9 +140,9 @@ private:
   struct source {
     member_id id = {};
     bool votes = true;          ///< as far as this node knows
-    std::uint32_t distance = 0; ///< as the application sees it
+    std::uint32_t distance = 0; ///< the result of `puller_options::distance`
     bool gone = false;          ///< its process has ended, as far as this node knows
-    interval pause{0};          ///< after the failures so far; 0: none since it last answered
+    interval pause{0};          ///< current backoff; 0: no failure since the last usable reply
     instant failed = {};
     instant rests_until = {};
 
@@ -167,8 +167,8 @@ private:
     return place == in.end() ? nullptr : &*place;
   }
 
-  /// The first voter after the current one that rests no more and does not lead, among the nearest
-  /// of these; null if none.
+  /// Returns the nearest available follower, or null. Among equals, picks the first after the
+  /// current source.
   [[nodiscard]] const source* next_in_turn(instant now) const {
     const auto start = place_after_current();
     const source* best = nullptr;
@@ -191,8 +191,8 @@ private:
     }
   }
 
-  /// A member that did not vote when this node last heard, or one that seemed to be gone; null if
-  /// all rest. They take turns as well: some may have come back.
+  /// Returns a member last known as a listener, or else as gone; null if all are in backoff. These
+  /// members take turns, because some may have restarted.
   [[nodiscard]] const source* last_resort(instant now) const {
     for (const bool gone : {false, true}) {
       const source* longest_ago = nullptr;
@@ -206,7 +206,7 @@ private:
     return nullptr;
   }
 
-  /// Where the search begins. The own id, drawn at random, spreads listeners over the sources.
+  /// Returns the start of the search. This node's random id spreads listeners over the sources.
   [[nodiscard]] std::size_t place_after_current() const {
     const auto* current = find(sources_, current_);
     return current ? static_cast<std::size_t>(current - sources_.data()) + 1
@@ -221,7 +221,7 @@ private:
   member_id self_;
   puller_options options_;
   std::vector<source> sources_;
-  std::vector<ended> gone_ = {}; ///< also some that are in no roster yet; the newest of them
+  std::vector<ended> gone_ = {}; ///< the latest ended processes, even if in no roster yet
   member_id leader_ = {};
   member_id current_ = {};
   instant turn_ends_ = {};
