@@ -6,6 +6,8 @@
 ///
 /// A change of the roster keeps the voters, and a change of the voters keeps the roster. The raft
 /// core decides when a change may start (M1). These functions decide on the result.
+///
+/// Ids such as M1: tests/scenarios/README.md. Ids such as I6: docs/testing.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
@@ -38,7 +40,7 @@ inline constexpr std::size_t member_text_limit = 255;
   return found == in.members.end() ? nullptr : &*found;
 }
 
-/// Whether `id` was in the roster and is no more, as far as `in` remembers.
+/// Returns true if `in` records that `id` has left the roster.
 [[nodiscard]] inline bool has_departed(const configuration& in, member_id id) {
   return std::ranges::find(in.departed, id, &departure::who) != in.departed.end();
 }
@@ -51,8 +53,8 @@ inline constexpr std::size_t member_text_limit = 255;
   return has_departed(in, id) || since < in.forgotten;
 }
 
-/// The first member in line, or on its way out, that does not know `version` of the machine; or
-/// null. Who was sent away is not waited for.
+/// Returns the first member that lacks `version` of the state machine, or null. Ignores evicted
+/// members.
 [[nodiscard]] inline const member* first_without(const configuration& in, std::uint32_t version) {
   const auto found = std::ranges::find_if(in.members, [&](const member& m) {
     return m.status != standing::evicted && m.machine_version < version;

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// Who has a claim to a seat in the raft group (S8, S9, S10): one pure function of the roster.
+/// Computes the members' claims to seats as a pure function of the roster (S8, S9, S10).
 ///
-/// Every node computes it from the same committed entry and comes to the same answer, so nobody has
-/// to be told its place. A claim is not yet a seat: who votes is what the configuration says, and
-/// the planner (membership/plan.hpp) brings the two together.
+/// Every node computes the same result from the same committed entry, without messages. A claim is
+/// not yet a seat, because the configuration determines the voters. The planner
+/// (membership/plan.hpp) reconciles the voters with the claims.
+///
+/// Ids such as S8: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -21,11 +23,11 @@
 
 namespace understudy {
 
-/// What a member's place in line gives it a right to.
+/// The role that a member's rank entitles it to.
 enum class claim : std::uint8_t {
   none = 0,               ///< not in the roster, or marked: it has no rank
   listener = 1,           ///< beyond the seats, or pinned
-  temporary_listener = 2, ///< next in line: the group waits to be odd, or keeps odd
+  temporary_listener = 2, ///< next in rank, but waits so that the number of voters stays odd
   voter = 3,
 };
 
@@ -47,28 +49,28 @@ inline std::ostream& operator<<(std::ostream& out, claim c) {
   return out << to_string(c);
 }
 
-/// Whether a member stands in line: marked ones have lost their place, pinned ones gave it up.
+/// Returns true if a member has a rank, that is, it is neither marked nor pinned.
 [[nodiscard]] inline bool in_line(const member& m) {
   return m.status == standing::present && !m.pinned;
 }
 
-/// One member's place.
+/// One member's rank and claim.
 struct place {
   member_id id = {};
-  std::size_t rank = 0; ///< from 1 on in join order; 0: not in line
+  std::size_t rank = 0; ///< from 1, in join order; 0: no rank
   enum claim claim = claim::none;
 
   friend bool operator==(const place&, const place&) = default;
 };
 
-/// Everybody's place.
+/// The ranks and claims of all members.
 struct seating {
   std::vector<place> places = {}; ///< all members, in join order
-  std::size_t count = 0;          ///< how many stand in line: the n whose parity matters
-  std::size_t claims = 0;         ///< how many of them are in reach of a seat: at most T
-  std::size_t seats = 0;          ///< how many may vote: odd, or 0
+  std::size_t count = 0;          ///< number of members with a rank
+  std::size_t claims = 0;         ///< `count`, limited to `max_voters`
+  std::size_t seats = 0;          ///< number of members that may vote: odd, or 0
 
-  /// Those in line, by rank.
+  /// Returns the members that have a rank, in rank order.
   [[nodiscard]] std::vector<member_id> order() const {
     std::vector<member_id> line;
     line.reserve(count);
@@ -78,7 +80,7 @@ struct seating {
     return line;
   }
 
-  /// A member's rank; 0 if it has none.
+  /// Returns a member's rank; 0 if it has none.
   [[nodiscard]] std::size_t rank_of(member_id id) const {
     const auto* p = find(id);
     return p ? p->rank : 0;
@@ -98,10 +100,10 @@ private:
   }
 };
 
-/// The places of `roster` with at most `max_voters` (T) seats.
+/// Returns the places of `roster` with at most `max_voters` (T) seats.
 ///
-/// An even group tolerates no more failures than the odd one below it, so of an even number of
-/// claims the last stays a temporary listener; with an even T the T-th always does.
+/// An even group tolerates no more failures than a group with one voter fewer. So the last of an
+/// even number of claimants stays a temporary listener. With an even T, the T-th always does.
 [[nodiscard]] inline seating seats(std::span<const member> roster, std::uint32_t max_voters) {
   seating result;
   result.count = static_cast<std::size_t>(std::ranges::count_if(roster, in_line));
@@ -126,7 +128,7 @@ private:
   return result;
 }
 
-/// The places by a configuration's own roster and settings.
+/// Returns the places for a configuration's roster and settings.
 [[nodiscard]] inline seating seats(const configuration& content) {
   return seats(content.members, content.rules.max_voters);
 }
