@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node that has lost its place takes along when it enters its cluster again.
+/// Reuses the old log of a node that has lost its place and enters its cluster again.
 ///
 /// It gets a new id, and `aside-N/` in its directory has the log of the old one. The new id begins
 /// with that log, so that only the rest has to be sent. Entries after the snapshot count as
@@ -64,8 +64,8 @@ inline void discard(const head_start& taken) {
   return std::move(*best);
 }
 
-/// Stores what `from` has as the beginning of a new id's log; durable when this returns. Returns
-/// what the new id resumes from.
+/// Stores `from` durably as the beginning of a new id's log. Returns the state from which the new
+/// id resumes.
 [[nodiscard]] inline expected<recovered_state> store_head_start(any_store& into,
                                                                 const remains& from) {
   recovered_state begin = from.kept;

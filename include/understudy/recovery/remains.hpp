@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node still has of its cluster's data.
+/// The data that a node still has of its cluster.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
@@ -17,28 +17,27 @@ namespace understudy {
 /// One node's snapshot and log. Cheap to copy: the data is shared.
 struct remains {
   member_id node = {};
-  bool runs = false; ///< it did when it was asked; else its process would have to be started
+  bool runs = false; ///< the node was running when its data was read
   recovered_state kept = {};
-  log_index committed = {}; ///< what the node knows to be committed, also behind its own log
+  log_index committed = {}; ///< the highest known commit index, possibly after the log's end
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
   [[nodiscard]] bool can_go_on() const;
 
-  /// The end of the log.
+  /// Returns the end of the log.
   [[nodiscard]] log_position last() const {
     if (!kept.entries.empty())
       return kept.entries.back().position();
     return kept.base ? kept.base->at : log_position{};
   }
 
-  /// The configuration in force; none if the node had not heard of its cluster yet.
+  /// Returns the configuration in force; none if the node had not received one yet.
   [[nodiscard]] placed_configuration members() const;
 };
 
-/// What the directory of a node has that does not run; nothing in it is changed. Errors: those of
-/// `posix_directory::open` and of `durable_store::open`, and `storage_missing` if there is no store
-/// in it.
+/// Reads the directory of a stopped node without changing it. Fails with the errors of
+/// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path);
 
 } // namespace understudy

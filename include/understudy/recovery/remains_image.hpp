@@ -2,16 +2,15 @@
 #pragma once
 
 /// \file
-/// What a node still has, as one run of bytes: for a file, or for the way from a node that runs to
-/// whoever collects what is left.
+/// Encodes a node's remains as bytes, for a file or for a transfer from a running node.
 ///
 /// | bytes | content |
 /// | --- | --- |
 /// | 0-15 | `understudy rem 1` |
 /// | 16-23 | XXH3 of all that follows |
-/// | 24- | all of it, as `detail::remains_from` reads it; entries as in a log's records |
+/// | 24- | the remains, as `detail::remains_from` reads them; entries as in a log's records |
 ///
-/// No node can be started on such a file as on its own data: a copy must not vote again.
+/// A node cannot resume from this file under its old id, because a copy must never vote again.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -25,14 +24,14 @@
 
 namespace understudy {
 
-/// All of it. `decode_remains` reads it back.
+/// Encodes `what` for `decode_remains`.
 [[nodiscard]] UNDERSTUDY_SEAM bytes encode_remains(const remains& what);
 
-/// Fails with `undecodable` for what is none, or is damaged.
+/// Decodes the result of `encode_remains`. Fails with `undecodable` for other or damaged data.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from);
 
-/// What is left at `path`: in the directory of a node, as `remains_in` has it, or in a file with
-/// what `encode_remains` wrote. `storage_missing` if nothing is there.
+/// Reads a node's directory with `remains_in`, or a file with the result of `encode_remains`. Fails
+/// with `storage_missing` if `path` does not exist.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path);
 
 /// The action of `keep_remains` if the path already names a regular file.

@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// With whose data a cluster goes on that has lost its majority for good, and what is lost.
+/// Chooses the data to continue with after a permanent loss of the majority, and reports losses.
 ///
-/// The log whose end is newest, by term and then by index, has every committed entry that any of
-/// the survivors has: an entry of its last term was sent by that term's leader, who had all that
-/// was committed before (§5.4.3). It makes no difference whether its owner votes or listens. What
-/// only the missing had is gone, and nobody who is left can tell how much that was.
+/// The newest log, by last term and then by index, has every committed entry that any survivor has.
+/// Its last entry came from a leader that had all earlier committed entries (§5.4.3). This holds
+/// for voters and listeners. Entries that only the missing nodes had are lost, and the survivors
+/// cannot determine their number.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -22,11 +22,11 @@
 
 namespace understudy {
 
-/// Which of the survivors to go on from.
+/// The survivor to continue from, and the resulting losses.
 struct inheritance {
-  std::size_t from = 0;                 ///< its place among the survivors
-  std::vector<member_id> missing = {};  ///< voters that are none of them
-  std::vector<std::string> losses = {}; ///< what may be lost, and what is, in sentences
+  std::size_t from = 0;                 ///< index among the survivors
+  std::vector<member_id> missing = {};  ///< voters that are not among the survivors
+  std::vector<std::string> losses = {}; ///< human-readable possible and certain losses
 };
 
 inline std::ostream& operator<<(std::ostream& out, const inheritance& what) {
@@ -35,13 +35,13 @@ inline std::ostream& operator<<(std::ostream& out, const inheritance& what) {
   return out;
 }
 
-/// Finds the survivor whose data is newest. The others that are left should all be among them.
+/// Finds the survivor with the newest data. `survivors` should include all remaining nodes.
 ///
 /// | error | when |
 /// | --- | --- |
-/// | `invalid_option` | there is nobody, or nobody who knows of a cluster |
-/// | `cluster_mismatch` | they are not all of one cluster |
-/// | `quorum_intact` | one of them could be elected: they can go on, and must not be passed by |
+/// | `invalid_option` | there is no survivor whose data names a cluster |
+/// | `cluster_mismatch` | the survivors belong to different clusters |
+/// | `quorum_intact` | the survivors can elect a leader, so the old cluster must continue |
 [[nodiscard]] UNDERSTUDY_SEAM expected<inheritance> inherit(std::span<const remains> survivors);
 
 } // namespace understudy
