@@ -125,6 +125,35 @@ TEST_CASE("a cluster that is founded with the new version keeps its initial stat
   CHECK(till_of(node).visits == 100);
 }
 
+/// Has a large state, and records the size of the archive that it saves to.
+struct warehouse {
+  static constexpr std::uint32_t machine_version = 2;
+  using commands = shop<1>::commands;
+  shop<1>::till apply(const shop<1>::sell&) { return {}; }
+
+  std::size_t* buffered = nullptr;
+  std::vector<int> numbers = std::vector<int>(10'000);
+  std::vector<shop<2>::till> tills = {};
+  void load(wire::input_archive& archive) { archive(numbers, tills); }
+  void save(wire::output_archive& archive) const {
+    archive(numbers, tills);
+    *buffered = archive.size();
+  }
+};
+
+TEST_CASE("the reset buffers a snapshot only if the state has unused fields") {
+  std::size_t buffered = 0;
+  const auto blank = make_port(warehouse{&buffered});
+  auto machine = blank->copy();
+  reset_unused_fields(machine, *blank, 1);
+  CHECK(buffered < 1'000);
+
+  machine = make_port(warehouse{.buffered = &buffered, .tills = {{1, 2}}});
+  reset_unused_fields(machine, *blank, 1);
+  CHECK(buffered > 40'000);
+  CHECK(machine_in<warehouse>(*machine).tills.at(0).visits == 0);
+}
+
 TEST_CASE("an old build never drops a field of a command") {
   CHECK(check_command<shop<1>>(sale(1)));
   CHECK(since_in<shop<2>>(sale(1)) == 1);

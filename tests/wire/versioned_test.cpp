@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace versioned_test {
@@ -65,7 +66,7 @@ template <class T> expected<T> read(const bytes& data) {
 
 TEST_CASE("a new build writes an old version byte for byte as the old build does") {
   CHECK(wire::encode_in({.used = 1}, filled<3>(3)) == wire::encode(filled<1>(1)));
-  CHECK(wire::encode_in({.used = 2}, filled<3>(3)) == wire::encode(filled<2>(2)));
+  CHECK(wire::encode_in({.used = 2}, filled<3>(3)) == wire::encode_in({}, filled<2>(2)));
   CHECK(wire::encode_layered(filled<3>(3), {.used = 1}) == wire::encode(filled<1>(1)));
   CHECK(wire::encode_layered(filled<3>(3), {.used = 2}) == wire::encode_layered(filled<2>(2)));
 }
@@ -91,6 +92,29 @@ TEST_CASE("an empty struct in a container can get its first field") {
   CHECK(read<std::vector<empty>>(data).value().size() == 2);
   CHECK(read<std::vector<once_empty>>(data).value().at(1).value == 2);
   CHECK(read<std::vector<once_empty>>(wire::encode(std::vector<empty>(3))).value().size() == 3);
+}
+
+using part_set = std::set<part<3>>;
+using part_map = std::map<part<3>, int>;
+
+TEST_CASE("the keys of a reply, a snapshot or a request may differ only in added fields") {
+  const std::pair keys{part_set{{1, 5}, {1, 6}}, part_map{{{1, 5, "a"}, 1}, {{1, 5, "b"}, 2}}};
+  std::pair<part_set, part_map> back;
+  CHECK(read<decltype(back)>(wire::encode_layered(keys)).value() == keys);
+  CHECK(wire::decode_in(3, wire::encode_in({.used = 3}, keys).view(), "snapshot", back));
+  CHECK(back == keys);
+  CHECK(wire::oldest_version_for(keys.second) == 3);
+}
+
+TEST_CASE("a reader refuses keys that are equal in all fields that it reads") {
+  const std::string twice = "reply: a set or map contains a key twice";
+  part_set keys{{1, 5}, {1, 6}};
+  CHECK(read<std::set<part<1>>>(wire::encode_layered(keys)).error().detail == twice);
+  CHECK(read<std::set<int>>(wire::encode(std::vector{1, 1})).error().detail == twice);
+  CHECK_FALSE(read<part_set>(wire::encode_layered(std::vector<part<3>>(2))));
+  const auto early
+      = wire::decode_in(1, wire::encode_in({.used = 1}, keys).view(), "snapshot", keys);
+  CHECK(early.error().detail.ends_with("keys must differ in the fields of the version in use"));
 }
 
 TEST_CASE("damaged layers are refused") {
@@ -127,6 +151,13 @@ TEST_CASE("a request with a damaged version is refused") {
     CHECK_FALSE(wire::split_request(data.view().first(size)));
   for (const std::uint32_t version : {0U, 1U})
     CHECK_FALSE(wire::split_request(wire::encode('\xff', '\x7f', version, '\0').view()));
+}
+
+TEST_CASE("encode and decode without a version refuse added fields") {
+  const std::string why = "a field is added_in<2>, so its bytes depend on the version in use: "
+                          "call wire::encode_layered and wire::decode_layered";
+  CHECK_THROWS_WITH(static_cast<void>(wire::encode(part<2>{})), why.c_str());
+  CHECK(wire::decode<part<2>>(wire::encode(1, 2).view()).error().detail == "value: " + why);
 }
 
 TEST_CASE("a field beyond the version of its state machine is an error") {

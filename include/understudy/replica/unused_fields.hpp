@@ -20,10 +20,13 @@ namespace understudy {
 /// `machine` into a copy of `blank`. Throws what the state machine throws.
 inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const machine_port& blank,
                                 std::uint32_t in_use) {
+  wire::output_archive probe;
+  probe.discard_data();
+  machine->save(probe);
+  if (!probe.skipped_fields())
+    return;
   wire::output_archive to;
   machine->save(to);
-  if (!to.skipped_fields())
-    return;
   const auto image = to.take();
   wire::input_archive from{image.view()};
   auto fresh = blank.copy();

@@ -52,12 +52,19 @@ struct field_versions {
   /// Returns true if the data has the fields of `version`. Throws if the build lacks that version,
   /// because such fields would never be stored.
   [[nodiscard]] bool includes(std::uint32_t version) const {
+    if (known == 0)
+      throw malformed{"a field is added_in<" + std::to_string(version)
+                      + ">, so its bytes depend on the version in use: call wire::encode_layered "
+                        "and wire::decode_layered"};
     if (version > known)
       throw malformed{"a field is added_in<" + std::to_string(version)
                       + ">, but machine_version is " + std::to_string(known) + ": raise it"};
     return version <= used;
   }
 };
+
+/// Refuses all added fields, because old and new builds would disagree about their bytes.
+inline constexpr field_versions unversioned{.used = 0, .known = 0};
 
 namespace detail {
 
@@ -152,8 +159,15 @@ public:
       grow(size);
   }
 
+  /// Makes `write` drop data instead of allocating, for a caller that only needs `skipped_fields`.
+  void discard_data() { discards_ = true; }
+
   void write(const void* from, std::size_t size, std::size_t width = 1) {
-    reserve(size);
+    if (size > capacity_ - size_) [[unlikely]] {
+      if (discards_)
+        return;
+      grow(size);
+    }
     detail::copy_items(data_ + size_, static_cast<const std::byte*>(from), size, width);
     size_ += size;
   }
@@ -200,6 +214,7 @@ private:
   std::size_t size_ = 0;
   std::size_t capacity_ = small_bytes;
   detail::depth_gauge depth_;
+  bool discards_ = false;
 };
 
 /// Reads values back. Throws `malformed` instead of reading past the end.
@@ -251,6 +266,20 @@ public:
     return static_cast<std::size_t>(size);
   }
 
+  /// Makes `report_duplicate_key` set `found` instead of throwing.
+  void tolerate_duplicate_keys(bool& found) { duplicate_found_ = &found; }
+
+  /// Refuses a set or map with equal keys, unless the archive tolerates them.
+  void report_duplicate_key() {
+    if (duplicate_found_)
+      *duplicate_found_ = true;
+    else if (skipped_fields())
+      throw malformed{"a set or map contains a key twice: keys must differ in the fields of the "
+                      "version in use"};
+    else
+      throw malformed{"a set or map contains a key twice"};
+  }
+
   /// How much is still to be read.
   [[nodiscard]] std::size_t left() const { return left_.size(); }
 
@@ -264,6 +293,7 @@ private:
 
   std::span<const std::byte> left_;
   const bytes* whole_ = nullptr;
+  bool* duplicate_found_ = nullptr;
   detail::depth_gauge depth_;
 };
 

@@ -60,10 +60,11 @@ template <class T> void load(input_archive& archive, expected<T>& result) {
   }
 }
 
-/// The bytes of `values`, one after the other. Throws only what the values' own `serialize` throws,
-/// and `malformed` for values nested deeper than `depth_max`, which could not be read back.
+/// Returns the bytes of `values`, one after the other. Throws what their `serialize` throws. Throws
+/// `malformed` for nesting beyond `depth_max`, and for `added_in` fields (see wire/versioned.hpp).
 template <codable... Ts> [[nodiscard]] bytes encode(const Ts&... values) {
   output_archive archive;
+  archive.select(unversioned);
   archive(values...);
   return archive.take();
 }
@@ -88,11 +89,14 @@ template <std::invocable<input_archive&> Read>
 }
 
 /// Reads `values`, one after the other, from all of `data`; `what` names them in the error. After a
-/// failure the values are anything.
+/// failure the values are anything. Refuses `added_in` fields (see wire/versioned.hpp).
 template <codable... Ts>
 [[nodiscard]] expected<void> decode_into(std::span<const std::byte> data, std::string_view what,
                                          Ts&... values) {
-  return read_all(data, what, [&](input_archive& archive) { archive(values...); });
+  return read_all(data, what, [&](input_archive& archive) {
+    archive.select(unversioned);
+    archive(values...);
+  });
 }
 
 /// Reads a `T` from all of `data`.

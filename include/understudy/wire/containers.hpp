@@ -65,11 +65,6 @@ template <class Items> void load_sequence(input_archive& archive, Items& items) 
     load_element(archive, items.emplace_back());
 }
 
-inline void check_unique(std::size_t stored, std::size_t announced) {
-  if (stored != announced)
-    throw malformed{"a set or map contains a key twice"};
-}
-
 template <class Items> void load_set(input_archive& archive, Items& items) {
   const auto count = archive.read_size();
   items.clear();
@@ -79,7 +74,8 @@ template <class Items> void load_set(input_archive& archive, Items& items) {
     load_element(archive, key);
     items.emplace_hint(items.end(), std::move(key));
   }
-  check_unique(items.size(), count);
+  if (items.size() != count)
+    archive.report_duplicate_key();
 }
 
 template <class Items> void save_map(output_archive& archive, const Items& items) {
@@ -98,7 +94,8 @@ template <class Items> void load_map(input_archive& archive, Items& items) {
     load_element(archive, key, value);
     items.emplace_hint(items.end(), std::move(key), std::move(value));
   }
-  check_unique(items.size(), count);
+  if (items.size() != count)
+    archive.report_duplicate_key();
 }
 
 } // namespace detail

@@ -92,6 +92,8 @@ template <class T> [[nodiscard]] layer_map layers_of(const T& value, field_versi
 /// Reads the layers that follow the fields of version 1.
 [[nodiscard]] inline layer_map read_layers(input_archive& archive) {
   const auto rest = archive.take(archive.left());
+  if (rest.empty())
+    return {};
   auto all = decode<layer_map>(rest);
   if (!all || all->empty() || all->begin()->first < 2)
     throw malformed{"extra bytes at the end: " + std::to_string(rest.size())};
@@ -148,10 +150,12 @@ template <codable T>
 template <codable T>
 [[nodiscard]] expected<T> decode_layered(std::span<const std::byte> data, std::string_view what) {
   expected<T> result{T{}};
+  bool duplicates = false; // keys may differ only in their added fields
   auto done = read_all(data, what, [&](input_archive& archive) {
+    archive.tolerate_duplicate_keys(duplicates);
     archive.select({.used = 1});
     archive(*result);
-    if (archive.left() == 0)
+    if (archive.left() == 0 && !duplicates)
       return;
     // The first pass has found where the layers begin. The second pass reads them too.
     const auto all = detail::read_layers(archive);
