@@ -9,8 +9,20 @@
 #include <chrono>
 #include <fstream>
 #include <map>
+#include <stdexcept>
 #include <string>
 #include <vector>
+
+namespace compatibility_test {
+struct numbered {
+  int count = 0;
+  bool flag = false;
+  template <class Archive> void serialize(Archive& archive, std::uint32_t version) {
+    version < 3 ? archive(count) : archive(count, flag);
+  }
+};
+} // namespace compatibility_test
+CEREAL_CLASS_VERSION(compatibility_test::numbered, 3)
 
 namespace compatibility_test {
 
@@ -158,6 +170,42 @@ TEST_CASE_FIXTURE(released, "a release file may be saved on Windows, but not dam
   CHECK(reports(check_compatibility<first>(""), "cannot use the directory"));
 }
 
+/// Converts the days to hours when the cluster leaves version 1.
+template <std::uint32_t Version> struct hourly : calendar<Version, reserve, clear> {
+  int hours_a_day = 24;
+  int days_max = 100;
+  int hours = 0;
+
+  void use_version(std::uint32_t) {
+    if (this->days > days_max)
+      throw std::range_error{"too many days"};
+    hours = this->days * hours_a_day;
+  }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(this->days, added_in<2>(hours));
+  }
+};
+
+TEST_CASE_FIXTURE(released, "a migration that throws on the last old snapshot is reported") {
+  CHECK(reports(check_compatibility(directory, hourly<2>{{}, 24, 2}),
+                "version-2.txt: switch from version 1: the state machine threw: too many days"));
+  CHECK_FALSE(std::filesystem::exists(directory + "/version-2.txt"));
+}
+
+TEST_CASE_FIXTURE(released, "a changed migration is reported, also by later releases") {
+  REQUIRE(check_compatibility<hourly<2>>(directory).value().wrote);
+  CHECK_FALSE(check_compatibility<hourly<2>>(directory).value().wrote);
+  const auto text = "version-2.txt:7: switch from version 1: the snapshot was `0x0300000048000000`";
+  CHECK(reports(check_compatibility(directory, hourly<2>{{}, 8}), text));
+  CHECK(reports(check_compatibility(directory, hourly<3>{{}, 8}), text));
+  REQUIRE(check_compatibility<hourly<3>>(directory));
+  CHECK(read_text_file(directory + "/version-3.txt")
+            ->ends_with("switch from version 1 = 0x0300000048000000\n"
+                        "switch from version 2 = 0x0000000000000000\n"));
+  std::filesystem::remove(file);
+  CHECK(check_compatibility<hourly<3>>(directory));
+}
+
 struct tree {
   std::vector<tree> children;
   std::map<std::string, std::optional<log_time>> ends;
@@ -171,6 +219,18 @@ template <class Archive> void serialize(Archive& archive, tree& t) {
 TEST_CASE("a layout shows the types inside empty containers") {
   CHECK(testing::layout_archive{wire::field_versions{}}.describe(tree{})
         == "{[recursive], [{string, optional<{i64}>}], variant<i32, 2 of f64>, i64 of 1/1000 s}");
+}
+
+struct wrapper {
+  numbered inner;
+};
+template <class Archive> void save(Archive& archive, const wrapper& w, std::uint32_t) {
+  archive(w.inner);
+}
+
+TEST_CASE("a layout shows the fields of a type with a cereal class version") {
+  CHECK(testing::layout_archive{wire::field_versions{}}.describe(wrapper{})
+        == "{class version 0, {class version 3, i32, bool}}");
 }
 
 } // namespace compatibility_test

@@ -10,7 +10,8 @@
 ///
 /// The directory has one file for each `machine_version`. A file records the layouts of all types.
 /// For each sample it records the request, the reply and the snapshot after it. With that version
-/// in use, this build must read those bytes and write the same bytes. See docs/evolving.md.
+/// in use, this build must read those bytes and write the same bytes. A file also records the
+/// snapshot after the switch from each older version. See docs/evolving.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>

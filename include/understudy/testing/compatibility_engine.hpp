@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/replica/unused_fields.hpp>
 #include <understudy/testing/compatibility.hpp>
 #include <understudy/testing/hex.hpp>
 #include <understudy/testing/release_file.hpp>
@@ -55,11 +56,14 @@ versions_in(const std::filesystem::path& directory) {
   return found;
 }
 
+/// The snapshot after the last sample of each version.
+using last_snapshots = std::map<std::uint32_t, bytes>;
+
 /// Runs a build with one version in use, and compares it with the file of that version.
 class comparison {
 public:
   comparison(const build& current, std::uint32_t version, std::string path)
-      : build_{current}, version_{version}, path_{std::move(path)}, machine_{fresh()},
+      : build_{current}, version_{version}, path_{std::move(path)}, machine_{fresh(version)},
         layouts_{current.layouts(version)} {
     std::map<std::string, std::size_t> ranks;
     for (const auto& [type, request] : current.samples)
@@ -67,10 +71,16 @@ public:
           {"sample " + type + " " + std::to_string(++ranks[type]), to_hex(request)});
   }
 
-  /// Returns one line for each difference.
-  [[nodiscard]] std::string differences_to(const release_lines& stored) {
+  /// Returns one line for each difference found so far.
+  [[nodiscard]] const std::string& differences() const { return differences_; }
+
+  /// Returns the snapshot after the samples that have run.
+  [[nodiscard]] bytes last_snapshot() const { return *from_hex(snapshot_of(*machine_)); }
+
+  /// Compares the layouts, and replays the samples.
+  void check_file(const release_lines& stored) {
     for (const auto& line : stored)
-      if (!is_sample(line)) {
+      if (!is_sample(line) && !line.key.starts_with(switch_prefix)) {
         const auto* own = find_line(layouts_, line.key);
         compare(line, "the layout", line.value, own ? own->value : "missing");
       }
@@ -82,15 +92,26 @@ public:
       if (is_sample(line) && differences_.empty()) // later samples would repeat the difference
         if (const auto why = thrown_by([&] { replay(line); }))
           report(line, "the state machine threw: " + *why);
-    return differences_;
   }
 
-  /// Appends the layouts and samples that `stored` lacks. Call `differences_to` first, unless
-  /// `stored` is empty.
+  /// Switches to this version from each older version, and compares the results that `stored` has.
+  void check_switches(const last_snapshots& older, const release_lines& stored) {
+    for (const auto& from : older) {
+      release_line own{switch_prefix + std::to_string(from.first)};
+      if (const auto why = thrown_by([&] { own.value = switch_from(from.first, from.second); }))
+        differences_ += path_ + ": " + own.key + ": the state machine threw: " + *why + "\n";
+      else if (const auto* line = find_line(stored, own.key))
+        compare(*line, "the snapshot", line->value, own.value);
+      switches_.push_back(std::move(own));
+    }
+  }
+
+  /// Appends the layouts, switches and samples that `stored` lacks. Call it after the checks.
   void extend(release_lines& stored) {
-    for (const auto& own : layouts_)
-      if (!find_line(stored, own.key))
-        stored.push_back(own);
+    for (const auto* lines : {&layouts_, &switches_})
+      for (const auto& own : *lines)
+        if (!find_line(stored, own.key))
+          stored.push_back(own);
     for (const auto& own : requests_)
       if (!find_line(stored, own.key)) {
         const auto reply = run(own, *from_hex(own.value));
@@ -99,6 +120,8 @@ public:
   }
 
 private:
+  static constexpr const char* switch_prefix = "switch from version ";
+
   [[nodiscard]] static bool is_sample(const release_line& line) {
     return line.key.starts_with("sample ");
   }
@@ -112,11 +135,21 @@ private:
     return to_hex(to.take());
   }
 
-  [[nodiscard]] std::unique_ptr<machine_port> fresh() const {
+  [[nodiscard]] std::unique_ptr<machine_port> fresh(std::uint32_t version) const {
     auto machine = build_.blank->copy();
-    if (version_ > 1)
-      machine->use_version(version_);
+    if (version > 1)
+      machine->use_version(version);
     return machine;
+  }
+
+  /// Loads a snapshot of version `older`, and switches as a replica does. Returns the new snapshot.
+  [[nodiscard]] std::string switch_from(std::uint32_t older, const bytes& snapshot) const {
+    auto machine = fresh(older);
+    wire::input_archive from{snapshot.view()};
+    machine->load(from);
+    reset_unused_fields(machine, *build_.blank, older);
+    machine->use_version(version_);
+    return snapshot_of(*machine);
   }
 
   /// Returns the reply to a sample, or its error, as one word. Each sample takes one second.
@@ -142,7 +175,7 @@ private:
       compare(line, "the request", request, own->value);
     compare(line, "the reply", reply, run(line, *request_bytes));
     compare(line, "the snapshot", snapshot, snapshot_of(*machine_));
-    const auto restored = fresh();
+    const auto restored = fresh(version_);
     const auto read = wire::read_all(snapshot_bytes->view(), "cannot read the snapshot",
                                      [&](wire::input_archive& from) { restored->load(from); });
     if (!read)
@@ -166,6 +199,7 @@ private:
   std::string path_;
   std::unique_ptr<machine_port> machine_;
   release_lines layouts_;
+  release_lines switches_;
   release_lines requests_;
   applied_at at_{.term = {1}, .session = {1}};
   std::string differences_;
@@ -180,20 +214,28 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
     return tl::unexpected{versions.error()};
   comparison newest{current, known, path_of(known)};
   release_lines newest_lines;
+  last_snapshots snapshots;
   std::string differences;
   for (const auto version : *versions) {
     auto stored = read_release_file(path_of(version));
     if (!stored)
       return tl::unexpected{stored.error()};
     if (version < known) {
-      differences += comparison{current, version, path_of(version)}.differences_to(*stored);
+      comparison older{current, version, path_of(version)};
+      older.check_file(*stored);
+      older.check_switches(snapshots, *stored);
+      differences += older.differences();
+      if (older.differences().empty())
+        snapshots.emplace(version, older.last_snapshot());
     } else if (version == known) {
-      differences += newest.differences_to(*stored);
+      newest.check_file(*stored);
       newest_lines = std::move(*stored);
     } else {
       differences += path_of(version) + ": machine_version is only " + std::to_string(known) + "\n";
     }
   }
+  newest.check_switches(snapshots, newest_lines);
+  differences += newest.differences();
   if (!differences.empty())
     return fail(errc::version_unsupported,
                 differences

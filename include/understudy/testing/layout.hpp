@@ -144,9 +144,24 @@ private:
       serialize(*this, value);
     else if constexpr (requires { save(*this, value); })
       save(*this, value);
+    else if constexpr (requires { value.serialize(*this, 0U); })
+      value.serialize(*this, add_class_version<T>());
+    else if constexpr (requires { value.save(*this, 0U); })
+      value.save(*this, add_class_version<T>());
+    else if constexpr (requires { serialize(*this, value, 0U); })
+      serialize(*this, value, add_class_version<T>());
+    else if constexpr (requires { save(*this, value, 0U); })
+      save(*this, value, add_class_version<T>());
     else
       return std::is_empty_v<T>;
     return true;
+  }
+
+  /// Records and returns the `CEREAL_CLASS_VERSION` of `T`, which is a part of the encoding.
+  template <class T> std::uint32_t add_class_version() {
+    const std::uint32_t version = cereal::detail::Version<T>::version;
+    fields_.push_back({"class version " + std::to_string(version), nullptr});
+    return version;
   }
 
   /// Returns the recorded fields of the object that lies from `begin` to `end`.
