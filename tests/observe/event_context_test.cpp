@@ -66,4 +66,12 @@ TEST_CASE_FIXTURE(fixture, "a node with an empty log names itself and its leader
   CHECK(announce({}).at(kind::leader_changed).leader_name.empty());
 }
 
+TEST_CASE_FIXTURE(fixture, "events have the state from `founded` until a roster is committed") {
+  const std::vector<event_member> founders{{{2}, "b", true}};
+  CHECK(completed({.what = kind::founded, .leader = {2}, .members = founders}).members == founders);
+  CHECK(completed({.what = kind::decided}).leader == member_id{2});
+  CHECK(announce({.leader = {2}}).at(kind::leader_changed).members == founders);
+  CHECK(announce({.committed = roster}).at(kind::roster_changed).members.size() == 3);
+}
+
 } // namespace event_context_test

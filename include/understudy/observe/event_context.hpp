@@ -21,6 +21,8 @@ public:
 
   void complete(node_event& e) {
     if (is_announcement(e.what)) {
+      if (e.members.empty()) // keeps the founders until the first roster is committed
+        e.members = latest_.members;
       latest_ = e;
     } else {
       e.role = latest_.role;
@@ -38,11 +40,11 @@ public:
   [[nodiscard]] std::string node_name() const { return name_among(latest_.members, self_, name_); }
 
 private:
-  /// Returns true for the events of `raft/announcer.hpp`.
+  /// Returns true for the events in which the Raft core reports its state.
   [[nodiscard]] static bool is_announcement(node_event::kind what) {
     using enum node_event::kind;
-    return what == role_changed || what == leader_changed || what == roster_changed
-           || what == voters_changed || what == copies_changed;
+    return what == founded || what == role_changed || what == leader_changed
+           || what == roster_changed || what == voters_changed || what == copies_changed;
   }
 
   member_id self_;
