@@ -1,10 +1,10 @@
 # Each <name>_bench.cpp is one Google Benchmark program, <name>_bench. Run them from the release
-# preset; the other builds only look whether they still compile.
+# preset. The other builds only check that they still compile.
 
 find_package(benchmark REQUIRED)
 find_package(SQLite3 REQUIRED)
 
-# Those that run whole nodes; the others do with the rooms without CAF.
+# These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
   durable_bench embedded_bench in_process_bench processes_bench step_in_bench)
 
@@ -29,14 +29,14 @@ foreach(benchmark IN LISTS benchmarks)
   endif()
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
   target_link_libraries(${name} PRIVATE benchmark::benchmark benchmark::benchmark_main)
-  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release") # behind understudy_program, which has none launched
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release") # after understudy_program, to override its launcher
     set_target_properties(${name} PROPERTIES
       CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
   endif()
 endforeach()
 target_link_libraries(log_bench PRIVATE SQLite::SQLite3)
 
-# It runs the node program, looks at it with what the tests look with, and compares it with etcd.
+# processes_bench runs the node program with the tests' support code, and compares it with etcd.
 if(TARGET processes_bench)
   add_dependencies(processes_bench node)
   target_compile_definitions(processes_bench PRIVATE

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Nodes that come and go: three vote, and whoever else is there listens.
+/// A cluster with changing members: three voters and any number of listeners.
 
 #include <understudy/actors/node_faults.hpp>
 #include <understudy/understudy.hpp>
@@ -27,7 +27,7 @@ namespace benchmarks {
 using store_node = understudy::node<parcel_store>;
 using moment = std::chrono::steady_clock::time_point;
 
-/// When a node told of what. Safe from any thread.
+/// Records the times of a node's events. Thread-safe.
 class event_times {
 public:
   using kind = understudy::node_event::kind;
@@ -38,7 +38,7 @@ public:
     all_.emplace_back(what, now);
   }
 
-  /// The first event of a kind since `from`, if there was one.
+  /// Returns the time of the first event of a kind since `from`, if any.
   [[nodiscard]] std::optional<moment> first(kind what, moment from) const {
     const std::lock_guard lock{mutex_};
     const auto found = std::ranges::find_if(
@@ -46,7 +46,7 @@ public:
     return found == all_.end() ? std::nullopt : std::optional{found->second};
   }
 
-  /// The last event of a kind, if it was not before `from`.
+  /// Returns the time of the last event of a kind since `from`, if any.
   [[nodiscard]] std::optional<moment> last(kind what, moment from) const {
     const std::lock_guard lock{mutex_};
     const auto found
@@ -60,13 +60,13 @@ private:
   std::vector<std::pair<kind, moment>> all_;
 };
 
-/// A node, and what it told.
+/// A node and its events.
 struct performer {
   store_node node;
   std::shared_ptr<const event_times> events;
 };
 
-/// Its nodes have all settings as they are by default, but for the number of voters.
+/// The nodes use the default settings, except for the number of voters.
 class changing_group {
 public:
   static constexpr std::size_t seats = 3;
@@ -80,7 +80,7 @@ public:
   changing_group(const changing_group&) = delete;
   changing_group& operator=(const changing_group&) = delete;
 
-  /// With a crash, since that ends a frozen node as well.
+  /// Crashes the nodes, because that also ends a frozen node.
   ~changing_group() {
     for (const auto& p : all_)
       end(p);
@@ -91,7 +91,7 @@ public:
     understudy::node_options options{.name = "node " + std::to_string(++started_),
                                      .found = all_.empty()};
     options.rules.max_voters = seats;
-    options.log = {}; // that nodes are lost is what is measured here
+    options.log = {}; // the benchmark loses nodes on purpose
     for (const auto& p : all_)
       options.seeds.push_back(p.node);
     const auto events = std::make_shared<event_times>();
@@ -100,18 +100,18 @@ public:
     return all_.back();
   }
 
-  /// Counts a node as one of them no more: it has left, or is to be lost.
+  /// Forgets a node that has left or is about to crash.
   void strike(const performer& who) {
     std::erase_if(all_, [&](const performer& p) { return p.node.id() == who.node.id(); });
   }
 
-  /// Ends a node, whatever its state, and waits until it has let go of what it held.
+  /// Ends a node in any state, and waits until it has released its resources.
   static void end(const performer& who) {
     understudy::testing::crash(who.node);
     who.node.body().over.wait_for(patience);
   }
 
-  /// Everybody, in the order in which they were started.
+  /// Returns all nodes in start order.
   [[nodiscard]] const std::vector<performer>& all() const { return all_; }
 
   [[nodiscard]] performer leader() const {
@@ -121,17 +121,17 @@ public:
     throw std::runtime_error{"nobody leads: " + text()};
   }
 
-  /// The voters that do not lead, in join order.
+  /// Returns the voters that do not lead, in join order.
   [[nodiscard]] std::vector<performer> followers() const {
     return in_role(understudy::role::follower, seats - 1);
   }
 
-  /// The node that does not vote.
+  /// Returns the node that does not vote.
   [[nodiscard]] performer listener() const {
     return in_role(understudy::role::listener, 1).front();
   }
 
-  /// All of them, `first` before the others.
+  /// Returns the contacts of all nodes, beginning with `first`.
   [[nodiscard]] std::vector<understudy::contact> contacts(const performer& first) const {
     std::vector<understudy::contact> result{first.node};
     for (const auto& p : all_)
@@ -140,12 +140,12 @@ public:
     return result;
   }
 
-  /// Waits until three vote, there is nothing left to change, and all have applied the same.
+  /// Waits until three nodes vote, the plan is settled, and all nodes have applied the whole log.
   void settle() const {
     await("the group does not come to rest", [this] { return at_rest(); });
   }
 
-  /// Waits until three vote again, and `without` is none of them; writes may go on meanwhile.
+  /// Waits until three nodes other than `without` vote. Writes may continue meanwhile.
   void heal(const performer& without) const {
     await("the group does not heal", [&] {
       return std::ranges::all_of(all_, [&](const performer& p) {
@@ -158,7 +158,7 @@ public:
     });
   }
 
-  /// Waits for something; throws `otherwise`, and how the nodes are, if it does not come.
+  /// Waits for `condition`. On timeout, throws `otherwise` with the status of each node.
   template <class Condition>
   void await(const std::string& otherwise, const Condition& condition) const {
     const auto until = std::chrono::steady_clock::now() + patience;

@@ -10,7 +10,7 @@
 
 namespace benchmarks {
 
-/// The value of a result; throws what is wrong with it, as every benchmark ends then.
+/// Returns the value of a result, or throws its error to end the benchmark.
 template <class T> T checked(understudy::expected<T> result) {
   if (!result) {
     std::ostringstream why;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// What durability costs: commands at nodes of one process that keep all on one disk, beside what
-// that disk can sync.
+// Compares the command rate of durable nodes with the sync rate of their disk. All nodes share one
+// process and one disk.
 //
-// In each round the disk is measured first, with one small write and one fdatasync after the other;
-// then commands of 64 bytes are sent. Reported are medians over the rounds, and waits of all
-// requests:
+// Each round first measures the disk with small writes, each followed by fdatasync. Then it sends
+// commands of 64 bytes. The counters are medians over the rounds, and latencies of all requests:
 //
 //   per_s  p50_us  p99_us  commands
 //   raw_syncs_per_s        of the plain file
@@ -13,8 +12,8 @@
 //   syncs_per_s            of all nodes together, while they took commands
 //   per_sync               commands for each sync of a node
 //
-// With one command outstanding a command needs two syncs that one waits for, the leader's and a
-// follower's, which run at the same time; with many, one sync is for all that came during the last.
+// A single outstanding command waits for two concurrent syncs, the leader's and a follower's. With
+// many outstanding, each sync covers all commands that arrived during the previous sync.
 //
 // The disk is that of UNDERSTUDY_BENCH_DIR, or of the system's directory for temporary files.
 
@@ -52,7 +51,7 @@ using benchmarks::median;
 
 constexpr std::int64_t rounds = 11;
 
-/// A store that counts its syncs, and does all else that the one in it can.
+/// Wraps a store and counts its syncs.
 class counting_store {
 public:
   counting_store(any_store store, std::shared_ptr<std::atomic<std::uint64_t>> syncs)
@@ -86,7 +85,7 @@ store_opener counted(store_opener open, std::shared_ptr<std::atomic<std::uint64_
   };
 }
 
-/// A file as a log has it: allocated before it is written.
+/// A file that is preallocated like a log file.
 class plain_file {
 public:
   explicit plain_file(const std::string& directory)
@@ -99,7 +98,7 @@ public:
     checked(in_->sync());
   }
 
-  /// Small writes one behind the other, each synced before the next.
+  /// Returns the rate of small sequential writes, each synced before the next.
   double syncs_per_second(std::chrono::milliseconds length) {
     const std::array<std::byte, 160> record{};
     const auto start = std::chrono::steady_clock::now();

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What this machine's loopback TCP can do at most: a process that sends back what it gets.
+/// An echo server in its own process, which shows the limit of this host's loopback TCP.
 
 #include <understudy/core/descriptor.hpp>
 
@@ -29,7 +29,8 @@
 
 namespace benchmarks {
 
-/// One thread, all connections. Made before there are threads in this process: it is forked.
+/// Serves all connections in one thread. Construct it before this process has threads, because it
+/// forks.
 class echo_process {
 public:
   /// Takes received data, and returns how many of its bytes to send back.
@@ -47,7 +48,7 @@ public:
     if (process_ < 0)
       throw std::runtime_error{"the echo can not be forked"};
     if (process_ == 0) {
-      ::prctl(PR_SET_PDEATHSIG, SIGKILL); // goes with who has made it, however that ends
+      ::prctl(PR_SET_PDEATHSIG, SIGKILL); // the child ends whenever its parent ends
       echo(door.get(), take);
     }
   }

@@ -4,13 +4,13 @@
 // are connected by TCP on localhost.
 //
 // Each round measures a TCP ping-pong between two processes, replication without Raft, and the
-// commands. Reported are medians over the rounds, and waits of all requests:
+// commands. The counters are medians over the rounds, and latencies of all requests:
 //
 //   per_s  p50_us  p99_us    commands
 //   tcp_p50_us               a ping-pong
 //   of_tcp                   the median wait for a command, in ping-pongs
 //   limit_per_s              records of bare_pipeline.hpp, with as many outstanding
-//   of_limit                 the rate of commands, as a share of that
+//   of_limit                 the rate of commands, as a share of limit_per_s
 //
 // call_styles.hpp has the callers. `durable:1` keeps the logs in UNDERSTUDY_BENCH_DIR, or in the
 // system's directory for temporary files.
@@ -70,7 +70,7 @@ void measure(benchmark::State& state, call_style call) {
   static_cast<void>(checked(leader.wait_until(is_settled, 30s)));
 
   const auto outstanding = static_cast<std::size_t>(state.range(1));
-  static_cast<void>(call(leader, outstanding, 300ms)); // memory and caches
+  static_cast<void>(call(leader, outstanding, 300ms)); // warms up memory and caches
   series commands;
   std::vector<double> ping_pongs;
   std::vector<double> ratios;

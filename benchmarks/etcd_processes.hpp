@@ -25,10 +25,10 @@
 
 namespace benchmarks {
 
-/// All settings are as they are by default, but for what would stop it when it is full.
+/// The members use the default settings, except for a larger storage quota.
 class etcd_processes final : public served_store {
 public:
-  /// Where the program is, if it is installed (Debian: etcd-server).
+  /// Returns the path of etcd, if it is installed (Debian: etcd-server).
   [[nodiscard]] static std::optional<std::string> program() {
     for (const std::filesystem::path at : {"/usr/bin/etcd", "/usr/local/bin/etcd"})
       if (std::filesystem::exists(at))
@@ -46,12 +46,12 @@ public:
     settle();
   }
 
-  /// Starts another member: it learns first, and votes when it has caught up.
+  /// Starts another member as a learner, and promotes it when it has caught up.
   void add() {
     members_.push_back(make_member());
     auto& one = members_.back();
     const auto& tell = members_.front();
-    nlohmann::json added; // not before all have been connected for five seconds
+    nlohmann::json added; // etcd refuses until all members have been connected for five seconds
     await("etcd does not take a member in", [&] {
       added = ask(tell, "/v3/cluster/member/add",
                   {{"peerURLs", {place(one.link)}}, {"isLearner", true}});
@@ -64,7 +64,7 @@ public:
     settle();
   }
 
-  /// Ends one for good: its process, and then its membership.
+  /// Ends a member's process, and then removes the member from the cluster.
   void end(std::size_t which, int signal) {
     members_[which].process->signal(signal);
     static_cast<void>(members_[which].process->wait());
@@ -127,7 +127,7 @@ private:
     std::unique_ptr<test_support::child_process> process;
   };
 
-  /// One that was never started.
+  /// Returns a new member without starting it.
   [[nodiscard]] member make_member() {
     return {"m" + std::to_string(++made_),
             test_support::free_port(),
@@ -136,7 +136,7 @@ private:
             nullptr};
   }
 
-  /// `state`: whether the cluster is "new", or "existing".
+  /// `state` is the state of the cluster: "new" or "existing".
   void start(member& one, const std::string& state) {
     std::string all;
     for (const auto& m : members_)
@@ -165,7 +165,7 @@ private:
     one.process = std::make_unique<test_support::child_process>(one.command);
   }
 
-  /// What a member answers, or null if it does not do what it is asked.
+  /// Returns a member's reply, or null if the request fails.
   [[nodiscard]] static nlohmann::json ask(const member& one, const std::string& what,
                                           const nlohmann::json& how) {
     auto line = connection_to(one.door);
@@ -185,7 +185,7 @@ private:
   }
 
   [[nodiscard]] static std::string as_base64(const std::string& plain) {
-    std::string text((plain.size() + 2) / 3 * 4 + 1, '\0'); // it ends with a zero
+    std::string text((plain.size() + 2) / 3 * 4 + 1, '\0'); // with a terminating zero
     const auto size = ::EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
                                         reinterpret_cast<const unsigned char*>(plain.data()),
                                         static_cast<int>(plain.size()));
@@ -204,7 +204,7 @@ private:
                                      : nlohmann::json{};
   }
 
-  /// Until all know one leader, and each of them has a write acknowledged.
+  /// Waits until each member reports a leader and acknowledges a write.
   void settle() const {
     await("the members do not come to rest", [this] {
       return std::ranges::all_of(members_, [&](const member& m) {
@@ -219,7 +219,7 @@ private:
   scratch_directory data_;
   std::size_t made_ = 0;
   std::vector<member> members_;     ///< in the order in which they were started
-  std::vector<std::size_t> killed_; ///< and not started again yet
+  std::vector<std::size_t> killed_; ///< killed members that are not yet restarted
 };
 
 } // namespace benchmarks

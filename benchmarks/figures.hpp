@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What is measured in rounds, and what is said of several rounds.
+/// Measurements of single rounds, and statistics over several rounds.
 
 #include <algorithm>
 #include <chrono>
@@ -17,11 +17,11 @@ using seconds = std::chrono::duration<double>;
 using milliseconds = std::chrono::duration<double, std::milli>;
 using microseconds = std::chrono::duration<double, std::micro>;
 
-/// What the callers of one round saw.
+/// The measurements of one round.
 struct round_figures {
-  seconds took{0};                                  ///< from the first request to the last answer
-  seconds cpu{0};                                   ///< of the whole process in that time
-  std::vector<std::chrono::nanoseconds> waits = {}; ///< of each request that was answered
+  seconds took{0};                                  ///< from the first request to the last reply
+  seconds cpu{0};                                   ///< processor time of the whole process
+  std::vector<std::chrono::nanoseconds> waits = {}; ///< latency of each successful request
   std::size_t failed = 0;
   std::string why = {}; ///< the first failure
 
@@ -30,7 +30,7 @@ struct round_figures {
   }
 };
 
-/// The value that a share of `values` does not exceed; 0 if there are none.
+/// Returns the value that a share of `values` does not exceed; 0 if there are none.
 template <class T> [[nodiscard]] T quantile(std::vector<T> values, double share) {
   if (values.empty())
     return T{};
@@ -44,7 +44,7 @@ template <class T> [[nodiscard]] T median(std::vector<T> values) {
   return quantile(std::move(values), 0.5);
 }
 
-/// Several rounds of the same.
+/// Several rounds of one measurement.
 class series {
 public:
   void add(round_figures round) {
@@ -53,11 +53,11 @@ public:
     waits_.insert(waits_.end(), round.waits.begin(), round.waits.end());
   }
 
-  /// Of the median round.
+  /// Returns the median rate of the rounds.
   [[nodiscard]] double per_second() const { return median(rates_); }
-  /// What one request costs the process, in the median round.
+  /// Returns the processor time per request, as the median of the rounds.
   [[nodiscard]] microseconds cpu() const { return microseconds{median(cpu_)}; }
-  /// Of the requests of all rounds.
+  /// Returns a quantile of the latencies of all rounds.
   [[nodiscard]] microseconds wait(double share) const { return quantile(waits_, share); }
 
 private:

@@ -7,7 +7,7 @@
 
 namespace benchmarks {
 
-/// Runs a benchmark whose failure is a text, and not the end of all others.
+/// Runs a benchmark and reports an exception as its error, so that the other benchmarks continue.
 template <class Measure> void guarded(benchmark::State& state, const Measure& measure) {
   try {
     measure();

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// What a replicated command costs within one process, beside a request of bare CAF.
+// Compares a replicated command within one process with a bare CAF request.
 //
-// Rounds of both take turns, so that whatever else the machine does disturbs them alike, and each
-// pair of rounds gives one ratio. Reported are medians over the rounds, and waits of all requests:
+// Rounds of both alternate, so that other load on the host affects them equally. Each pair of
+// rounds gives one ratio. The counters are medians over the rounds, and latencies of all requests:
 //
-//   per_s  p50_us  p99_us  cpu_us    commands, and the time of all cores that one takes
-//   caf_per_s  caf_p50_us  ...       the same of bare CAF, in the rounds in between
+//   per_s  p50_us  p99_us  cpu_us    commands, and the processor time per command
+//   caf_per_s  caf_p50_us  ...       bare CAF requests, in the rounds in between
 //   ratio                            of the rates; ratio_min and ratio_max are of single rounds
 //
-// `Time` is that of one command, the mean of all rounds. Compare ratios, also between machines;
-// compare rates only within a run. A table for people: --benchmark_counters_tabular=true; for
-// programs: --benchmark_format=json.
+// `Time` is the mean time per command. Ratios are comparable between hosts, rates only within a
+// run. Use --benchmark_counters_tabular=true for a table, or --benchmark_format=json for JSON.
 //
-// One caller with 1,024 requests outstanding measures CAF's caller above all: it looks for the
-// handler of each answer in a list of all that are outstanding. Many callers with few outstanding
-// each, as in a service, show what the nodes can do.
+// One caller with 1,024 outstanding requests mainly measures CAF, which searches a list for the
+// handler of each reply. Many callers with few requests each, as in a service, show the capacity of
+// the nodes.
 
 #include <understudy/understudy.hpp>
 
@@ -59,7 +58,7 @@ void compare(benchmark::State& state, place where, understudy::placement threads
     return round;
   };
 
-  measure(echo); // memory and caches
+  measure(echo); // warms up memory and caches
   measure(nodes.actor_at(where));
   series ours;
   series bare;
@@ -94,7 +93,7 @@ void commands(benchmark::State& state, place where, understudy::placement thread
   }
 }
 
-/// One caller with little and with much outstanding, and many callers with as much together.
+/// Adds loads of one caller with up to 1,024 outstanding requests, and of 16 callers with 64 each.
 template <std::int64_t... Nodes> void loads(benchmark::internal::Benchmark* of) {
   of->ArgNames({"nodes", "callers", "outstanding"})->Iterations(rounds)->UseManualTime();
   for (const auto nodes : {Nodes...}) {

@@ -1,27 +1,33 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The durable log beside what the disk can do, and beside SQLite.
+// Compares the durable log with a plain file and with SQLite.
 //
-// Each round stores the same batches three times, in turns, so that whatever else the machine does
-// disturbs all alike: in the log, in a plain file, and in a table of SQLite (WAL,
-// synchronous=FULL, a transaction for each batch). The plain file gets as many bytes as the log
-// writes, in one write and one fdatasync for each batch, is preallocated in the same way, and
-// another one is begun as often, with the same three syncs: of it, of the directory, and of a small
-// file that says that it is there. As the log does, that one is also told of each sync, in as many
-// bytes, which are not synced. Each batch is made right before it is stored, as a node's are, which
-// takes none of the time that is measured. Reported are medians over the rounds:
+// Each round stores the same batches in the log, a plain file and an SQLite table (WAL,
+// synchronous=FULL, one transaction per batch). They take turns, so that other load on the host
+// affects them equally.
+//
+// The plain file gets as many bytes as the log, with one write and one fdatasync per batch. It is
+// preallocated and rotated like the log. A rotation syncs the new file, the directory and a small
+// marker file. As in the log, each sync is followed by an unsynced write to the marker file.
+//
+// As in a node, each batch is created just before it is stored. Its creation is not timed. The
+// counters are medians over the rounds:
 //
 //   MB_per_s   of the log's own bytes
-//   of_raw     the log's rate beside that of the plain file
-//   of_sqlite  the log's rate beside that of SQLite
+//   of_raw     the log's rate divided by that of the plain file
+//   of_sqlite  the log's rate divided by that of SQLite
 //
-// store/<bytes>/<batch> runs in UNDERSTUDY_BENCH_DIR (the system's directory for temporary files
-// if it is not set), store_unsynced in /dev/shm, where a sync costs nothing. replay reads a log of
-// 1 KiB entries back, of_read_and_hash beside reading and hashing the same files, where both keep
-// what they read, in memory that the process has already; of_read_and_hash_anew is the same where
-// the system has to give the memory first, and clear it; of_passing is beside a reader that keeps
-// nothing, and so stays in the processor's cache. encode tells what a 64-byte entry costs the
-// processor, times_memcpy beside copying its record.
+// store/<bytes>/<batch> runs in UNDERSTUDY_BENCH_DIR, or in the system's directory for temporary
+// files. store_unsynced runs in /dev/shm, where a sync costs nothing.
+//
+// replay reads a log of 1 KiB entries, and compares its rate with reading and hashing the files:
+//
+//   of_read_and_hash       both keep the data, in memory that the process already has
+//   of_read_and_hash_anew  both keep the data, in memory that the system must provide and clear
+//   of_passing             the plain reader keeps nothing, and so stays in the processor's cache
+//
+// encode measures the processor time for a 64-byte entry. times_memcpy compares it with copying the
+// record.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
@@ -62,7 +68,7 @@ std::unique_ptr<storage::posix_directory> directory_at(const std::string& path) 
   return checked(storage::posix_directory::open(path, storage::access::hold));
 }
 
-/// Batches of entries, one behind the other.
+/// Creates consecutive batches of entries.
 class load {
 public:
   load(std::size_t bytes, std::size_t batch) : body_{std::string(bytes, 'x')}, batch_{batch} {}
@@ -111,7 +117,7 @@ private:
   durable_store store_;
 };
 
-/// What the same bytes and syncs cost without a log.
+/// Writes and syncs as much as the log does, in plain files.
 class raw_contender final : public contender {
 public:
   raw_contender(const std::string& path, std::uint64_t batch_bytes)
@@ -210,7 +216,7 @@ template <class Step> seconds time_of(Step step) {
   return std::chrono::steady_clock::now() - start;
 }
 
-/// As many batches that a round writes some MiB, and takes long enough to be measured.
+/// Returns enough batches for a round to write a few MiB and take a measurable time.
 std::size_t batches_of(const load& work) {
   const auto wanted = (std::uint64_t{8} << 20) / work.batch_bytes();
   return static_cast<std::size_t>(std::clamp<std::uint64_t>(wanted, 20, 400));
@@ -260,8 +266,8 @@ void unsynced(benchmark::State& state) {
   store(state, "/dev/shm");
 }
 
-/// The bytes that a start reads, in windows of the same size. They stay in memory, as those of a
-/// start do, or each window takes the place of the one before.
+/// Reads and hashes the files in the windows that a starting node uses. With `keep` the data stays
+/// in memory, as at a start. Otherwise each window overwrites the previous window.
 std::uint64_t read_and_hash(const std::string& path, bool keep) {
   std::uint64_t digest = 0;
   std::vector<std::shared_ptr<std::byte[]>> kept;
@@ -282,7 +288,7 @@ std::uint64_t read_and_hash(const std::string& path, bool keep) {
 }
 
 void replay(benchmark::State& state) {
-  ::mallopt(M_MMAP_THRESHOLD, 1 << 25); // what was freed is kept for the next round
+  ::mallopt(M_MMAP_THRESHOLD, 1 << 25); // keeps freed memory for the next round
   ::mallopt(M_TRIM_THRESHOLD, 1 << 30);
   constexpr std::size_t entries = 100'000;
   const scratch_directory own{disk_to_measure()};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node has spent so far: processor time, and bytes sent to other processes.
+/// Reads a node's processor time and metrics, such as the bytes sent.
 
 #include "figures.hpp"
 #include "served_store.hpp"
@@ -17,7 +17,7 @@
 
 namespace benchmarks {
 
-/// Of all threads of a process that run now.
+/// Returns the processor time of all current threads of a process.
 [[nodiscard]] inline seconds processor_time_of(pid_t process) {
   std::int64_t all = 0;
   for (const auto& thread :
@@ -29,7 +29,7 @@ namespace benchmarks {
   return std::chrono::nanoseconds{all};
 }
 
-/// What a node tells under this name at /metrics.
+/// Returns the value of `name` in a node's /metrics.
 [[nodiscard]] inline double metric_of(std::uint16_t door, const std::string& name) {
   auto line = connection_to(door);
   const auto got = line.Get("/metrics");

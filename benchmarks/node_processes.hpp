@@ -25,10 +25,9 @@
 
 namespace benchmarks {
 
-/// Three vote, and whoever else is there listens. All settings are as they are by default.
+/// Three voters and any number of listeners, otherwise with default settings.
 ///
-/// Those without a directory are gone when they are killed, and others enter in their place; those
-/// with one are started again.
+/// A killed node restarts if it has a directory. Otherwise a new node replaces it.
 class node_processes final : public served_store {
 public:
   static constexpr std::size_t seats = 3;
@@ -51,7 +50,7 @@ public:
     return all;
   }
 
-  /// Where a client of the library finds them.
+  /// Returns the addresses of the nodes for the library's client.
   [[nodiscard]] std::vector<std::string> places() const {
     std::vector<std::string> all;
     for (const auto& n : nodes_)
@@ -80,7 +79,7 @@ public:
     settle();
   }
 
-  /// Ends one for good.
+  /// Ends a node permanently.
   void end(std::size_t which, int signal) {
     nodes_[which].process->signal(signal);
     static_cast<void>(nodes_[which].process->wait());
@@ -161,7 +160,7 @@ private:
       throw std::runtime_error{"a node does not come up: " + one.process->last_words()};
   }
 
-  /// What a node says of itself, or null if it says nothing.
+  /// Returns a node's status, or null if the request fails.
   [[nodiscard]] static nlohmann::json status_of(const running_node& one) {
     auto line = connection_to(one.door, std::chrono::seconds{1});
     const auto got = line.Get("/status");
@@ -184,7 +183,7 @@ private:
   std::size_t started_ = 0;
   std::optional<scratch_directory> data_;
   std::vector<running_node> nodes_;
-  std::vector<running_node> killed_; ///< and not made up for yet
+  std::vector<running_node> killed_; ///< killed nodes that are not yet restarted or replaced
 };
 
 } // namespace benchmarks

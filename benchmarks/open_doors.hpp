@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Callers over HTTP that are told which doors are open, and go on at the next when one fails them.
+/// HTTP callers that share a list of ports, and try the next port after a failure.
 
 #include "served_store.hpp"
 #include "write_load.hpp"
@@ -19,7 +19,7 @@
 
 namespace benchmarks {
 
-/// The HTTP ports of nodes that come and go. Safe from any thread.
+/// The HTTP ports of the current nodes. Thread-safe.
 class open_doors {
 public:
   explicit open_doors(std::vector<std::uint16_t> all) : all_{std::move(all)} {}
@@ -29,7 +29,7 @@ public:
     all_ = std::move(all);
   }
 
-  /// One of them; another one for the next `turn`.
+  /// Returns the port for `turn`, round robin.
   [[nodiscard]] std::uint16_t at(std::size_t turn) const {
     const std::lock_guard lock{mutex_};
     return all_[turn % all_.size()];
@@ -40,8 +40,8 @@ private:
   std::vector<std::uint16_t> all_;
 };
 
-/// Writes 256 bytes under a key of its own. A door that does not acknowledge a write is left for
-/// the next; the write has failed when none has acknowledged it for long.
+/// Returns a caller that writes 256 bytes under its own key. It tries the ports in turn until a
+/// node acknowledges the write, and fails after 30 s.
 [[nodiscard]] inline one_write through(const open_doors& doors, const served_store& store,
                                        std::size_t caller) {
   struct line {
@@ -62,7 +62,7 @@ private:
       open->to.reset();
       if (std::chrono::steady_clock::now() > until)
         return false;
-      std::this_thread::sleep_for(std::chrono::milliseconds{1}); // all may refuse at once
+      std::this_thread::sleep_for(std::chrono::milliseconds{1}); // all nodes may refuse at once
     }
   };
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Callers that write at a fixed rate, whatever becomes of the cluster, and how long they waited.
+/// Callers that write at a fixed rate in any state of the cluster, and measure their latency.
 
 #include "figures.hpp"
 #include "write_load.hpp"
@@ -18,14 +18,14 @@
 
 namespace benchmarks {
 
-/// From its beginning to `finish`. Each caller is a thread with one write open; one that was not
-/// answered in time has the next ones behind it sent late, but none of them left out.
+/// Writes from construction until `finish`. Each caller is a thread with one open write. A late
+/// reply delays the following writes, but none is skipped.
 class paced_writers {
 public:
   struct findings {
     std::size_t answered = 0;
     std::size_t failed = 0;
-    milliseconds longest_gap{0}; ///< between two answers, whoever got them
+    milliseconds longest_gap{0}; ///< between two replies to any callers
     milliseconds longest_wait{0};
   };
 
@@ -50,7 +50,7 @@ public:
       });
   }
 
-  /// How many writes are acknowledged by now.
+  /// Returns the number of acknowledged writes so far.
   [[nodiscard]] std::size_t answered() const { return answered_; }
 
   [[nodiscard]] findings finish() {

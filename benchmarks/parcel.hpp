@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// The request that is measured, the caller that sends it, and who answers it.
+/// The measured request, its caller and its receivers.
 ///
-/// A caller does not know whether it asks a node of a cluster or a bare CAF actor: both have the
-/// same interface and give back what they got. So all that differs between two rounds is what
-/// happens between request and answer.
+/// A node and a bare CAF actor have the same interface, and both echo the request. So two rounds
+/// differ only in the work between request and reply.
 
 #include <understudy/understudy.hpp>
 
@@ -30,7 +29,7 @@ struct parcel {
   template <class Archive> void serialize(Archive& archive) { archive(content); }
 };
 
-/// The least that a machine can do: it gives back what it got, and counts.
+/// A minimal state machine that echoes and counts commands.
 struct parcel_counter {
   using commands = understudy::commands<parcel>;
 
@@ -49,10 +48,10 @@ UNDERSTUDY_MESSAGES(benchmark_messages, benchmarks::parcel)
 
 namespace benchmarks {
 
-/// Whoever takes a parcel and gives it back.
+/// An actor that echoes parcels.
 using parcel_actor = caf::typed_actor<understudy::handles<parcel, parcel>>;
 
-/// What CAF alone needs for a request and its answer.
+/// Echoes parcels with CAF alone, as a baseline.
 class echo_actor : public parcel_actor::base {
 public:
   using parcel_actor::base::base;
@@ -62,15 +61,14 @@ public:
   }
 };
 
-/// How a round is asked.
+/// The load of one round.
 struct load {
   std::size_t callers = 1;
-  std::size_t outstanding = 1; ///< of each caller
+  std::size_t outstanding = 1; ///< open requests per caller
   std::chrono::milliseconds length{100};
 };
 
-/// Keeps as many requests outstanding as it is told, for as long as it is told, and ends when the
-/// last answer has come.
+/// Keeps `load::outstanding` requests open for `load::length`, and ends after the last reply.
 class load_actor : public caf::event_based_actor {
 public:
   load_actor(caf::actor_config& config, parcel_actor whom, const load& what,
@@ -118,7 +116,7 @@ private:
   std::size_t open_ = 0;
 };
 
-/// One round of new callers.
+/// Runs one round with new callers.
 [[nodiscard]] inline round_figures ask_parcels(caf::actor_system& system, const parcel_actor& whom,
                                                const load& what) {
   round_figures all;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A machine with as much state as one likes.
+/// A state machine whose state can have any size.
 
 #include <understudy/understudy.hpp>
 
@@ -25,8 +25,8 @@ namespace benchmarks {
 /// Parcels by number.
 struct parcel_store {
   struct put {
-    using reply = std::uint64_t; ///< how many parcels there are now
-    std::uint64_t first = 0;     ///< the number of the first one; the others follow
+    using reply = std::uint64_t; ///< the number of stored parcels
+    std::uint64_t first = 0;     ///< the parcels are numbered from here
     std::vector<std::string> parcels = {};
     template <class Archive> void serialize(Archive& archive) { archive(first, parcels); }
   };
@@ -43,7 +43,7 @@ struct parcel_store {
   template <class Archive> void serialize(Archive& archive) { archive(parcels); }
 };
 
-/// To a writer, from itself: a moment for the next write.
+/// A writer's timer message for its next write.
 struct writer_beat {};
 
 } // namespace benchmarks
@@ -52,7 +52,7 @@ UNDERSTUDY_MESSAGES(parcel_store_messages, benchmarks::writer_beat, benchmarks::
 
 namespace benchmarks {
 
-/// The result of a call that ought to end within `limit`.
+/// Returns the value of a call. Throws if the call fails or exceeds `limit`.
 template <class T>
 [[nodiscard]] T checked(std::future<understudy::expected<T>> result,
                         std::chrono::milliseconds limit) {

@@ -1,49 +1,45 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Nodes in processes of their own, beside etcd, which has to be installed (Debian: etcd-server).
-// Everything is at its defaults and on this machine; values have 256 bytes.
+// Compares nodes in separate processes with etcd, which must be installed (Debian: etcd-server).
+// Everything runs on this host with default settings. Values have 256 bytes.
 //
-//   failover   The leader is killed (SIGKILL). From then on until the first write is acknowledged
-//              that was sent after it, to one of the other nodes, over HTTP. `ms` is the median
-//              over the trials, `p99_ms`, `min_ms` and `max_ms` stand beside it. `listener`: three
-//              nodes vote and a fourth listens; each trial kills one for good, and a new one
-//              enters. `durable`: three nodes with directories; who was killed is started again.
-//              `etcd`: three members on the same disk; likewise. `silent` and `etcd_silent`: the
-//              leader is not killed but stopped (SIGSTOP), so that its connections stay and nothing
-//              comes over them, as when a network swallows what is sent. `stall_ms` is the
-//              machine's part: how late a timer of 1 ms fired at worst in the median trial.
+//   failover   The time from killing the leader (SIGKILL) until another node acknowledges a new
+//              write over HTTP. `ms` is the median of the trials, with `p99_ms`, `min_ms` and
+//              `max_ms`. `listener`: three voters and a listener, and a new node replaces the
+//              killed node. `durable`: three nodes with directories, and the killed node restarts.
+//              `etcd`: three members on that disk, and the killed member restarts. `silent` and
+//              `etcd_silent`: the leader is paused (SIGSTOP), so its connections stay open, as when
+//              a network drops packets. `stall_ms` is the host's share: the worst delay of a 1 ms
+//              timer, as the median of the trials.
 //
-//   writes     `callers` threads, each with one write open, all of them over HTTP, at the nodes in
-//              turn. Rounds of both take turns. `per_s`, `p50_us`, `p99_us` are of the nodes,
-//              `etcd_...` of etcd, `ratio` is of the rates, the median of the rounds. `memory`: the
-//              nodes have no directories, and etcd's are on a disk in memory. `durable`: both are
-//              on the disk of UNDERSTUDY_BENCH_DIR, or of the system's directory for temporary
-//              files.
+//   writes     `callers` threads write over HTTP, spread over the nodes, each with one open write.
+//              Rounds of the nodes and of etcd alternate. `per_s`, `p50_us` and `p99_us` describe
+//              the nodes, and `etcd_...` describes etcd. `ratio` is the median ratio of the rates.
+//              `memory`: the nodes have no directories, and etcd uses a RAM disk. `durable`: both
+//              use UNDERSTUDY_BENCH_DIR, or the system's directory for temporary files.
 //
-//   client     The same, but the nodes' writes come through the library's own client. etcd's still
-//              come through its gateway to JSON, as there is no client of it in C++: a ratio that
-//              says what a C++ program has, and not what etcd can do.
+//   client     Like `writes`, but through the library's client. etcd still uses its JSON gateway,
+//              for lack of a C++ client. So the ratio applies to C++ programs, and does not show
+//              the limit of etcd.
 //
-//   loopback   What the machine can do: `callers` threads send 256 bytes each to a process that
-//              sends them back, one after the other.
+//   loopback   The limit of the host. `callers` threads each send 256 bytes at a time to an echo
+//              process.
 //
-//   rolling    Five nodes, of which three vote, are replaced by new processes one after the other,
-//              the oldest last, while four callers write, each every 4 ms. The old ones are told to
-//              leave (SIGTERM), or killed, when the new one has entered. `leave` and `kill`:
-//              through the library's client, which is told of five nodes at the start, and learns
-//              of the others. `leave_http` and `kill_http`: over HTTP; a caller goes on at the next
-//              node when one does not acknowledge its write. `etcd_leave` and `etcd_kill`:
-//              likewise, with etcd's three members; a new one is added as a learner and promoted,
-//              the old one's process ended and then its membership. `gap_ms` is the longest time
-//              between two acknowledged writes, the median over the rounds; `wait_max_ms` the
-//              longest that a caller waited; `failed` should be 0.
+//   rolling    New processes replace five nodes (three voters) one by one, the oldest last. Four
+//              callers each write every 4 ms. An old node leaves (SIGTERM) or is killed once the
+//              new node has entered. `leave` and `kill` use the library's client, which starts with
+//              five nodes and discovers the rest. `leave_http` and `kill_http` use HTTP, and try
+//              the next node after a failed write. `etcd_leave` and `etcd_kill` use HTTP with three
+//              etcd members. A learner is added and promoted, then the old member is ended and
+//              removed. `gap_ms` is the longest time between two acknowledged writes, as the median
+//              of the rounds. `wait_max_ms` is the highest latency. `failed` should be 0.
 //
-//   listeners  500 writes a second at three nodes, and in turns at three with so many listeners:
-//              `cpu_us` and `sent` (bytes) are what the leader spends on each write with listeners,
-//              `cpu_ratio` and `sent_ratio` that divided by the same without any.
+//   listeners  500 writes a second at three voters, alternately with and without listeners.
+//              `cpu_us` and `sent` (bytes) are the leader's cost per write with listeners.
+//              `cpu_ratio` and `sent_ratio` divide that by the cost without listeners.
 //
-// `Time` is that of one write, or of one failover, or of all replacements. A table for people:
-// --benchmark_counters_tabular=true; for programs: --benchmark_format=json.
+// `Time` is that of one write, one failover, or all replacements. Use
+// --benchmark_counters_tabular=true for a table, or --benchmark_format=json for JSON.
 
 #include <understudy/client.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -90,7 +86,7 @@ constexpr std::int64_t trials = 20;
 constexpr std::int64_t rounds = 5;
 constexpr auto length = 1s;
 
-/// A disk in memory.
+/// Returns the path of a RAM disk.
 [[nodiscard]] std::filesystem::path memory_disk() {
   const std::filesystem::path shared{"/dev/shm"};
   if (!std::filesystem::is_directory(shared))
@@ -156,7 +152,7 @@ BENCHMARK_CAPTURE(failover, etcd_silent, kind::etcd_silent)->Iterations(trials)-
 
 enum class medium { memory, disk };
 
-/// Writes 256 bytes under a key of its own, again and again.
+/// Returns a caller that writes 256 bytes under its own key.
 [[nodiscard]] one_write over_http(const served_store& store, std::size_t caller) {
   const auto doors = store.doors();
   auto line = std::make_shared<httplib::Client>(connection_to(doors[caller % doors.size()]));
@@ -177,7 +173,7 @@ void compare(benchmark::State& state, const served_store& etcd, const Ours& ours
     return round;
   };
 
-  static_cast<void>(measure(ours)); // memory and caches
+  static_cast<void>(measure(ours)); // warms up memory and caches
   static_cast<void>(measure(theirs));
   series of_ours;
   series of_etcd;
@@ -235,7 +231,7 @@ void loopback(benchmark::State& state) {
   });
 }
 
-/// Writes through the library's own client, which looks for a node that answers.
+/// Writes through the library's own client, which looks for a node that replies.
 class own_client {
 public:
   explicit own_client(const node_processes& nodes)
@@ -287,8 +283,8 @@ BENCHMARK_CAPTURE(client, durable, medium::disk)->Apply(loads);
 
 constexpr std::size_t pacers = 4;
 
-/// All nodes of `store` are replaced, the oldest last; `callers(i)` make the writers, and
-/// `changed()` tells them of the new nodes, if they have to be told.
+/// Replaces all nodes of `store`, the oldest last. `callers(i)` creates the writers. `changed()`
+/// notifies them of each change of the nodes.
 template <class Store, class Callers, class Changed>
 [[nodiscard]] paced_writers::findings replace_all(Store& store, int signal, const Callers& callers,
                                                   const Changed& changed) {
@@ -379,9 +375,9 @@ BENCHMARK_CAPTURE(rolling_etcd, kill, SIGKILL)
     ->Iterations(rounds)
     ->UseManualTime();
 
-// -- what listeners cost --------------------------------------------------------------------------
+// -- cost of listeners ----------------------------------------------------------------------------
 
-/// What the leader of some nodes spends on a write at a fixed rate.
+/// The leader's cost per write at a fixed rate.
 struct spending {
   double cpu_us = 0;
   double sent = 0; ///< bytes

@@ -11,13 +11,13 @@
 
 namespace benchmarks {
 
-/// Where disks are measured: what UNDERSTUDY_BENCH_DIR says, else where temporary files go.
+/// Returns UNDERSTUDY_BENCH_DIR if it is set, or the directory for temporary files.
 [[nodiscard]] inline std::filesystem::path disk_to_measure() {
   const char* chosen = std::getenv("UNDERSTUDY_BENCH_DIR");
   return chosen != nullptr ? std::filesystem::path{chosen} : std::filesystem::temp_directory_path();
 }
 
-/// A directory that is there for as long as it is needed.
+/// A temporary directory that the destructor removes.
 class scratch_directory {
 public:
   explicit scratch_directory(const std::filesystem::path& in)
@@ -32,7 +32,7 @@ public:
     std::filesystem::remove_all(path_, ignored);
   }
 
-  /// A directory in it, made now.
+  /// Creates a subdirectory and returns its path.
   [[nodiscard]] std::string make(const std::string& name) const {
     const auto made = std::filesystem::path{path_} / name;
     std::filesystem::create_directory(made);

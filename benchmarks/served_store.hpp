@@ -23,28 +23,28 @@ public:
   served_store& operator=(const served_store&) = delete;
   virtual ~served_store() = default;
 
-  /// The HTTP port of each node, in the order in which they were started.
+  /// Returns the HTTP port of each node, in the order in which they were started.
   [[nodiscard]] virtual std::vector<std::uint16_t> doors() const = 0;
 
-  /// Which of them leads; waits until one does.
+  /// Waits for a leader, and returns its index in `doors()`.
   [[nodiscard]] virtual std::size_t leader() = 0;
 
-  /// Has a node do nothing any more, though it is there; it is killed afterwards.
+  /// Pauses a node's process. The caller kills it afterwards.
   virtual void freeze(std::size_t which) = 0;
 
   /// Ends a node as a crash would.
   virtual void kill(std::size_t which) = 0;
 
-  /// Makes up for what was killed, and waits until everybody is well.
+  /// Restarts or replaces the killed nodes, and waits until all nodes are ready.
   virtual void restore() = 0;
 
-  /// Whether a write is acknowledged.
+  /// Writes a value. Returns true if the write is acknowledged.
   [[nodiscard]] virtual bool put(httplib::Client& at, const std::string& key,
                                  const std::string& value) const
       = 0;
 
 protected:
-  /// Waits for something; throws `otherwise` if it does not come.
+  /// Waits for `condition`. Throws `otherwise` after 60 s.
   template <class Condition>
   static void await(const std::string& otherwise, const Condition& condition) {
     const auto until = std::chrono::steady_clock::now() + std::chrono::seconds{60};
@@ -56,7 +56,7 @@ protected:
   }
 };
 
-/// One connection to a node, kept; gives up on an answer after `limit`.
+/// Returns a keep-alive connection to a node, with the timeout `limit`.
 [[nodiscard]] inline httplib::Client
 connection_to(std::uint16_t port, std::chrono::milliseconds limit = std::chrono::seconds{10}) {
   httplib::Client line{"127.0.0.1", port};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A client that writes all the time, and what it noticed of what happened to the cluster.
+/// A client that writes continuously and records the delays that it sees.
 
 #include <understudy/understudy.hpp>
 
@@ -27,7 +27,7 @@
 
 namespace benchmarks {
 
-/// What the writer and whoever asks about it share.
+/// Records the times of a writer's requests and replies. Thread-safe.
 class write_book {
 public:
   using moment = std::chrono::steady_clock::time_point;
@@ -43,7 +43,7 @@ public:
       why_ = std::move(why);
   }
 
-  /// How many writes that were sent since `from` are answered. Throws if one was refused.
+  /// Returns the number of acknowledged writes sent since `from`. Throws if any write was refused.
   [[nodiscard]] std::size_t answered_since(moment from) const {
     const std::lock_guard lock{mutex_};
     if (!why_.empty())
@@ -52,8 +52,8 @@ public:
         std::ranges::count_if(writes_, [&](const write& w) { return w.sent >= from; }));
   }
 
-  /// The longest time between two answers that touches `from` to `to`; there are answers before
-  /// and after.
+  /// Returns the longest gap between two replies that overlaps `from` to `to`. Requires replies
+  /// before and after that period.
   [[nodiscard]] milliseconds longest_gap(moment from, moment to) const {
     const std::lock_guard lock{mutex_};
     milliseconds longest{0};
@@ -63,7 +63,7 @@ public:
     return longest;
   }
 
-  /// The longest that a write waited which was open at some time from `from` to `to`.
+  /// Returns the highest latency of the writes that were open between `from` and `to`.
   [[nodiscard]] milliseconds longest_wait(moment from, moment to) const {
     const std::lock_guard lock{mutex_};
     milliseconds longest{0};
@@ -80,7 +80,7 @@ private:
   };
 
   mutable std::mutex mutex_;
-  std::vector<write> writes_; ///< in the order of their answers
+  std::vector<write> writes_; ///< in the order of their replies
   std::string why_;
 };
 
@@ -144,8 +144,8 @@ private:
   std::size_t open_ = 0;
 };
 
-/// Writes from its beginning to its end, through a client of its own that begins at the first of
-/// `nodes` and goes on at the others if that one fails it.
+/// Writes throughout its lifetime with its own client. The client starts at the first of `nodes`,
+/// and tries the other nodes after a failure.
 class steady_writer {
 public:
   using moment = write_book::moment;
@@ -166,7 +166,7 @@ public:
       ended_.wait_for(patience);
   }
 
-  /// Lets the open writes come to their end.
+  /// Stops writing, and waits for the open writes.
   [[nodiscard]] const write_book& finish() {
     *over_ = true;
     if (ended_.wait_for(patience) != std::future_status::ready)
@@ -176,7 +176,7 @@ public:
     return *book_;
   }
 
-  /// Waits until so many writes are answered that were sent from now on.
+  /// Waits until `count` writes sent from now on are acknowledged.
   void await_writes(std::size_t count) const {
     const auto from = std::chrono::steady_clock::now();
     while (book_->answered_since(from) < count) {

@@ -1,35 +1,31 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// How soon a cluster is whole again, and what a writer notices meanwhile.
+// Measures the time to replace a voter, and the delays that a writer sees meanwhile.
 //
-// All nodes are in one process, with settings as they are by default but for `max_voters`, which is
-// 3. The machine is a store of parcels of 1 KiB. Counters are in milliseconds: medians over the
-// trials, with the extremes beside them.
+// All nodes run in one process with default settings, except that `max_voters` is 3. The state
+// machine stores parcels of 1 KiB. Counters are in milliseconds: the median, minimum and maximum of
+// the trials.
 //
-//   successor    A follower of three voters crashes. From then on until there are three voters
-//                again, the newest configuration is committed, and the new voter has applied all
-//                that the leader had committed at the crash, as the new voter itself sees it.
-//                `listener_ms`: the fourth node is there and has pulled everything. `new_node_ms`:
-//                there is none, and an empty node is started at the moment of the crash, with the
-//                nodes that live as its seeds. Both take turns in one cluster of `mb` megabytes,
-//                and nobody writes meanwhile; `ratio` is of each pair.
-//   swap         A voter goes, and the fourth node, which has all data, takes its seat: from the
-//                first event of any node that the mark is committed (`roster_changed`) to the
-//                fourth node's event that the new voters are (its last `voters_changed`). Events
-//                take a while to be told, so this may be a little short; `from_call_ms`, from the
-//                call to the same end, is certainly long enough. `answer_ms` is from the call to
-//                its answer: that of an order, or of a node that has left.
-//   write_gap    A client writes every half a millisecond, 16 writes open at most, through a
-//                follower that stays. `gap_ms` is the longest time between two answers, one of
-//                which may come before and one after what happens; `wait_ms` the longest that a
-//                single write was open. After each trial a new node enters, so that three voters
-//                and a listener are there for the next.
+//   successor    The time from a follower's crash until the new voter reports a committed
+//                configuration of three voters. It must also have applied everything committed
+//                before the crash. `listener_ms`: a fourth node has already pulled everything.
+//                `new_node_ms`: an empty node starts at the crash, with the live nodes as seeds.
+//                Both alternate in one idle cluster of `mb` megabytes. Each pair gives a `ratio`.
+//   swap         A voter departs, and a fourth node with all data takes its seat. The time starts
+//                when any node reports the committed mark (`roster_changed`). It ends at the fourth
+//                node's last `voters_changed`. Events arrive with a delay, so this may be slightly
+//                short. `from_call_ms` starts at the call instead, and is an upper bound.
+//                `answer_ms` is the time until `evict` or `leave` completes.
+//   write_gap    A client writes every 0.5 ms through a follower that stays, with at most 16 open
+//                writes. `gap_ms` is the longest time between two replies around the disruption.
+//                `wait_ms` is the highest latency of a write. A new node replaces each departed
+//                node, so every trial starts with three voters and a listener.
 //
-// `stall_ms` is how late a timer of 1 ms fired at worst in the same trial: so much of a gap may be
-// the machine's doing. `nothing` shows what gap a writer sees when nothing happens.
+// `stall_ms` is the worst delay of a 1 ms timer in the trial. The host may have caused that much of
+// a gap. `nothing` shows the gap without a disruption.
 //
-// `Time` is the mean over the trials of what is measured first. A table for people:
-// --benchmark_counters_tabular=true; for programs: --benchmark_format=json.
+// `Time` is the mean of each benchmark's first measurement. Use --benchmark_counters_tabular=true
+// for a table, or --benchmark_format=json for JSON.
 
 #include <understudy/understudy.hpp>
 
@@ -58,14 +54,14 @@ using namespace std::chrono_literals;
 using demo::stall_meter;
 using event = understudy::node_event::kind;
 
-constexpr std::size_t small_megabytes = 1; ///< where the size of the state does not matter
+constexpr std::size_t small_megabytes = 1; ///< used if the size of the state does not matter
 constexpr std::chrono::milliseconds patience = changing_group::patience;
 
 moment clock_now() {
   return std::chrono::steady_clock::now();
 }
 
-/// The median, and the extremes beside it.
+/// Reports the median, minimum and maximum.
 void report(benchmark::State& state, const std::string& name, const std::vector<double>& values) {
   if (values.empty())
     return;
@@ -81,7 +77,7 @@ milliseconds time_to_successor(changing_group& nodes, bool listener_is_there) {
   const auto level = nodes.leader().node.status().commit;
   const auto lost = nodes.followers().front();
   auto successor = listener_is_there ? nodes.listener() : lost;
-  nodes.strike(lost); // a new node is not to ask it
+  nodes.strike(lost); // a new node must not use it as a seed
 
   const auto begin = clock_now();
   understudy::testing::crash(lost.node);
@@ -130,10 +126,10 @@ BENCHMARK(successor)->ArgName("mb")->Arg(1)->Arg(10)->Arg(100)->Iterations(15)->
 
 // -- swap -----------------------------------------------------------------------------------------
 
-/// How a voter goes.
+/// The way in which a voter departs.
 enum class departure { follower_is_evicted, follower_leaves, leader_leaves };
 
-/// What is said of one swap.
+/// The measurements of one swap.
 struct swap_figures {
   milliseconds from_mark{0};
   milliseconds from_call{0};
@@ -168,7 +164,7 @@ swap_figures swap_once(changing_group& nodes, departure how) {
   return {*seat - *mark, *seat - begin, answer};
 }
 
-/// Three voters and a listener that has everything, and what the machine does beside them.
+/// Three voters, a listener that has caught up, and a meter for stalls of the host.
 struct full_house {
   understudy::config config = {};
   caf::actor_system system{config};
@@ -223,18 +219,18 @@ enum class happening {
   leader_leaves,
   follower_leaves,
   leadership_moves,
-  leader_crashes, ///< its link breaks: noticed at once
-  leader_freezes  ///< its link stays: noticed by its silence
+  leader_crashes, ///< its connections break, which is detected immediately
+  leader_freezes  ///< its connections stay open, so only a timeout detects it
 };
 
-/// Who has which part in a trial.
+/// The nodes' roles in a trial.
 struct parts {
   performer leader;
   performer other; ///< a follower: it leaves, or leads next
-  performer stays; ///< a follower: the writer enters here
+  performer stays; ///< a follower: the writer connects to it
 };
 
-/// Lets it happen, and waits until that is over.
+/// Causes the disruption, and waits until the cluster has recovered.
 void bring_about(happening what, const changing_group& nodes, const parts& who) {
   const auto leave = [&](const performer& goes) {
     if (const auto left = checked(goes.node.leave(), patience);
@@ -265,7 +261,7 @@ void bring_about(happening what, const changing_group& nodes, const parts& who) 
   }
 }
 
-/// What is said of one trial.
+/// The measurements of one trial.
 struct gap_figures {
   milliseconds gap{0};
   milliseconds wait{0};
@@ -287,8 +283,8 @@ gap_figures gap_once(caf::actor_system& system, const changing_group& nodes, con
   return {book.longest_gap(begin, end), book.longest_wait(begin, end), stall};
 }
 
-/// Whoever is not there any more is made up for by a new node. A frozen one is crashed, so that it
-/// is sent away at once.
+/// Replaces the departed node with a new node. Crashes a frozen node, so that the cluster evicts it
+/// immediately.
 void restore(changing_group& nodes, const parts& who, happening what) {
   if (what == happening::nothing || what == happening::leadership_moves)
     return nodes.settle();
@@ -324,7 +320,6 @@ void write_gap(benchmark::State& state, happening what) {
   });
 }
 
-/// Each takes twenty trials.
 void trials(benchmark::internal::Benchmark* of) {
   of->Iterations(20)->UseManualTime();
 }

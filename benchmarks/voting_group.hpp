@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Nodes that all vote, and stay.
+/// A fixed cluster in which all nodes vote.
 
 #include <understudy/understudy.hpp>
 
@@ -19,12 +19,12 @@
 
 namespace benchmarks {
 
-/// Whom the caller asks.
+/// The node that receives the caller's requests.
 enum class place { leader, follower };
 
 class voting_group {
 public:
-  /// What is set for a node beyond its name and its seeds.
+  /// Sets a node's options other than its name and seeds.
   using adjustment = std::function<void(understudy::node_options&)>;
 
   voting_group(caf::actor_system& system, std::size_t size, const adjustment& adjust = {}) {

@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// Callers that write one thing after the other, and how soon a store takes writes again when its
-/// leader is gone.
+/// Runs callers that write sequentially, and measures the failover time of a store.
 
 #include "figures.hpp"
 #include "served_store.hpp"
@@ -21,11 +20,11 @@
 
 namespace benchmarks {
 
-/// One write of one caller, and whether it was acknowledged.
+/// Performs one write. Returns true if it was acknowledged.
 using one_write = std::function<bool()>;
 
-/// One round of as many callers as `make_caller(i)` makes, each a thread with one write open, for
-/// `length`. What was open then is waited for.
+/// Runs one round of `length`, and then waits for the open writes. Each caller is a thread with one
+/// open write, created by `make_caller(i)`.
 [[nodiscard]] inline round_figures
 write_for(std::size_t callers, const std::function<one_write(std::size_t)>& make_caller,
           std::chrono::milliseconds length) {
@@ -60,9 +59,9 @@ write_for(std::size_t callers, const std::function<one_write(std::size_t)>& make
   return all;
 }
 
-/// Kills the leader, or stops it until the write is acknowledged. From then on until the first
-/// write is acknowledged that was sent after it: a new one is sent every 5 ms, each on a connection
-/// of its own, to the other nodes in turn.
+/// Kills the leader, and returns the time until a new write is acknowledged. With `silently`, the
+/// leader is paused and killed only afterwards. Sends a write every 5 ms to the other nodes in
+/// turn, each on its own connection.
 [[nodiscard]] inline milliseconds time_to_next_write(served_store& store, bool silently = false) {
   using clock = std::chrono::steady_clock;
   constexpr std::chrono::milliseconds pace{5};
