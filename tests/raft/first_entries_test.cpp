@@ -115,4 +115,26 @@ TEST_CASE("a founder that crashed while it stored the first entries continues th
   }
 }
 
+TEST_CASE("the event `founded` shows a single founder as the leader and the only member") {
+  raft_core core{{1}, {}, 1};
+  found_cluster found{{.cluster = {42}, .members = {{{1}, "a"}}, .voters = {{1}}}};
+  outbox out;
+  core.on(found, {}, out);
+  const auto& e = std::get<node_event>(out.notices.back());
+  CHECK(static_cast<bool>(e.role == role::leader));
+  CHECK(e.leader == member_id{1});
+  CHECK(e.leader_name == "a");
+  CHECK(e.members == std::vector<event_member>{{{1}, "a", true}});
+}
+
+TEST_CASE("the event `founded` of a common founding lists all founders, and no leader") {
+  core_state state{{1}, {}, 1};
+  outbox out;
+  take_step({.vote = {{4}, {1}}, .first = of_three(), .all_stored = true}, state, out);
+  const auto& e = std::get<node_event>(out.notices.back());
+  CHECK(static_cast<bool>(e.role == role::follower));
+  CHECK(e.leader == member_id{});
+  CHECK(e.members.size() == 3);
+}
+
 } // namespace first_entries_test

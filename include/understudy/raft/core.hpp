@@ -150,7 +150,7 @@ public:
   void on(found_cluster& m, instant now, outbox& out) {
     found_alone(m, state_);
     take_role(now, out);
-    out.tell(node_event{.what = node_event::kind::founded, .who = state_.self});
+    out.tell(founded_event(state_, role::leader));
   }
 
   void on(found_together& m, instant now, outbox& out) {

@@ -15,6 +15,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -48,6 +49,21 @@ inline void store_first(configuration_ptr first, term_number term, core_state& s
 }
 
 } // namespace detail
+
+/// Returns the event `founded`. It lists the founders, although their roster is not committed yet.
+[[nodiscard]] inline node_event founded_event(const core_state& state, role own) {
+  const auto first = state.newest().content;
+  node_event e{.what = node_event::kind::founded, .who = state.self, .role = own};
+  e.votes = state.is_voter();
+  for (const auto& m : first->members)
+    e.members.push_back({m.id, m.name, has_vote(*first, m.id)});
+  if (own == role::leader) {
+    e.leader = state.self;
+    e.leader_name = name_among(first->members, state.self);
+    e.copies = 1;
+  }
+  return e;
+}
 
 /// Writes the first configuration of a cluster that this node founds alone. The node has the only
 /// vote, so it can lead at once.
@@ -92,7 +108,7 @@ inline void take_step(const found_together& m, core_state& state, outbox& out) {
   state.may_start = true;
   if (state.newest().content->members.front().id != state.self)
     return;
-  out.tell(node_event{.what = node_event::kind::founded, .who = state.self});
+  out.tell(founded_event(state, role::follower));
   if (state.may_campaign())
     state.next = become_candidate{};
 }

@@ -14,7 +14,7 @@
 #include <understudy/machine.hpp>
 #include <understudy/testing/model_rules.hpp>
 #include <understudy/testing/random.hpp>
-#include <understudy/wire/codec.hpp>
+#include <understudy/wire/versioned.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -134,7 +134,7 @@ private:
   }
 
   model_state meet(const M& machine) {
-    auto encoded = wire::encode(machine);
+    auto encoded = wire::encode_in({}, machine);
     const auto size = encoded.size();
     const auto [at, added] = encodings_.try_emplace(std::move(encoded), states_.size());
     if (added) {
