@@ -1,12 +1,15 @@
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/parts.hpp>
+#include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>
 
 #include <support/nodes.hpp>
 #include <support/parts.hpp>
 
+#include <cstddef>
 #include <future>
+#include <memory>
 #include <stdexcept>
 #include <utility>
 
@@ -68,6 +71,68 @@ TEST_CASE_FIXTURE(node_fixture, "a part that throws stops its node, which report
   CHECK(a.status().trouble.detail == "the part \"gate\" failed: oops");
 }
 
+TEST_CASE_FIXTURE(node_fixture, "a node refuses the undecodable command of an added part") {
+  const auto result = std::make_shared<std::promise<expected<reply>>>();
+  auto replied = result->get_future();
+  const garbage_sender sender{[=](auto& what, auto&) { result->set_value(what.result); }};
+  const auto a = add({.found = true, .parts = {added("garbage", sender)}});
+  const auto got = replied.get();
+  REQUIRE(!got);
+  CHECK(got.error().code == errc::undecodable);
+  CHECK(value(a.submit(apple)) == 1);
+}
+
+TEST_CASE_FIXTURE(node_fixture, "a node refuses a command that its part has made undecodable") {
+  const on_notice<local_call> garble{[](local_call& what, part_outbox& out) {
+    what.body = command{};
+    out.pass_on(what);
+  }};
+  const auto a = add({.found = true, .parts = {in_front_of<forwarder>("garble", garble)}});
+  CHECK(code(a.submit(apple)) == errc::undecodable);
+  CHECK(a.status().trouble.code == errc::none);
+}
+
+TEST_CASE_FIXTURE(node_fixture, "a node counts the calls that its gate refuses") {
+  const auto full = [](const auto&, instant) -> expected<void> { return fail(errc::overloaded); };
+  const call_gate<inventory, decltype(full)> gate{full};
+  const auto a = add({.found = true, .parts = {in_front_of<forwarder>("gate", gate)}});
+  CHECK(code(a.submit(apple)) == errc::overloaded);
+  CHECK(a.status().measures.calls.refused.of(errc::overloaded) == 1);
+}
+
+/// Sends itself 1,000 numbered views in one step. Reports the number of the next view after them.
+struct view_flood : basic_part {
+  using notices = type_list<core_view>;
+
+  void on(core_view& view, instant, outbox&) {
+    if (flooded && next)
+      std::exchange(next, {})->set_value(view.copies);
+    newest = view;
+  }
+
+  void settle(instant, outbox& out) {
+    if (newest.term_committed && !std::exchange(flooded, true))
+      for (newest.copies = 1'001; newest.copies <= 2'000; ++newest.copies)
+        out.tell(newest);
+  }
+
+  std::shared_ptr<std::promise<std::size_t>> next = std::make_shared<std::promise<std::size_t>>();
+  core_view newest;
+  bool flooded = false;
+};
+
+TEST_CASE_FIXTURE(node_fixture, "only the newest view waits for a busy added part") {
+  view_flood flood;
+  auto next = flood.next->get_future();
+  auto busy = added("busy", flood);
+  busy.backlog_max = 256;
+  const auto a = add({.found = true, .parts = {busy}});
+  REQUIRE(next.wait_for(patience) == std::future_status::ready);
+  const auto number = next.get();
+  CHECK((number == 2'000 || number <= 1)); // the raft core may have sent a newer view
+  CHECK(value(a.submit(apple)) == 1);
+}
+
 /// Blocks a part until `release` is set or destroyed.
 struct blocker {
   template <class N> on_notice<N> stuck_at() {
@@ -120,6 +185,7 @@ TEST_CASE_FIXTURE(stuck_fixture, "a half full mailbox drops peer messages and re
   ask(self, a.actor(), patience, apple)
       .receive([](int) {}, [&](caf::error& e) { why = as_failure(e); });
   CHECK(why.code == errc::overloaded);
+  CHECK(a.status().measures.calls.refused.of(errc::overloaded) == 1);
   CHECK(why.detail == "too many messages wait for the part \"gate\"");
   release.set_value();
   CHECK(a.leave().get());

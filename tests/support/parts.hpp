@@ -22,4 +22,12 @@ template <class N> struct on_notice : understudy::basic_part {
   handler handle;
 };
 
+/// A part that submits an undecodable command at its start, and calls a function with the reply.
+struct garbage_sender : on_notice<understudy::local_answer> {
+  using on_notice::on_notice;
+  void wake(understudy::instant, understudy::outbox& out) {
+    out.tell(understudy::local_call{.body = understudy::command{}});
+  }
+};
+
 } // namespace test_support

@@ -46,6 +46,16 @@ TEST_CASE("the simulator refuses an invalid part") {
   CHECK_THROWS_WITH((simulation<tally>{options, 1}), "parts: every part needs a name");
 }
 
+TEST_CASE("a simulated node refuses the undecodable command of an added part") {
+  expected<reply> result;
+  const test_support::garbage_sender sender{[&](auto& what, auto&) { result = what.result; }};
+  simulation<tally> run{{.parts = {added("garbage", sender)}}, 1};
+  run.found("a");
+  run.run_for(1s);
+  REQUIRE(!result);
+  CHECK(result.error().code == errc::undecodable);
+}
+
 struct relay : basic_part {
   using peer_messages = monitor::peer_messages;
   using notices = monitor::notices;

@@ -24,6 +24,8 @@ struct mailbox_limit {
 /// An `Actor` with a limited mailbox. When that is half full, the actor drops messages from other
 /// nodes and refuses requests. Notices must not be lost, so a full mailbox stops the node.
 ///
+/// `Actor` may have a function `merges`, which returns true for a message that needs no space.
+///
 /// CAF has no thread-safe mailbox size. So every 16th message is followed by a `mailbox_mark`.
 template <class Actor> class bounded_mailbox final : public Actor {
 public:
@@ -38,6 +40,9 @@ public:
 
   using Actor::enqueue;
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* context) override {
+    if constexpr (requires(Actor& actor) { actor.merges(*what); })
+      if (this->merges(*what))
+        return enqueue_result();
     if (!admits(*what))
       return enqueue_result();
     if (++arrived_ % mark_every != 0)
@@ -55,6 +60,7 @@ private:
     if (waiting < limit_.messages_max / 2 && !overflowed_)
       return true;
     if (what.mid.is_request()) {
+      this->shared().board.count_refused(errc::overloaded);
       refuse_request(what, as_caf_error({errc::overloaded, "too many messages wait for the part \""
                                                                + limit_.part_name + '"'}));
       return false;

@@ -17,7 +17,10 @@
 
 #include <cstddef>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <utility>
+#include <variant>
 
 namespace understudy {
 
@@ -27,7 +30,8 @@ template <class C> void report(const with_part<C>& from, status_board& board) {
 
 namespace detail {
 
-/// The actor around an added part.
+/// The actor around an added part. Even an idle node sends a `core_view` with each heartbeat. So
+/// only the newest view waits, and a long job of the part leaves the mailbox nearly empty.
 class added_part_shell : public basic_shell<added_part_shell, added_part> {
   using super = basic_shell<added_part_shell, added_part>;
   friend typename super::work;
@@ -35,7 +39,29 @@ class added_part_shell : public basic_shell<added_part_shell, added_part> {
 public:
   using super::super;
 
+  caf::behavior make_behavior() override {
+    const auto deliver_notice = [this](from_sibling& notice) {
+      if (auto* view = std::get_if<core_view>(&notice.what))
+        *view = exchange_view(std::nullopt).value_or(*view);
+      tell(std::move(notice.what));
+    };
+    return caf::message_handler{deliver_notice}.or_else(super::make_behavior());
+  }
+
+  /// Returns true if `what` is a `core_view` that has replaced a waiting view. Thread-safe.
+  [[nodiscard]] bool merges(caf::mailbox_element& what) {
+    if (!what.content().match_elements<from_sibling>())
+      return false;
+    const auto* view = std::get_if<core_view>(&what.content().get_as<from_sibling>(0).what);
+    return view && exchange_view(*view);
+  }
+
 private:
+  [[nodiscard]] std::optional<core_view> exchange_view(std::optional<core_view> next) {
+    const std::lock_guard lock{view_mutex_};
+    return std::exchange(newest_view_, std::move(next));
+  }
+
   bool overhear(sibling_message& notice) {
     use_in_batch<added_part>([&](added_part& own, instant at, outbox& out) {
       own.overhear(std::move(notice), at, out);
@@ -49,6 +75,9 @@ private:
       post(origin_of(*this), any_actor{ctrl()}, from_sibling{notice});
     return false;
   }
+
+  std::mutex view_mutex_;
+  std::optional<core_view> newest_view_; ///< set while a `core_view` is in the mailbox
 };
 
 /// Starts the actor of one part, and connects the part's `nudge` to it.
@@ -59,7 +88,10 @@ public:
         = [actor = actor_] { post_from_outside(actor->lock(), node_control{begin_work{}}); };
   }
 
-  [[nodiscard]] running_part instance() const { return {start_.recipe, start_.context}; }
+  [[nodiscard]] running_part instance() const {
+    return {start_.recipe, start_.context,
+            [stage = start_.stage](errc why) { stage->board.count_refused(why); }};
+  }
 
   template <class Actor, class... Args> [[nodiscard]] any_actor spawn(Args&&... args) {
     auto actor = spawn_actor<bounded_mailbox<Actor>>(

@@ -134,6 +134,8 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
   options.forwarder.since_of = kind.since_in;
+  if (!options.parts.all().empty())
+    options.forwarder.check = kind.check;
   auto stage = std::make_shared<backstage>(self.id, self.address, std::move(start->network.links),
                                            system.clock().now());
   stage->board.update([&](status_notes& notes) {

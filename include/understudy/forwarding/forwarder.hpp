@@ -267,6 +267,9 @@ private:
   [[nodiscard]] failure complaint(const command& c, const call& from) const {
     if (from.own && place_.removed())
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
+    if (options_.check)
+      if (auto good = options_.check(c.body); !good)
+        return std::move(good.error());
     return over_limit(c, from.own, rules_);
   }
 

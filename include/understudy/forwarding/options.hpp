@@ -52,6 +52,9 @@ struct forwarder_options {
   /// refuses commands that are too new. `spawn_node` sets this function; none: all commands are of
   /// the first version.
   std::function<std::uint32_t(const bytes&)> since_of = {};
+  /// Fails for a command that must not enter the log. A node with parts sets this function, because
+  /// a part can make or change a command after the node has checked its input.
+  expected<void> (*check)(const bytes& command) = nullptr;
 };
 
 /// Options of a client.

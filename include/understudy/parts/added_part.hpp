@@ -15,7 +15,8 @@
 
 namespace understudy {
 
-/// Its notices are known only at run time. So its lists are empty, and its driver calls `overhear`.
+/// The component around an added part. The part's notice types are known only at run time. So the
+/// lists are empty, and the actor or the simulator delivers notices through `overhear`.
 class added_part {
 public:
   using peer_messages = type_list<>;
@@ -29,9 +30,10 @@ public:
     overheard_.set(sibling_message{order_done{}}.index());
   }
 
-  /// Returns the notices that the driver has to deliver.
+  /// Returns the notice types that `overhear` must receive.
   [[nodiscard]] const notice_set& overheard() const { return overheard_; }
 
+  /// Delivers a notice if the part lists it. Drops replies to the requests of other callers.
   void overhear(sibling_message what, instant now, outbox& out) {
     if (auto* id = ticket_in<local_answer, order_done>(what)) {
       const auto own = tickets_.extract(*id);
@@ -54,9 +56,10 @@ private:
     return ordered ? &ordered->id : nullptr;
   }
 
+  /// Appends `output` to `out`. Gives each request a ticket that is unique in the node.
   void carry_out(part_outbox output, outbox& out) {
     for (auto& notice : output.notices) {
-      if (std::holds_alternative<order_snapshot>(notice)) // its ticket could be that of a handle
+      if (std::holds_alternative<order_snapshot>(notice)) // a node handle would get the reply
         part_.fail("it cannot send order_snapshot: use node.snapshot_now()");
       if (auto* id = ticket_in<local_call, local_order>(notice)) {
         const auto unique = part_ticket(position_, ++requests_);

@@ -6,6 +6,7 @@
 
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
+#include <understudy/parts/part_refusals.hpp>
 
 #include <exception>
 #include <memory>
@@ -16,18 +17,21 @@
 
 namespace understudy {
 
-/// Stops the node. The node's actor or the simulator catches it.
+/// The failure of a part. The part's actor catches it and stops the node. The simulator catches it
+/// and ends the run.
 class part_failed : public std::runtime_error {
 public:
   part_failed(const std::string& name, const std::string& why)
       : std::runtime_error{"the part \"" + name + "\" failed: " + why} {}
 };
 
-/// The instance is made at the first call, so its constructor runs in the part's thread too.
+/// Owns one instance of a part. The first call creates the instance, so the part's constructor runs
+/// in the part's thread.
 class running_part {
 public:
-  running_part(node_part recipe, part_context context)
-      : recipe_{std::move(recipe)}, context_{std::move(context)} {}
+  running_part(node_part recipe, part_context context, part_refusals::counter count = {})
+      : recipe_{std::move(recipe)}, context_{std::move(context)},
+        refusals_{context_.forwarder.calls.retry_after, std::move(count)} {}
 
   [[nodiscard]] const part_lists& lists() const { return *recipe_.lists; }
 
@@ -40,7 +44,15 @@ public:
     return call([&](part_outbox& out) { port_->on(message..., now, out); });
   }
 
-  /// Wakes the part if its time has come. Other components may share its timer.
+  /// Delivers output of the built-in component. `to` is the receiver of a peer message.
+  template <class Message, class... To>
+  [[nodiscard]] part_outbox on_outbound(instant now, Message& what, To... to) {
+    refusals_.intercepted(what);
+    return on(now, outbound{}, to..., what);
+  }
+
+  /// Wakes the part at the first call, and when its wake time is due. Ignores earlier calls, which
+  /// come from a timer that the part shares with other components.
   [[nodiscard]] part_outbox wake(instant now) {
     return call([&](part_outbox& out) {
       const bool is_first = !std::exchange(woken_, true);
@@ -71,6 +83,7 @@ private:
     }
     if (!out.passed.empty() && !is_in_front())
       fail("it called pass_on, but is not in front of a component");
+    refusals_.sent(out);
     if (wake_at_)
       out.wake(*wake_at_);
     wake_at_ = out.wake_at;
@@ -79,6 +92,7 @@ private:
 
   node_part recipe_;
   part_context context_;
+  part_refusals refusals_;
   std::unique_ptr<part_port> port_;
   std::optional<instant> wake_at_;
   bool woken_ = false;

@@ -21,7 +21,7 @@ namespace understudy {
 /// the status functions of `C`.
 template <component C> class with_part : public C {
 public:
-  /// With a null `own` it behaves like `C`.
+  /// `own` is the part. If `own` is null, every call goes directly to `C`.
   with_part(C built_in, std::unique_ptr<running_part> own)
       : C{std::move(built_in)}, part_{std::move(own)} {}
 
@@ -45,7 +45,7 @@ public:
     deliver_passed(now, out);
   }
 
-  /// Settles both until neither has new work from the other.
+  /// Settles the part, then `C`. Repeats while the part receives output of `C`.
   void settle(instant now, outbox& out) {
     if (!part_)
       return C::settle(now, out);
@@ -69,7 +69,7 @@ public:
 private:
   static constexpr int rounds_max = 1'000;
 
-  /// `from` is the sender of a peer message. A notice has none.
+  /// `from` is the sender of a peer message, and is empty for a notice.
   template <class Message, class... From>
   void receive(Message what, instant now, outbox& out, From... from) {
     if (part_->lists().in.has(what))
@@ -98,7 +98,8 @@ private:
       }
   }
 
-  /// Runs `step` unless the component is replaced. The part receives the output that it lists.
+  /// Runs `step` on `C` if the part is in front of `C`. The part receives the output of `C` that is
+  /// in its `outbound_messages`.
   template <class Step> void call_built_in(Step step, instant now, outbox& out) {
     if (!part_->is_in_front())
       return;
@@ -112,7 +113,7 @@ private:
       if (!part_->lists().out.has(what))
         return false;
       intercepted_ = true;
-      carry_out(part_->on(now, outbound{}, to..., what), out);
+      carry_out(part_->on_outbound(now, what, to...), out);
       return true;
     };
     for (auto& notice : sent.notices)
@@ -127,7 +128,7 @@ private:
 
   void carry_out(part_outbox output, outbox& out) {
     for (const auto& notice : output.notices)
-      if (part_->is_in_front() && notice_routes<C>[notice.index()] != 0) // it would loop
+      if (part_->is_in_front() && notice_routes<C>[notice.index()] != 0) // loops back to the part
         part_->fail("it called tell with a notice for its own component: use pass_on");
     for (auto& next : output.passed)
       passed_.push_back(std::move(next));
@@ -141,7 +142,7 @@ private:
 
   std::unique_ptr<running_part> part_;
   std::vector<inbound_message> passed_;
-  bool intercepted_ = false; ///< the part has received output of `C` since it settled
+  bool intercepted_ = false; ///< the part has received output of `C` in this round of `settle`
 };
 
 } // namespace understudy

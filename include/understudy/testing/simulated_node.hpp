@@ -49,6 +49,8 @@ using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<pul
   const auto life = how.returning ? node_life::resumed : node_life::first;
   options.core.volatile_log = options.core.volatile_log && !own.self.durable;
   options.core.asks_to_lead_alone = true;
+  if (!options.parts.empty())
+    options.forwarder.check = machine->kind().check;
   auto& membership = options.membership;
   membership.self = own.self;
   membership.rules = options.rules;
