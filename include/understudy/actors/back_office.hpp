@@ -80,13 +80,13 @@ private:
     std::set<member_id> members;
     for (const auto& m : own.members)
       members.insert(m.id);
-    const auto done = [slot = wish.slot, own = std::move(own)](expected<surveyor::reports> all) {
+    const auto finish = [slot = wish.slot, own = std::move(own)](expected<surveyor::reports> all) {
       slot->answer(std::move(all).map([&](auto got) {
         return cluster_survey{own, std::move(got)};
       }));
     };
     this->template use<surveyor>([&](surveyor& it, instant now, outbox& out) {
-      it.begin(members, wish.without, done, now, out);
+      it.begin(members, wish.without, finish, now, out);
     });
   }
 
