@@ -291,7 +291,8 @@ private:
     return is_restored(options_.data).map([this](bool resumes) {
       if (resumes)
         log_.line(level::warning, "restore_skipped",
-                  {{"detail", "the node resumes the restored cluster in " + options_.data
+                  {{"detail", "the node ignores " + options_.restore
+                                  + " and resumes the restored cluster in " + options_.data
                                   + "; to restore again, set --data to an empty directory"}});
       return resumes ? std::string{} : options_.restore;
     });

@@ -77,8 +77,8 @@ private:
   static constexpr std::size_t line_bytes_max = 64 << 10;
 
   struct source {
-    std::string process = {};   ///< of the last printed event
-    std::uint64_t number = 0;   ///< of the last printed event
+    std::string process = {};   ///< process that sent the last printed event
+    std::uint64_t number = 0;   ///< number of the last printed event
     std::string complaint = {}; ///< empty while the stream works
   };
 

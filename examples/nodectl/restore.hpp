@@ -9,6 +9,7 @@
 #include "options.hpp"
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <string>
@@ -32,6 +33,13 @@ namespace nodectl {
 ///
 /// `node --recover` restores or fails, whereas `node --restore` may resume from its directory.
 [[nodiscard]] inline understudy::failure become_founder(const options& told) {
+  const auto names_directory = [](const std::string& word) {
+    return word.starts_with("--data") || word.starts_with("--config");
+  };
+  if (std::ranges::none_of(told.node_options, names_directory))
+    return {
+        understudy::errc::invalid_option,
+        "add --data DIR or --config FILE; otherwise the restored data would end with the process"};
   std::vector<std::string> words{told.program.empty() ? node_program_path() : told.program,
                                  "--recover", told.file};
   words.insert(words.end(), told.node_options.begin(), told.node_options.end());

@@ -80,8 +80,8 @@ TEST_CASE("every error has a name of its own") {
     ++listed;
     names.insert(name);
   }
-  CHECK(listed == 43);
-  CHECK(names.size() == 43);
+  CHECK(listed == 44);
+  CHECK(names.size() == 44);
 }
 
 TEST_CASE("only an unknown outcome is uncertain") {

@@ -125,4 +125,14 @@ TEST_CASE("a leave is timed from when its mark is seen to be committed") {
   CHECK_FALSE(signs.leaving_since({2}).has_value());
 }
 
+TEST_CASE("a member is not alive between the end of its process and its next message") {
+  signs_of_life signs;
+  signs.refresh(leader_of(group(2, {1})), start);
+  CHECK(signs.is_alive({2}, start));
+  signs.lost({{2}, true}, start + 1ms);
+  CHECK_FALSE(signs.is_alive({2}, start));
+  signs.saw({2}, start + 2ms);
+  CHECK(signs.is_alive({2}, start));
+}
+
 } // namespace signs_test

@@ -134,4 +134,22 @@ TEST_CASE("asking changes nothing") {
   CHECK(b.voters() == ids({1, 2, 3}));
 }
 
+TEST_CASE("the forecast for a failed voter passes over a silent listener") {
+  auto in = all_ready(group(5, {1, 2, 3}, 3));
+  in.outlooks[3] = {.id = {4}};
+  CHECK(plan_if(in, {{{2}, fate::dies}}).voters == ids({1, 3, 5}));
+}
+
+TEST_CASE("a forecast works in the middle of the batch that makes a node the leader") {
+  drill b{4, 3};
+  auto& second = *b.node(2).it;
+  core_view view{.term = {99}, .leader = {2}, .leads = true};
+  view.committed = view.newest
+      = {{99}, std::make_shared<const configuration>(group(4, {1, 2, 3}, 3))};
+  outbox out;
+  second.on(view, {}, out);
+  CHECK(second.what_if({{{3}, fate::dies}}).value().voters == ids({1, 2, 3}));
+  CHECK_FALSE(second.safe_to_stop({3}).value());
+}
+
 } // namespace whatif_test

@@ -57,4 +57,16 @@ TEST_CASE_FIXTURE(node_fixture, "a page refuses unknown paths, and its events en
   CHECK(shown.get("/events").status == 503);
 }
 
+TEST_CASE("the page shows a member's own role, and does not call an older release silent") {
+  const cluster_survey all{.own
+                           = {.id = {1},
+                              .members = {{.id = {1}, .protocol_version = 5},
+                                          {.id = {2}, .role = role::leader, .protocol_version = 5},
+                                          {.id = {3}, .protocol_version = 2}}},
+                           .reports = {{{2}, {.role = role::follower}}}};
+  const auto members = json::parse(ui::survey_json(all, false, {})).at("members");
+  CHECK(members.at(1).at("role") == "follower");
+  CHECK(members.at(2).at("health") == "unknown: older release");
+}
+
 } // namespace page_test

@@ -76,15 +76,17 @@ private:
   }
 
   void survey(const survey_from_outside& wish) {
-    auto own = this->shared().board.read();
+    cluster_survey begun{this->shared().board.read()};
     std::set<member_id> members;
-    for (const auto& m : own.members)
-      members.insert(m.id);
-    const auto finish = [slot = wish.slot, own = std::move(own)](expected<surveyor::reports> all) {
-      slot->answer(std::move(all).map([&](auto got) {
-        return cluster_survey{own, std::move(got)};
-      }));
-    };
+    for (const auto& m : begun.own.members)
+      if (begun.can_report(m))
+        members.insert(m.id);
+    const auto finish
+        = [slot = wish.slot, own = std::move(begun.own)](expected<surveyor::reports> all) {
+            slot->answer(std::move(all).map([&](auto got) {
+              return cluster_survey{own, std::move(got)};
+            }));
+          };
     this->template use<surveyor>([&](surveyor& it, instant now, outbox& out) {
       it.begin(members, wish.without, finish, now, out);
     });

@@ -132,6 +132,13 @@ struct node_status {
 struct cluster_survey {
   node_status own = {};
   std::map<member_id, member_report> reports = {}; ///< of the members that have replied
+
+  /// Returns false if `m` runs a release without surveys, unlike this node. Nodes without a network
+  /// all have protocol version 1.
+  [[nodiscard]] bool can_report(const member_status& m) const {
+    const auto* self = own.member(own.id);
+    return m.protocol_version >= surveys_since || !self || self->protocol_version < surveys_since;
+  }
 };
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`

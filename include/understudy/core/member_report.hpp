@@ -12,11 +12,14 @@
 
 namespace understudy {
 
+/// The first protocol version with surveys.
+inline constexpr std::uint32_t surveys_since = 5;
+
 /// The URLs at which browsers reach the page of a node, such as `https://shop-b:8443/ui`.
 struct page_urls {
   static constexpr std::size_t bytes_max = 1'024;
 
-  std::string open = {}; ///< of the page without admin requests
+  std::string open = {}; ///< URL of the read-only page
   std::string admin = {};
 };
 
@@ -29,7 +32,7 @@ struct reported_decision {
 /// The voters after a member has failed and the leader has replaced it.
 struct reported_forecast {
   std::vector<member_id> voters = {};
-  bool majority = false; ///< a majority of them replies
+  bool majority = false; ///< a majority of `voters` is in contact
 };
 
 /// The state of one member, for operators. It is not replicated, and no node acts on it.
@@ -43,7 +46,7 @@ struct member_report {
   page_urls pages = {};
   std::uint64_t requests = 0;                     ///< taken from its application and its clients
   std::uint64_t commits = 0;                      ///< requests that it has committed as the leader
-  double commit_seconds = 0;                      ///< the sum of their latencies
+  double commit_seconds = 0;                      ///< total latency of `commits`
   std::vector<reported_decision> decisions = {};  ///< newest first
   std::optional<reported_forecast> forecast = {}; ///< from the leader, on request
 };

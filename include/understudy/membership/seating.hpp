@@ -132,7 +132,7 @@ public:
         continue;
       }
       const bool heard
-          = now - signs.last(one.id) <= options_->presence_every + options_->suspect_after;
+          = signs.is_alive(one.id, now - options_->presence_every - options_->suspect_after);
       one.asked = one.caught_up = one.in_contact = heard;
     }
     return in;

@@ -15,7 +15,7 @@
 
 namespace understudy {
 
-/// Returns an empty text for a plan that only waits for a commit.
+/// Returns the plan as a sentence; empty for a plan that only waits for a commit.
 [[nodiscard]] inline std::string sentence_of(const plan_result& plan, const configuration& now) {
   const auto names = [&](const std::vector<member_id>& all, const std::vector<member_id>& except) {
     std::string text;
@@ -50,7 +50,7 @@ namespace understudy {
   return {};
 }
 
-/// Returns an empty text for an intermediate step.
+/// Returns the decision as a sentence; empty for an intermediate step.
 [[nodiscard]] inline std::string sentence_of(const journal_line& line) {
   if (line.what == decision::plan || line.what == decision::leave || line.text.empty())
     return line.summary;

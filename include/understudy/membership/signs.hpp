@@ -75,6 +75,15 @@ public:
     return found->second;
   }
 
+  /// Returns true if the member had contact at `since` or later, and its process has not ended
+  /// after that. Unlike `last`, this function may be called before `refresh`.
+  [[nodiscard]] bool is_alive(member_id who, instant since) const {
+    const auto contact = seen_.find(who);
+    const auto end = gone_.find(who);
+    return contact != seen_.end() && contact->second >= since
+           && (end == gone_.end() || end->second < contact->second);
+  }
+
   /// Returns the time at which this leader first saw the committed mark of a leaving member.
   [[nodiscard]] std::optional<instant> leaving_since(member_id who) const {
     const auto found = leaving_.find(who);

@@ -27,6 +27,9 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
     return;
   const bool dies = what.fate == fate::dies;
   who->status = std::max(who->status, dies ? standing::evicted : standing::leaving);
+  if (dies) // the seat stays open for long enough that silent listeners are passed over
+    for (auto& other : in.outlooks)
+      other.passed_over = other.passed_over || (!other.in_contact && other.id != in.self);
   std::erase_if(in.outlooks, [&](const outlook& o) { return o.id == what.who; });
   in.outlooks.push_back({.id = what.who, .caught_up = !dies, .in_contact = !dies});
 }

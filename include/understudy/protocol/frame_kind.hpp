@@ -62,7 +62,7 @@ enum class frame_kind : std::uint8_t {
   switch (kind) {
   case frame_kind::survey_request:
   case frame_kind::survey_reply:
-    return 5;
+    return surveys_since;
   case frame_kind::start_report:
   case frame_kind::start_verdict:
   case frame_kind::peer_news:

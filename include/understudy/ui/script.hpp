@@ -60,7 +60,7 @@ function drawNodes() {
     show(part('role'), m.role.replace('_', ' '));
     show(part('seat'), m.votes ? 'has a seat' : m.pinned ? 'no seat, pinned' : 'no seat');
     show(part('lag'), m.replies ? 'lag ' + number(m.lag) : 'lag unknown');
-    show(part('health'), m.health, m.health === 'ready' ? 'good' : 'bad');
+    show(part('health'), m.health, m.health === 'ready' ? 'good' : m.can_report && 'bad');
     show(part('fate'), ...fateOf(m));
   });
 }
@@ -165,15 +165,26 @@ $('settings').onsubmit = event => {
 
 // -- the whole page -------------------------------------------------------------------------------
 
+const mayServe = m => m.health === 'ready' || !m.can_report;
+
+function summary() {
+  const all = state.members, voters = all.filter(m => m.votes);
+  const leader = all.find(m => m.role === 'leader'), known = all.filter(m => m.can_report);
+  const reached = voters.filter(m => m.replies || !m.can_report).length;
+  if (!all.length) return ['The node has not entered a cluster.'];
+  if (2 * reached <= voters.length)
+    return [`No majority: ${state.name} reaches ${reached} of ${voters.length} voters.`, 'bad'];
+  return [(leader ? `${leader.name} leads in term ${state.term}. ` : 'No leader. ')
+    + `Ready nodes: ${known.filter(mayServe).length} of ${known.length}. Voters: ${voters.length}.`,
+    leader && all.every(mayServe) ? '' : 'bad'];
+}
+
 function draw() {
   if (!member(chosen)) chosen = forecast = undefined;
-  const all = state.members, leader = all.find(m => m.role === 'leader');
-  const ready = all.filter(m => m.health === 'ready');
-  const line = all.filter(m => !m.votes), next = line.find(m => m.rank && m.health === 'ready');
+  const line = state.members.filter(m => !m.votes);
+  const next = line.find(m => m.rank && mayServe(m));
   document.querySelector('main').hidden = false;
-  show($('summary'), (leader ? `${leader.name} leads in term ${state.term}. ` : 'No leader. ')
-    + `Ready nodes: ${ready.length} of ${all.length}. Voters: ${all.length - line.length}.`,
-    leader && ready.length === all.length ? '' : 'bad');
+  show($('summary'), ...summary());
   drawNodes();
   show($('forecast'), ...describeForecast());
   charts.forEach(drawChart);
@@ -228,7 +239,7 @@ async function signIn() {
 async function move() {
   const probe = url => fetch(url, {mode: 'no-cors', signal: AbortSignal.timeout(2000)});
   // The loopback address of a remote node would be a port on the viewer's own host.
-  const local = url => /^https?:..(127\.|localhost\b|\[::1\])/.test(url);
+  const local = url => /^https?:..(127[.\d]+[:/]|localhost\b|\[::1\])/.test(url);
   const safe = others.filter(url =>
     url.startsWith(location.protocol) && local(url) === local(location.href));
   const url = await Promise.any(safe.map(one => probe(one).then(() => one)));

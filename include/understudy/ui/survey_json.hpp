@@ -69,9 +69,15 @@ private:
     return m.status == standing::evicted ? "evicted" : "leaving";
   if (const auto found = all.reports.find(m.id); found != all.reports.end())
     return found->second.problem.empty() ? "ready" : found->second.problem;
-  const auto* own = all.own.member(all.own.id);
-  return own && m.protocol_version < own->protocol_version ? "older release, no report"
-                                                           : "no reply";
+  return all.can_report(m) ? "no reply" : "unknown: older release";
+}
+
+/// Prefers a member's own report, because this node may still know a former leader.
+[[nodiscard]] inline role role_of(const member_status& m, const cluster_survey& all) {
+  const auto found = all.reports.find(m.id);
+  if (found != all.reports.end() && found->second.term >= all.own.term)
+    return found->second.role;
+  return m.role;
 }
 
 inline void write_member(json_writer& to, const member_status& m, const cluster_survey& all,
@@ -81,12 +87,13 @@ inline void write_member(json_writer& to, const member_status& m, const cluster_
   const auto health = health_of(m, all);
   to.field("id", m.id);
   to.field("name", name_among(all.own.members, m.id));
-  to.field("role", std::string{to_string(report.role == role::candidate ? report.role : m.role)});
+  to.field("role", std::string{to_string(role_of(m, all))});
   to.field("votes", std::ranges::count(all.own.voters, m.id) > 0);
   to.field("rank", m.rank);
   to.field("pinned", m.pinned);
   to.field("machine_version", m.machine_version);
   to.field("replies", replies);
+  to.field("can_report", all.can_report(m));
   to.field("health", health);
   to.field("why_not_voter", replies ? report.why_not_voter : health);
   auto commit = report.applied;
@@ -148,7 +155,8 @@ inline void write_member(json_writer& to, const member_status& m, const cluster_
     if (report.forecast && (!leader || report.term > leader->term))
       leader = &report;
   if (!leader)
-    return fail(errc::no_leader, "no leader has sent a forecast for this member");
+    return fail(errc::no_leader,
+                "there is no forecast: the leader is missing, or runs an older release");
   return json_writer::text_of([&](json_writer& to) {
     to.array("voters", leader->forecast->voters, [&](member_id id) { to.field(nullptr, id); });
     to.field("majority", leader->forecast->majority);
