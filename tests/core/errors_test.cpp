@@ -14,7 +14,7 @@ using namespace understudy;
 
 namespace {
 
-/// Whether the list of errors has it. There is no default: the compiler asks for each new one.
+/// Returns true if `code` is in the error list. Without a default, the compiler flags new codes.
 constexpr bool is_listed(errc code) {
   switch (code) {
   case errc::none:

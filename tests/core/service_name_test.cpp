@@ -43,7 +43,7 @@ TEST_CASE("a machine has the name that it declares, else that of its type") {
   CHECK_FALSE(names_service<declared_too_long>);
 }
 
-// Both compilers that build this project have to pass this: nodes of either form one cluster.
+// Both supported compilers must pass this, because nodes built by either form one cluster.
 TEST_CASE("the name of a type is the same text whatever compiler makes it") {
   CHECK(service_name_of<hidden>() == "service_name_test::(anonymous namespace)::hidden");
   CHECK(service_name_of<table<const unsigned long*, 3>>()

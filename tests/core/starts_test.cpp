@@ -36,7 +36,7 @@ TEST_CASE("a node has forgotten something if its term, its vote or its log went 
 
 TEST_CASE("the leader of a newer term may have shortened the log") {
   CHECK(includes(at(6, 0, 0), at(5, 2, 10)));
-  CHECK(state_at({{6}, {1}}, {{8}, {5}}) == at(6, 1, 0)); // an old tail counts for nothing
+  CHECK(state_at({{6}, {1}}, {{8}, {5}}) == at(6, 1, 0)); // an old tail is ignored
   CHECK(state_at({{6}, {1}}, {{9}, {6}}) == at(6, 1, 9));
   CHECK(state_at({{6}, {1}}, {{9}, {7}}) == at(7, 0, 9)); // stored before the ballot
 }
@@ -69,7 +69,7 @@ TEST_CASE("only the newest starts are listed, and the older ones are counted") {
   later.add({.number = 41});
   CHECK(compare(all, later) == lineage::continued);
   CHECK(compare(list_of({1, 2}), all)
-        == lineage::continued); // nothing to compare is no contradiction
+        == lineage::continued); // lists without overlap do not conflict
 }
 
 TEST_CASE("all later starts have to find what the known ones have confirmed") {

@@ -26,7 +26,7 @@ constexpr member_id ann{1'000'000'001};
 constexpr member_id bob{1'000'000'002};
 constexpr member_id old_bob{1'000'000'003};
 
-/// A node that notes what it is told, and does it, or fails as a test wants.
+/// A node that records admin requests. The test decides whether they fail.
 class told_node final : public admin_service {
 public:
   understudy::node_status status() const override { return now; }
@@ -124,7 +124,7 @@ nlohmann::json json_of(const http_answer& answer) {
   return read;
 }
 
-/// The error and the status of an answer, as `404 member_unknown not_applied`.
+/// Returns the status and the error of a response, as `404 member_unknown not_applied`.
 std::string error_of(const http_answer& answer) {
   const auto body = json_of(answer);
   return std::to_string(answer.status) + ' ' + body.at("error").get<std::string>() + ' '

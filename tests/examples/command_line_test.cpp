@@ -26,7 +26,7 @@ command_line read(std::initializer_list<const char*> arguments) {
   return node_program::read_command_line(static_cast<int>(argv.size()), argv.data());
 }
 
-/// What a command line that is refused is told.
+/// Returns the error text for a rejected command line.
 std::string refused(std::initializer_list<const char*> arguments) {
   const auto got = read(arguments);
   CHECK(got.over);
@@ -34,7 +34,7 @@ std::string refused(std::initializer_list<const char*> arguments) {
   return got.text;
 }
 
-/// Likewise of a file.
+/// Returns the error text for a rejected configuration file.
 std::string refused_file(const test_support::scratch& place, std::string_view content) {
   const auto path = place.path("node.toml");
   std::ofstream{path} << content;
@@ -176,7 +176,7 @@ TEST_CASE("who may connect has to be said") {
   CHECK(
       says(refused({"--seed", "a:0", "--listen", "b:1", "--insecure"}), "the port must not be 0"));
   CHECK_FALSE(read({"--seed", "a:1", "--listen", "b:1", "--insecure"}).over);
-  CHECK_FALSE(read({"--seed", "a:1", "--listen", "127.0.0.1:1"}).over); // only this machine
+  CHECK_FALSE(read({"--seed", "a:1", "--listen", "127.0.0.1:1"}).over); // localhost only
   CHECK(says(refused({"--found", "--listen", "127.0.0.1:1", "--cluster-name", "c"}),
              "--cluster-name needs --certificate"));
 }

@@ -14,7 +14,7 @@ using demo::feed;
 
 namespace {
 
-/// Takes what is left, at most `most`.
+/// Takes at most `most` items from the feed, and returns their count.
 std::uint64_t drain(feed& f, std::uint64_t most) {
   std::uint64_t taken = 0;
   while (taken < most && f.next())

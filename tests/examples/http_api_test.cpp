@@ -23,7 +23,7 @@ using understudy::interval;
 
 namespace {
 
-/// A table without a cluster: it answers at once, or with the failure that a test wants.
+/// A table without a cluster. It replies at once, or fails as the test specifies.
 class lone_table final : public service {
 public:
   answer_of<key_value::written>
@@ -106,7 +106,7 @@ nlohmann::json json_of(const http_answer& answer) {
   return read;
 }
 
-/// The error and the status of an answer, as `404 key_missing not_applied`.
+/// Returns the status and the error of a response, as `404 key_missing not_applied`.
 std::string error_of(const http_answer& answer) {
   const auto body = json_of(answer);
   CHECK_FALSE(body.at("detail").get<std::string>().empty());
@@ -346,7 +346,7 @@ TEST_CASE("no row of the table of errors is without an error, and none is there 
     CHECK(line.status >= 400);
     CHECK_FALSE(line.meaning.empty());
   });
-  // What the framework calls uncertain is not told as certain.
+  // The API never reports an uncertain outcome as certain.
   for (const auto& [code, name] : understudy::detail::errc_names)
     if (understudy::is_uncertain(code))
       CHECK(http_error_named(name).certainty == certainty::unknown);
@@ -375,7 +375,7 @@ TEST_CASE_FIXTURE(fixture, "readiness ends with draining, liveness with the node
   CHECK(error_of(ask("GET", "/readyz")) == "503 draining not_applied");
   CHECK(ask("GET", "/livez").status == 200);
   CHECK(json_of(ask("GET", "/status")).at("ready") == false);
-  CHECK(ask("PUT", "/kv/a", "1").status == 201); // calls are taken still
+  CHECK(ask("PUT", "/kv/a", "1").status == 201); // still accepts requests
   store.now.trouble = {errc::machine_stopped, "why"};
   CHECK(error_of(ask("GET", "/livez")) == "503 not_ready not_applied");
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Where a request ends. If the server and a proxy before it disagree, a body is taken for a
+// Tests request boundaries. If the server and a proxy disagree on them, a body is mistaken for a
 // request.
 
 #include <doctest/doctest.h>
@@ -58,7 +58,7 @@ public:
     return std::exchange(served_, {});
   }
 
-  /// Checks that the server refuses `text`, and takes nothing after it for a request.
+  /// Checks that the server refuses `text`, and parses nothing after it as a request.
   void check_refused(const std::string& text, std::string_view status) {
     CAPTURE(text);
     const auto got = responses_to(text + next);

@@ -32,7 +32,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// A connection that says what no client would. Reads time out long after they should have ended.
+/// A raw connection for malformed requests. Its reads have a generous timeout.
 class wire {
 public:
   explicit wire(std::uint16_t port) : socket_{::socket(AF_INET, SOCK_STREAM, 0)} {
@@ -48,7 +48,7 @@ public:
   wire& operator=(const wire&) = delete;
   ~wire() { ::close(socket_); }
 
-  /// Sends until all is sent or the other side has had enough.
+  /// Sends until all is sent or the peer closes the connection.
   void say(std::string_view what) {
     while (!what.empty()) {
       const auto sent = ::send(socket_, what.data(), what.size(), MSG_NOSIGNAL);
@@ -65,7 +65,7 @@ public:
     return part;
   }
 
-  /// All that comes until the other side ends the connection.
+  /// Returns all data until the peer closes the connection.
   std::string hear() {
     std::string all;
     char part[4'096];
@@ -128,7 +128,7 @@ http_server::certificate_source new_certificate() {
   return [context] { return std::make_shared<const tls_context>(context); };
 }
 
-/// A server that answers with what it was asked.
+/// A server that echoes each request.
 struct fixture {
   http_limits limits{
       .connections_max = 2, .streams_max = 3, .body_bytes_max = 1'000, .idle_max = 5s};
@@ -250,7 +250,7 @@ TEST_CASE_FIXTURE(fixture, "idle connections make room for those that wait") {
 
 namespace {
 
-/// A server whose requests to /slow wait until the test lets them go on.
+/// A server whose requests to /slow wait until the test releases them.
 struct busy_server {
   explicit busy_server(const http_limits& limits,
                        const http_server::certificate_source& certificate = {})
@@ -279,7 +279,7 @@ struct busy_server {
     go_on.notify_all();
   }
 
-  /// Connections whose requests to /slow are sent.
+  /// Opens `count` connections and sends a request to /slow on each.
   void add_callers(int count) {
     for (int i = 0; i < count; ++i)
       callers.emplace_back(std::make_unique<wire>(server.address().port))
@@ -368,7 +368,7 @@ TEST_CASE("when the process has no file left the server says so, and accepts aga
   ::close(lowest);
   const ::rlimit for_one_more{static_cast<::rlim_t>(lowest) + 1, before.rlim_max};
   REQUIRE(::setrlimit(RLIMIT_NOFILE, &for_one_more) == 0);
-  wire late{busy.server.address().port}; // takes the last one
+  wire late{busy.server.address().port}; // takes the last file descriptor
   late.say("GET /late HTTP/1.1\r\nConnection: close\r\n\r\n");
   busy.troubled.wait(false);
   REQUIRE(::setrlimit(RLIMIT_NOFILE, &before) == 0);
@@ -389,7 +389,7 @@ TEST_CASE("threads come with the connections that need them") {
   for (auto* client : {&one, &other})
     client->set_keep_alive(true);
   REQUIRE(one.Get("/"));
-  CHECK(threads() == before + 2); // one takes connections
+  CHECK(threads() == before + 2); // one thread accepts connections
   REQUIRE(other.Get("/"));
   CHECK(threads() == before + 3);
 }

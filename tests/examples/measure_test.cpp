@@ -20,7 +20,7 @@ namespace {
 constexpr moment start{1h};
 const std::map<std::string, std::uint64_t> three_of_a{{"a", 3}};
 
-/// A book in which the callers of "a" were told these counts.
+/// Records that the callers of "a" received these counts.
 void tell(score_book& book, std::initializer_list<std::uint64_t> counts) {
   for (const auto count : counts)
     book.applied("a", count, start, start);

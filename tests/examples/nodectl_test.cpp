@@ -43,7 +43,7 @@ bool says(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
-/// Nodes that answer what a test has put there, by `ADDRESS METHOD PATH`.
+/// Fake nodes that return preset replies, keyed by `ADDRESS METHOD PATH`.
 class set_doors final : public door {
 public:
   reply ask(const std::string& address, const request& what) override {
@@ -70,7 +70,7 @@ public:
   std::mutex mutex;
 };
 
-/// What node `id` has of four, of which the first three vote.
+/// Returns the data of node `id` in a cluster of four, of which the first three vote.
 understudy::remains log_of(std::uint64_t id, std::uint64_t last) {
   understudy::remains all{.node = {id}};
   all.kept.entries.push_back(support::entry_of(1, 1, support::made_of({1, 2, 3, 4}, {1, 2, 3})));
@@ -103,7 +103,7 @@ json member(const char* id, const char* name, const char* role, int rank) {
           {"pinned", false}, {"match", 7},   {"machine_version", 2}};
 }
 
-/// What node `id` says of a cluster of two that ann leads.
+/// Returns the status of node `id` in a cluster of two that ann leads.
 json status_of(const char* id, const char* name, const char* role) {
   return {{"id", id},
           {"name", name},
@@ -361,7 +361,7 @@ TEST_CASE_FIXTURE(fixture, "a node that is to leave is found by its name") {
   nodes.answer("c:3 POST /admin/leave", {{"name", "bob"}, {"kept_seat", true}});
   CHECK(run({"leave", "bob"}) == exit_code::done);
   CHECK(says(out, "bob has stopped and keeps its seat, because no other member could take over\n"));
-  CHECK(run({"leave", "bop"}) == exit_code::unknown); // it may be the one that does not answer
+  CHECK(run({"leave", "bop"}) == exit_code::unknown); // it may be the node that does not reply
   CHECK(says(err, "no reachable node has the name or id 'bop'; did you mean bob?"));
   CHECK(run({"leave", "bop"}, "a:1,c:3") == exit_code::no);
   nodes.fail("c:3 POST /admin/leave", 500, "not_left", "unknown");
@@ -410,7 +410,7 @@ TEST_CASE_FIXTURE(fixture, "of what is left the newest is named, with what is lo
   CHECK(says(err, "quorum_intact"));
   CHECK(run({"recover", disk.path("none").c_str()}) == exit_code::no);
   CHECK(says(err, "storage_missing: " + disk.path("none")));
-  CHECK_FALSE(read({"recover", "x"}).over); // nobody has to be asked
+  CHECK_FALSE(read({"recover", "x"}).over); // needs no node address
   CHECK(says(refused({"recover"}), "PATH is required"));
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The two ballots: any bytes, or any numbers behind a right checksum.
+// Fuzzes the two ballots with arbitrary bytes, or arbitrary numbers with a valid checksum.
 #include "fuzzed_store.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto name : ballot_names) {
     const auto how = from.number<std::uint8_t>() % 4;
     if (how == 0)
-      continue; // it is missing
+      continue; // this ballot is missing
     if (how == 1) {
       const auto content = from.some(file_header::size_bytes + from.number<std::uint8_t>());
       disk->put(name, content);

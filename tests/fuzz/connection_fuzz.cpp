@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What comes by a connection, whoever is there. The first byte says which end is fuzzed, whether it
-// asks for the cluster's key, whether the other end has said who it is as it should, and whether
-// the rest are frames made right (kind, length in two bytes, body) or bytes of any kind.
+// Fuzzes the input of a connection. The first byte selects the fuzzed side, whether it requires the
+// cluster key, and whether the peer has identified itself. It also selects whether the rest is raw
+// bytes or becomes valid frames (kind, length in two bytes, body).
 
 #include <understudy/protocol/connection.hpp>
 
@@ -54,7 +54,7 @@ std::vector<std::byte> written_by(connection& one) {
   }
 }
 
-/// Bytes that are frames, whatever the kinds and bodies in them.
+/// Returns well-formed frames with arbitrary kinds and bodies.
 std::vector<std::byte> framed(std::span<const std::byte> left) {
   std::vector<std::byte> all;
   while (left.size() >= 3) {
@@ -94,7 +94,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       victim.received(written_by(other), instant{}, out);
     }
     if (!out.introduced)
-      std::abort(); // who has the key is known
+      std::abort(); // a peer with the key must be accepted
     out = {};
   }
   for (std::span<const std::byte> left{stream}; !left.empty();) {
@@ -103,9 +103,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     victim.received(piece, instant{}, out);
     static_cast<void>(written_by(victim));
     if (!out.messages.empty() && !victim.is_introduced())
-      std::abort(); // nothing is a message before it is known whose
+      std::abort(); // no message passes before the peer is identified
     if (is_keyed && !is_known && victim.is_introduced())
-      std::abort(); // nobody guesses a proof
+      std::abort(); // a proof cannot be guessed
   }
   return 0;
 }

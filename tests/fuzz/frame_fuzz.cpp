@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What comes by a connection: frames cut anywhere, and whatever is in them. The first byte says
-// whether checksums are made right, so that what stands behind them is fuzzed as well.
+// Fuzzes frames with arbitrary content, split anywhere. The first byte selects whether checksums
+// are corrected, so that the code after the check is fuzzed too.
 
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/message_codec.hpp>
@@ -22,7 +22,7 @@ using namespace understudy::protocol;
 void use(const frame& f) {
   if (f.kind == frame_kind::hello) {
     if (const auto said = decode_hello(f); said && !decode_hello(protocol::encode(*said)))
-      std::abort(); // what was taken can be said again
+      std::abort(); // a decoded hello must survive a round trip
     return;
   }
   const auto read = decode(f);

@@ -4,8 +4,8 @@
 /// \file
 /// Opens a store on files that a fuzzer has made.
 ///
-/// Random bytes hardly ever pass a checksum, so the targets can also have theirs made right: then
-/// what is fuzzed is what stands behind it.
+/// Random bytes hardly ever pass a checksum. So the targets can correct the checksums, to fuzz the
+/// code after the check.
 
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/inspection.hpp>
@@ -30,7 +30,7 @@ using namespace understudy::testing;
 inline constexpr storage::file_owner owner{.cluster = {77}, .node = {7}, .start = 9};
 inline constexpr storage::log_layout layout{.segment_bytes = 4096, .seed = 1};
 
-/// What the fuzzer offers, taken from the front.
+/// The fuzzer's input, consumed from the front.
 class input {
 public:
   input(const std::uint8_t* data, std::size_t size)
@@ -55,7 +55,7 @@ private:
   std::span<const std::byte> left_;
 };
 
-/// A file: the header, and records with these contents whose checksums are right.
+/// Returns a file with `header` and fuzzed records that have valid checksums.
 inline std::vector<std::byte> file_of(const storage::file_header& header, input& from) {
   const auto image = storage::to_bytes(header);
   const auto salt = storage::digest_in(image);
@@ -88,8 +88,8 @@ inline void require(bool holds) {
     std::abort();
 }
 
-/// Whatever the files are: there is a store or an error, nothing is thrown, an error changes
-/// nothing, and what was found once is found again.
+/// Checks that opening any files returns a store or an error, and never throws. An error must leave
+/// the files unchanged. A second opening must find the same content.
 inline void open_and_check(const std::shared_ptr<faulty_disk>& disk) {
   const auto open = [&] {
     return durable_store::open(std::make_unique<faulty_directory>(disk), owner, layout);

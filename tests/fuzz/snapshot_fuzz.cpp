@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// A snapshot: any header, and records of any content behind it.
+// Fuzzes a snapshot file with an arbitrary header and arbitrary records.
 #include "fuzzed_store.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     file_header header{.kind = file_kind::snapshot, .owner = fuzz::owner};
     for (auto& number : header.numbers)
       number = from.number<std::uint64_t>();
-    if (header.numbers[0] % 2 == 0) { // one that belongs there, and announces what comes
+    if (header.numbers[0] % 2 == 0) { // a fitting header that announces the records
       header.numbers[0] = at.index.value;
       header.numbers[1] = at.term.value;
       header.numbers[4] %= 4'096;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What comes by a connection with TLS. The first byte says which end is fuzzed, and what with:
-// bytes of any kind, the same once it is known who is there, or what a good peer says with some
-// bytes of its changed (three bytes each: where, in two, and what is added).
+// Fuzzes the input of a TLS connection. The first byte selects the fuzzed side and the input: raw
+// bytes before the handshake, raw bytes after it, or a valid peer's output with changes. Each
+// change takes three bytes: two for the position, one for the value to add.
 
 #include <understudy/security/tls_session.hpp>
 
@@ -44,7 +44,7 @@ void shake_hands(tls_session& a, tls_session& b) {
     std::abort();
 }
 
-/// Hands it over in pieces. What was refused once stays refused.
+/// Feeds `all` in pieces, and checks that a failed session stays failed.
 void feed(tls_session& victim, std::span<const std::byte> all, std::size_t step,
           std::vector<std::byte>& plain) {
   bool has_failed = false;
@@ -59,7 +59,7 @@ void feed(tls_session& victim, std::span<const std::byte> all, std::size_t step,
   }
 }
 
-/// What a good peer says, changed, until one of the two has enough of it.
+/// Feeds a valid peer's output with `changes` applied, until either side stops.
 void talk_changed(tls_session& victim, tls_session& peer, std::span<const std::byte> changes,
                   std::size_t step) {
   std::vector<std::byte> plain;
@@ -72,7 +72,7 @@ void talk_changed(tls_session& victim, tls_session& peer, std::span<const std::b
       const auto at = std::to_integer<std::size_t>(changes[0])
                       | std::to_integer<std::size_t>(changes[1]) << 8;
       if (at >= said.size())
-        break; // for what is said next
+        break; // applies to the next output
       said[at] ^= changes[2];
     }
     feed(victim, said, step, plain);
@@ -96,7 +96,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   case 0:
     feed(victim, rest, step, plain);
     if (victim.is_established())
-      std::abort(); // without a certificate nobody is known
+      std::abort(); // no handshake succeeds without a certificate
     break;
   case 1:
     shake_hands(which == side::opener ? victim : peer, which == side::opener ? peer : victim);
@@ -107,6 +107,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   if (!plain.empty())
-    std::abort(); // nothing is believed that was not encrypted by who is there
+    std::abort(); // only data that the peer encrypted is accepted
   return 0;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Bytes that no node would send, to a node that runs: it goes on, serves others, and holds no more
-// than it should. UNDERSTUDY_SEED starts elsewhere, UNDERSTUDY_SECONDS takes longer.
+// Sends malformed bytes to a running node. It must keep serving, with bounded memory.
+// UNDERSTUDY_SEED selects the first seed, UNDERSTUDY_SECONDS sets the duration.
 
 #include <understudy/protocol/frame.hpp>
 #include <understudy/testing/random.hpp>
@@ -35,17 +35,17 @@ namespace {
 
 using stream = std::vector<std::byte>;
 
-/// What one connection says, drawn from one number.
+/// Generates the bytes of one connection from a seed.
 class vandal {
 public:
-  /// `is_believed`: who says that it is a node is one, so it does not say so. Members are trusted.
+  /// `is_believed`: the node trusts any peer that claims to be a node, so that role is avoided.
   vandal(std::uint64_t seed, bool is_believed) : random_{seed}, is_believed_{is_believed} {}
 
   stream speech() {
     switch (random_.below(5)) {
     case 0:
       return noise(1 + random_.below(4'000));
-    case 1: // nobody has said hello
+    case 1: // without a hello
       return on_the_wire(some_frames());
     case 2:
       return damaged(introduced(some_frames()));
@@ -54,7 +54,7 @@ public:
       all.resize(random_.below(all.size()));
       return all;
     }
-    default: // sound frames with damage in them
+    default: // valid frames with damaged bodies
       return introduced(damaged_requests(), peer_role::client);
     }
   }
@@ -123,8 +123,8 @@ private:
   bool is_believed_;
 };
 
-/// Attacks for that long, and says what came of it. Some connections are closed at once, others are
-/// left to the node.
+/// Attacks for `limit`, and reports the result. Closes some connections at once, and leaves the
+/// rest to the node.
 void assault(victim& node, bool is_believed, std::chrono::milliseconds limit) {
   const auto seed = test_support::number_from("UNDERSTUDY_SEED", 1);
   std::uint64_t connections = 0;
@@ -151,12 +151,12 @@ void assault(victim& node, bool is_believed, std::chrono::milliseconds limit) {
   node.must_end_well();
 }
 
-/// A third of the time that there is.
+/// Returns a third of the total duration.
 [[nodiscard]] std::chrono::milliseconds share() {
   return std::chrono::seconds{test_support::number_from("UNDERSTUDY_SECONDS", 3)} / 3;
 }
 
-/// The header of a frame that announces so much.
+/// Returns a frame header that announces `length` bytes.
 [[nodiscard]] std::string announcing(frame_kind kind, std::uint32_t length) {
   protocol::frame_header header = protocol::header_of(kind, {});
   protocol::detail::put(header, 8, length);
@@ -217,7 +217,7 @@ TEST_CASE(
   std::list<guest> clients;
   for (std::uint64_t i = 1; i <= 40; ++i) {
     clients.emplace_back(node.port(), hello_of(peer_role::client, i));
-    // As much as is allowed; pages that nobody writes to are not there.
+    // The maximum length. Untouched pages take no memory.
     clients.back().line().say(announcing(frame_kind::requests, 8u << 20) + "and no more");
   }
   watch others{node};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Those that are not who they say they are, or say what is not for them to say; many of them, and a
-// node that serves others meanwhile.
+// Many peers use false identities, or send messages that their role forbids. The node must keep
+// serving meanwhile.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/security/tls_session.hpp>
@@ -32,8 +32,8 @@ namespace {
 
 constexpr std::uint64_t huge = std::uint64_t{1} << 63;
 
-/// Shakes hands, and says `then` as soon as this end would. Returns what the other end has answered
-/// to that; it has to end the connection.
+/// Performs the handshake, and sends `then` as early as possible. Returns the peer's reply. The
+/// peer must close the connection.
 [[nodiscard]] std::string over_tls(std::uint16_t port, const security::tls_context& own,
                                    const std::vector<frame>& then) {
   stranger line{port};
@@ -70,7 +70,7 @@ TEST_CASE("T5: who speaks of terms and votes, and is no node, changes nothing") 
       CHECK(has(one.last_word(), "the peer's role does not allow"));
       CHECK(one.line().ends());
     }
-    stranger unheard{node.port()}; // without a word of who it is
+    stranger unheard{node.port()}; // sends no hello
     unheard.say(on_the_wire({said}));
     CHECK(has(unheard.hear_all(), "the first frame is not a hello"));
     CHECK(unheard.is_over());
@@ -98,7 +98,7 @@ TEST_CASE("T6: who takes a member's id, or the node's own, does not come between
        {"the member b, but another name", "the member b, but is not a node", "duplicate_id"})
     CHECK(first.process().says(why));
   CHECK(first.has_timed_nobody_out());
-  second.must_serve(); // by way of the first, and of the connection between them
+  second.must_serve(); // through its connection to the first node
   const auto now = first.status();
   CHECK(now["term"] == term);
   CHECK(now["members"].size() == 2);

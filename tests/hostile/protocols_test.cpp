@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Protocols that a port does not speak, and one that is spoken too slowly.
+// Sends foreign protocols to a node's ports, and the right protocol too slowly.
 
 #include <understudy/security/tls_session.hpp>
 
@@ -75,7 +75,7 @@ TEST_CASE("T12: what is no TLS gets nothing at a port with it, and is ended at o
     one.say(what);
     const auto answer = one.hear_all();
     CHECK(one.is_over());
-    CHECK(answer.size() < 16); // an alert of TLS
+    CHECK(answer.size() < 16); // a TLS alert
   }
   guest frames{node.port(), hello_of(peer_role::node, 5)};
   const auto answer = frames.line().hear_all();
@@ -106,7 +106,7 @@ TEST_CASE("SEC5: callers that say a byte now and then keep others waiting only w
   drip(400ms);
   others.end();
   CHECK(others.slowest() < 5s);
-  come(14); // nobody is served over HTTP now; the cluster does not notice
+  come(14); // blocks HTTP, but does not affect the cluster
   drip(200ms);
   guest client{node.port(), hello_of(peer_role::client, 7)};
   CHECK(client.is_known(5s));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Many that connect: some say nothing, some come and go. UNDERSTUDY_SECONDS takes longer.
+// Opens many silent or short-lived connections. UNDERSTUDY_SECONDS sets the duration.
 
 #include <understudy/core/messages.hpp>
 
@@ -34,7 +34,7 @@ TEST_CASE("T4: of 500 that connect and say nothing 128 are kept, for two seconds
     for (int i = 0; i < 500; ++i)
       silent.emplace_back(node.port());
     guest known{node.port(), hello_of(peer_role::client, 4711)};
-    CHECK(known.is_known()); // who has something to say is let in all the while
+    CHECK(known.is_known()); // a peer that identifies itself is still admitted
     const auto kept = std::ranges::count_if(silent, [](stranger& s) { return !s.is_over(); });
     CHECK(kept <= 128);
     for (auto& s : silent)
@@ -83,7 +83,7 @@ TEST_CASE("T11: clients that come and go leave nothing behind, whatever they cal
   }
   others.end();
   MESSAGE(come, " clients; grown by ", others.grown_bytes_max() / mebibyte, " MiB");
-  // Who has been here is known for a while, so that answers find their way: 4,096 of them.
+  // The node remembers up to 4,096 former peers for a while, to route replies.
   CHECK(others.grown_bytes_max() < 64 * mebibyte);
   node.must_end_well();
 }

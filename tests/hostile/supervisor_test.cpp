@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What those see of a node who look after it: systemd, health checks, and whoever reads its log.
+// Tests a node as systemd, health checks and log readers see it.
 
 #include <doctest/doctest.h>
 
@@ -60,7 +60,7 @@ TEST_CASE("health checks are answered while callers hold every connection and no
     CHECK(has(first.ask(path), " 200 "));
     CHECK(stranger::clock::now() - begun < 5s); // callers wait for a minute
   }
-  while (!has(first.ask("GET /readyz"), " 503 ")) // until it misses the others
+  while (!has(first.ask("GET /readyz"), " 503 ")) // until it detects the loss of its peers
     REQUIRE(first.process().is_running());
   second.process().signal(SIGCONT);
   third.process().signal(SIGCONT);

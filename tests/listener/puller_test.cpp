@@ -32,7 +32,7 @@ entry at(std::uint64_t index, std::uint64_t term, std::string_view data = "x") {
   return {log_index{index}, term_number{term}, {}, share(command{{1}, {index}, {}, bytes{data}})};
 }
 
-/// A puller with its raft core and its sources played by hand.
+/// A puller whose raft core and sources the test simulates.
 struct scene {
   puller_options options;
   puller it{self, options};
@@ -74,7 +74,7 @@ struct scene {
     it.settle(now, out);
   }
 
-  /// The only question sent since the last time.
+  /// Returns the only request sent since the last call.
   letter question() {
     std::vector<letter> found;
     std::swap(found, out.letters);
@@ -167,7 +167,7 @@ TEST_CASE("an answer with nothing new does not bother the core") {
   s.listens({a, b}, a);
   s.stored(4, 1, 4);
   auto asked = s.ask_in(s.question());
-  // The first question left before the core had said where the log stands.
+  // The puller sent the first request before the core reported its log position.
   s.reply(b, {.ask = asked.ask, .commit = {4}, .leader = a});
   CHECK(s.told<pulled_entries>().empty());
   asked = s.ask_in(s.question());
@@ -314,7 +314,7 @@ TEST_CASE("a leader is named behind the entries, which may begin the term in whi
     if (std::holds_alternative<pulled_entries>(n) || std::holds_alternative<leader_hint>(n))
       order.push_back(n.index());
   REQUIRE(order.size() == 2);
-  CHECK(order[0] < order[1]); // as the notices stand in their list
+  CHECK(order[0] < order[1]); // the order of the notice types
 }
 
 TEST_CASE("M20: a source that has nothing new and has lost the leader itself is left for another") {
@@ -338,7 +338,7 @@ TEST_CASE(
     CHECK(asked.to == source);
     s.reply(source, {.ask = s.ask_in(asked).ask, .leader = a});
   }
-  CHECK(s.question().to == a); // they are as far behind as this node, whatever they hear
+  CHECK(s.question().to == a); // the other sources lag as much as this node
 }
 
 TEST_CASE("N9: a source that is silent too long is left, and the next one is asked for less") {

@@ -90,7 +90,7 @@ TEST_CASE("the nearest of those that answer take turns, and the leader comes las
   CHECK(picked(choice, later) == member_id{5});
   for (const auto id : {a, b, c, d})
     choice.succeeded(id);
-  CHECK(seen(later + 1h) == std::set{a, c}); // success does not make it forget where they are
+  CHECK(seen(later + 1h) == std::set{a, c}); // success preserves the distances
 }
 
 TEST_CASE("while the group is joint the members of both halves are sources") {
@@ -169,7 +169,7 @@ TEST_CASE("when all have failed, the oldest failure is retried, after a pause") 
 TEST_CASE("a source whose process has ended is not asked while anybody else is left") {
   auto choice = among({a, b, c});
   choice.gone(a, start);
-  choice.gone(d, start); // of which this node's roster knows nothing yet
+  choice.gone(d, start); // not yet in this node's roster
   std::set<member_id> seen;
   for (auto now = start; now < start + 60s; now += 100ms)
     seen.insert(picked(choice, now));
@@ -182,7 +182,7 @@ TEST_CASE("a source whose process has ended is not asked while anybody else is l
   choice.failed(b, later);
   choice.failed(c, later);
   const auto last = picked(choice, later);
-  CHECK((last == a || last == d)); // it may have come back under its id
+  CHECK((last == a || last == d)); // it may have restarted under its id
   choice.succeeded(last);
   choice.succeeded(b);
   for (auto now = later; now < later + 60s; now += 100ms)
@@ -202,7 +202,7 @@ TEST_CASE("a leader that gives a sign after its end has come back, and is asked"
   auto choice = among({a, b});
   choice.gone(a, start);
   choice.gone(b, start + 500ms);
-  choice.leader_is(b, start + 499ms); // from before
+  choice.leader_is(b, start + 499ms); // contact from before its end
   CHECK(picked(choice, start + 1s) == a);
   choice.leader_is(b, start + 1s);
   for (auto now = start + 1s; now < start + 60s; now += 100ms)

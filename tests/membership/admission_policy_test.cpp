@@ -16,7 +16,7 @@ using membership_test::bench;
 
 namespace {
 
-/// Founder 1 with this policy, and what became of node 2, which asked to be taken in.
+/// Founder 1 with an admission policy, and node 2, which asks to enter.
 struct gate {
   bench b;
 

@@ -15,7 +15,7 @@ using membership_test::bench;
 
 namespace {
 
-/// Node 1, founder and leader, and what it answers to newcomers.
+/// Node 1 as founder and leader, and its replies to newcomers.
 struct door {
   bench b;
 
@@ -33,7 +33,7 @@ struct door {
     b.tell(id, 1, enter_request{.newcomer = newcomer});
   }
 
-  /// The answers to `id` so far, by name.
+  /// Returns the names of the replies to `id` so far.
   [[nodiscard]] std::string answers(std::uint64_t id) const {
     std::string text;
     for (const auto& l : b.sent)
@@ -125,7 +125,7 @@ TEST_CASE("M12: a very late request of one that left is refused by a leader that
   d.knock(3);
   CHECK(d.answers(3) == "none");
   d.b.change(drop_member{{3}});
-  d.b.start(bench::options(4, {1})); // to which the roster of today is all there is
+  d.b.start(bench::options(4, {1})); // knows only the current roster
   d.b.run(10ms);
   d.b.lead(4);
   d.b.tell(3, 4, enter_request{.newcomer = bench::options(3).self});
@@ -146,7 +146,7 @@ TEST_CASE("M12: what an uncommitted entry has forgotten sends nobody away") {
   const enter_request early{.newcomer = bench::options(3).self, .since = {2}};
   d.b.tell(3, 1, early);
   CHECK(d.answers(3).empty());
-  d.b.lead(1); // in another term, and what was not committed is gone
+  d.b.lead(1); // a new term discards uncommitted entries
   d.b.commits = true;
   d.b.tell(3, 1, early);
   CHECK(d.answers(3) == "none");

@@ -14,14 +14,14 @@ using membership_test::ids;
 
 namespace {
 
-/// Node 1 starts again as the only voter of its cluster, and knows `seeds`.
+/// Restarts node 1 with `seeds` as the only voter of its cluster.
 void resume_alone(drill& b, std::initializer_list<std::uint64_t> seeds) {
   auto o = drill::options(1, seeds);
   o.returning = own_record{b.content().cluster, b.content().members.front()};
   b.stop(1);
   b.start(o);
   b.node(1).log = &b.log();
-  b.node(1).may_lead_alone = false; // as its core begins
+  b.node(1).may_lead_alone = false; // the initial state of its core
   b.leaderless();
 }
 

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Monitors on a bench: real membership monitors, with letters carried by hand between them and a
-/// stand-in for the raft core that commits what it is told to. Time moves only when a test says so.
+/// Runs real membership monitors with simulated letter delivery and a fake raft core. Time passes
+/// only when the test advances it.
 
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>
@@ -29,7 +29,7 @@ class bench : public bench_switches {
 public:
   explicit bench(std::uint64_t seed = 1) : random_{seed} {}
 
-  std::vector<letter> sent = {}; ///< everything, lost or not
+  std::vector<letter> sent = {}; ///< all letters, including lost letters
 
   /// Options of node `id`, which knows `seeds`.
   [[nodiscard]] static monitor_options options(std::uint64_t id,
@@ -55,13 +55,13 @@ public:
     calm();
   }
 
-  /// The node is out of reach from now on; the others' cores notice.
+  /// Makes the node unreachable. The other nodes' cores detect that.
   void stop(std::uint64_t id) {
     nodes_.erase({id});
     show_all();
   }
 
-  /// The node's process ends, and the others know it.
+  /// Ends the node's process, and notifies the other nodes.
   void crash(std::uint64_t id) {
     nodes_.erase({id});
     for (auto& [other, n] : nodes_)
@@ -69,7 +69,7 @@ public:
     show_all();
   }
 
-  /// Tells a node's monitor something as its driver would.
+  /// Delivers a notice to a node's monitor, as its driver would.
   void ask(std::uint64_t id, sibling_message what) {
     node(id).inbox.push_back(std::move(what));
     calm();
@@ -124,19 +124,19 @@ public:
     calm();
   }
 
-  /// Tells a node that its link to `who` broke.
+  /// Notifies node `at` that its connection to `who` broke.
   void lose_link(std::uint64_t at, std::uint64_t who) {
     node(at).inbox.push_back(peer_lost{{who}});
     calm();
   }
 
-  /// Appends a roster change as the leader would on an operator's word.
+  /// Appends a roster change, as the leader would for an admin request.
   void change(const roster_change& what, std::size_t which = 0) {
     append(log(which), apply(*log(which).newest().content, what, next_index(log(which))).value());
     calm();
   }
 
-  /// Another member leads, in a new term; what was not committed is gone.
+  /// Makes `id` the leader of a new term, and discards uncommitted entries.
   void lead(std::uint64_t id, std::size_t which = 0) {
     auto& l = log(which);
     std::erase_if(l.entries, [&](const placed_configuration& e) { return e.index > l.commit; });
@@ -146,25 +146,25 @@ public:
     calm();
   }
 
-  /// Nobody leads for now.
+  /// Leaves the cluster without a leader.
   void leaderless(std::size_t which = 0) {
     log(which).leader = {};
     show_all();
   }
 
-  /// A configuration that no change leads to.
+  /// Appends an arbitrary configuration.
   void put(configuration content, std::size_t which = 0) {
     append(log(which), std::move(content));
     calm();
   }
 
-  /// Commits what stands in the log.
+  /// Commits the whole log.
   void commit(std::size_t which = 0) {
     commit_all(log(which));
     calm();
   }
 
-  /// Shows everybody the state of things, as a heartbeat would.
+  /// Sends the current view to all nodes, as a heartbeat would.
   void show_all() {
     for (auto& l : logs_)
       show(*l);
@@ -195,7 +195,7 @@ private:
     show(l);
   }
 
-  /// The leader led the change to its end, and is no voter any more: another one leads.
+  /// Replaces a leader that has completed the change which removed its vote.
   void dismiss(toy_log& l) {
     for (auto id : l.newest().content->voters)
       if (nodes_.contains(id) && !silent.contains(id)) {
@@ -340,7 +340,7 @@ private:
     FAIL("the monitor told what no sibling of it handles");
   }
 
-  /// Until no node has anything left to read.
+  /// Delivers messages until all inboxes are empty.
   void calm() {
     for (int rounds = 0; rounds < 10'000; ++rounds) {
       bool busy = false;

@@ -19,7 +19,7 @@ TEST_CASE("the next change waits for the answer to the last, and for the view th
   const auto id = slot.begin(tickets);
   CHECK(slot.is_open(view));
   CHECK_FALSE(slot.is_free(view, now, out));
-  CHECK_FALSE(slot.taken({{id.value + 1}, log_index{6}}, now)); // somebody else's
+  CHECK_FALSE(slot.taken({{id.value + 1}, log_index{6}}, now)); // another request's ticket
   CHECK(slot.taken({id, log_index{6}}, now));
   CHECK_FALSE(slot.taken({id, log_index{6}}, now));
   CHECK_FALSE(slot.is_free(view, now, out));

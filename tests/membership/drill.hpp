@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A cluster on the bench, and an operator who gives orders.
+/// A cluster on the bench, with helpers for admin requests.
 
 #include <doctest/doctest.h>
 
@@ -17,7 +17,7 @@
 
 namespace membership_test {
 
-/// Options of node `id` called `name`; 1 founds with three seats, the others know it.
+/// Returns options for node `id`. Node 1 founds with three seats, and is the seed of the rest.
 [[nodiscard]] inline monitor_options named(std::uint64_t id, std::string name) {
   auto o = id == 1 ? bench::founder(1, 3) : bench::options(id, {1});
   o.self.name = std::move(name);
@@ -28,14 +28,14 @@ class drill : public bench {
 public:
   drill() = default;
 
-  /// Node 1 founds with `max_voters` seats, and 2 to `n` enter; all are given their place.
+  /// Node 1 founds with `max_voters` seats. Nodes 2 to `n` enter and get their roles.
   explicit drill(std::uint64_t n, std::uint32_t max_voters = 5) {
     start(founder(1, max_voters));
     run(0ms);
     enter(2, n);
   }
 
-  /// Nodes `first` to `last` enter, one behind the other.
+  /// Nodes `first` to `last` enter, one after the other.
   void enter(std::uint64_t first, std::uint64_t last) {
     for (auto id = first; id <= last; ++id) {
       std::uint64_t seed = 0;
@@ -48,7 +48,7 @@ public:
     REQUIRE(content().members.back().id.value >= last);
   }
 
-  /// An operator's order at `id`.
+  /// Submits an admin request at node `id`.
   void order_at(std::uint64_t id, order what, instant deadline = {}) {
     ask(id, local_order{{++orders_}, std::move(what), deadline});
   }
@@ -57,7 +57,7 @@ public:
     order_at(at, mark_member{{who}, standing::evicted});
   }
 
-  /// What became of the last order of all, if it was given at `id` and answered.
+  /// Returns the reply to the last admin request, if node `id` took and completed it.
   [[nodiscard]] std::optional<expected<log_index>> answer_at(std::uint64_t id) {
     for (const auto& done : node(id).orders_done)
       if (done.id == ticket{orders_})
@@ -65,7 +65,7 @@ public:
     return std::nullopt;
   }
 
-  /// How the last order ended.
+  /// Returns the result code of the last admin request.
   [[nodiscard]] errc outcome_at(std::uint64_t id) {
     const auto a = answer_at(id);
     REQUIRE(a.has_value());
@@ -75,7 +75,7 @@ public:
   void leave(std::uint64_t id, interval limit = {}) { ask(id, leave_cluster{limit}); }
   void shut_down(std::uint64_t id, interval limit = {}) { ask(id, leave_cluster{limit, true}); }
 
-  /// How the leave of `id` ended; none if it has not.
+  /// Returns the outcome of the leave of `id`, or nothing if it has not ended.
   [[nodiscard]] std::optional<leave_outcome> end_of(std::uint64_t id) {
     const auto& ends = node(id).ends;
     return ends.empty() ? std::nullopt : std::optional{ends.back().how};
@@ -85,7 +85,7 @@ public:
   [[nodiscard]] bool listed(std::uint64_t id) { return find(content(), {id}) != nullptr; }
   [[nodiscard]] member_id leader() { return log().leader; }
 
-  /// How many lines of a kind the journal of `id` has.
+  /// Counts the lines of one kind in the journal of `id`.
   [[nodiscard]] int lines(std::uint64_t id, decision what) {
     const auto& all = node(id).it->journal().lines();
     return static_cast<int>(std::ranges::count(all, what, &journal_line::what));

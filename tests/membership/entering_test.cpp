@@ -70,7 +70,7 @@ TEST_CASE("a stale hint is corrected by the one that led") {
   auto b = cluster_of(3);
   b.lead(3);
   b.start(bench::options(7, {9}));
-  // The seed 9 still believes that 1 leads.
+  // Seed 9 still reports 1 as the leader.
   b.tell(9, 7, census_reply{.cluster = b.content().cluster, .members = 3, .leader = {1}});
   b.run(10ms);
   CHECK(b.state(7) == membership::member);
@@ -162,14 +162,14 @@ TEST_CASE("a leader that stays silent is given up, and the seeds are asked again
   b.silent = {{1}};
   b.start(bench::options(7, {2}));
   b.run(1s);
-  b.lead(3); // and no link breaks
+  b.lead(3); // no connection breaks
   b.run(3s);
   CHECK(b.state(7) == membership::member);
 }
 
 TEST_CASE("a newcomer whose only seed is gone asks the voters of the roster that it has pulled") {
   auto b = cluster_of(3);
-  b.lead(0); // so the newcomer pulls before anybody can take it in
+  b.lead(0); // so the newcomer pulls before a leader can admit it
   b.start(bench::options(7, {2}));
   b.run(1s);
   REQUIRE(b.state(7) == membership::entering);
@@ -280,7 +280,7 @@ TEST_CASE("M12: a newcomer says since when it asks, and sticks to that") {
         found = request;
     return found;
   };
-  // A seed may know who leads, and be so far behind that all it has seen is forgotten.
+  // A seed may know the leader, but lag so far that the cluster has forgotten all it has seen.
   answer(8, 3);
   CHECK(newest_request() == nullptr);
   CHECK(b.sent.back().to == member_id{1});
@@ -301,7 +301,7 @@ TEST_CASE("M12: a founder with seeds that was cut off asks as old as it is") {
   outbox out;
   entering it{o};
   it.arrived({.id = {1}, .start = 101, .entered = {2}}, {5});
-  it.pump(instant{1h}, random, nullptr, out); // nobody heard of for an hour
+  it.pump(instant{1h}, random, nullptr, out); // no contact for an hour
   REQUIRE(out.letters.size() == 1);
   CHECK(std::holds_alternative<census_request>(out.letters.back().what));
   CHECK_FALSE(it.heard({8}, census_reply{.cluster = {5}, .leader = {8}, .committed = {900}}));
@@ -350,7 +350,7 @@ TEST_CASE("a member that hears of no leader asks its seeds, and is shown the ros
   CHECK(asked(7) == before.second + 1);
   REQUIRE(b.node(7).entered.size() == 2);
   CHECK(find(*b.node(7).entered.back().roster.content, {8}) != nullptr);
-  CHECK(asked(2) == before.first); // which hears of one
+  CHECK(asked(2) == before.first); // node 2 is in contact with a leader
 }
 
 TEST_CASE("M12: a member that hears of no leader is told that it was sent away") {
@@ -401,7 +401,7 @@ TEST_CASE("a node that came back with its log asks its seeds, and is the member 
   CHECK(b.state(3) == membership::member);
   b.run(1s);
   CHECK(b.state(3) == membership::member);
-  CHECK(b.node(3).entered.size() == 1); // it is shown the roster of today
+  CHECK(b.node(3).entered.size() == 1); // it receives the current roster
   CHECK(find(b.content(), {3})->entered == own.entered);
   CHECK(b.content().members.size() == 3);
 }
@@ -412,7 +412,7 @@ TEST_CASE("a member that can not find its cluster says that its seed is of anoth
   o.returning = own_record{cluster_id{b.content().cluster.value + 1}, o.self};
   b.start(o);
   b.run(2 * o.entering_patience);
-  CHECK(b.state(7) == membership::member); // its own may still turn up
+  CHECK(b.state(7) == membership::member); // its own cluster may still appear
   CHECK(b.obstacle(7).code == errc::cluster_mismatch);
   CHECK(b.events(7, node_event::kind::enter_failed, errc::cluster_mismatch) > 0);
   CHECK(b.content().members.size() == 2);
@@ -439,7 +439,7 @@ TEST_CASE("a node that came back takes no configuration from before its entry fo
   o.returning = own_record{
       b.content().cluster,
       {.id = {3}, .start = o.self.start, .entered = b.log().committed().index.next().next()}};
-  b.silent = {{3}}; // nobody says anything
+  b.silent = {{3}}; // it receives no reply
   b.start(o);
   b.node(3).log = b.node(1).log;
   b.show_all();
@@ -452,7 +452,7 @@ TEST_CASE("the places of a seed's name are asked in its place, and new ones at o
   b.start(bench::options(7, {100}));
   b.run(1min);
   CHECK(b.state(7) == membership::entering);
-  b.ask(7, seed_places{{100}, ids({7, 8})}); // its own, and one that never answers
+  b.ask(7, seed_places{{100}, ids({7, 8})}); // its own address, and a silent address
   const auto before = b.sent.size();
   b.run(1min);
   CHECK(b.sent.size() > before);

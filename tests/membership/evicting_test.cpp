@@ -15,14 +15,14 @@ using membership_test::named;
 
 namespace {
 
-/// Member `id` comes back under its id: it is durable.
+/// Makes member `id` durable, so that it can restart under its id.
 void make_durable(drill& b, std::uint64_t id) {
   auto next = b.content();
   membership_test::at(next, id).durable = true;
   b.put(next);
 }
 
-/// The node gives no sign any more; that is all the others know.
+/// Silences the node. The other nodes cannot tell whether it still runs.
 void fall_silent(drill& b, std::uint64_t id) {
   b.silent.insert({id});
   b.show_all();
@@ -78,7 +78,7 @@ TEST_CASE("M10: from five, one by one without a listener, the group ends at the 
   CHECK(b.voters() == ids({1, 2, 3}));
   b.crash(3);
   b.run(1min);
-  CHECK(b.voters() == ids({1, 2, 3})); // two that live, of three
+  CHECK(b.voters() == ids({1, 2, 3})); // two of the three are alive
 }
 
 TEST_CASE("M11: seats are counted on the roster, not on who is in sight") {
@@ -99,7 +99,7 @@ TEST_CASE("a silent voter keeps its place until it was silent for evict_after") 
   CHECK(b.voters() == ids({1, 3, 4}));
   CHECK(b.line(1, decision::eviction)
         == "member 2 was silent for 10000 ms, and member 4 is ready to take its seat");
-  const auto& asked = b.node(1).roster_changes; // of the core, which looks again
+  const auto& asked = b.node(1).roster_changes; // sent to the core, which checks again
   CHECK(std::ranges::count(asked, member_id{4}, &change_roster::heir) == 1);
 }
 
@@ -110,7 +110,7 @@ TEST_CASE("a silent voter is replaced by who is caught up, however long that tak
   b.run(15s);
   CHECK(b.voters() == ids({1, 2, 3}));
   CHECK(find(b.content(), {2})->status == standing::present);
-  CHECK(b.log().tracked == ids({4})); // the leader has it brought up to date, unasked
+  CHECK(b.log().tracked == ids({4})); // the leader catches it up without a request
   b.lagging.clear();
   b.show_all();
   b.run(10ms);
@@ -175,7 +175,7 @@ TEST_CASE("a seat that parity leaves empty keeps nobody from that of an unfit vo
   b.unfit = {{1}};
   b.show_all();
   b.run(1min);
-  CHECK(b.voters() == ids({1, 2})); // the floor keeps the first one's vote, and it votes on
+  CHECK(b.voters() == ids({1, 2})); // the floor keeps the first node voting
   CHECK(b.leader() == member_id{2});
 }
 
@@ -208,7 +208,7 @@ TEST_CASE("a newcomer takes the seat of an unfit voter only when it has stayed w
   b.unfit = {{1}, {2}, {3}};
   b.show_all();
   b.run(1min);
-  for (std::uint64_t id = 4; id < 9; ++id) { // each is stopped by what stopped the others
+  for (std::uint64_t id = 4; id < 9; ++id) { // each hits the same state machine failure
     b.enter(id, id);
     b.unfit.insert({id});
     b.show_all();
@@ -234,7 +234,7 @@ TEST_CASE("D14: a voter that gives signs but stores nothing is replaced by one t
   drill b{5, 3};
   b.unheard = {{2}}; // its core does not answer the leader's
   b.show_all();
-  b.run(14s); // it gives its sign by letters, so it is not silent
+  b.run(14s); // its letters count as contact, so it is not silent
   CHECK(b.voters() == ids({1, 2, 3}));
   b.run(1500ms);
   CHECK(b.voters() == ids({1, 3, 4}));
@@ -285,7 +285,7 @@ TEST_CASE("marked voters that the floor holds take no successor away from a sile
   b.crash(7);
   b.run(1s);
   REQUIRE(b.voters() == ids({1, 2, 3, 4, 5, 6, 7}));
-  b.enter(8, 8); // five sit on five seats: it is for nobody's but a sitting one's
+  b.enter(8, 8); // all five seats are taken, so it can only replace a seated voter
   REQUIRE(b.voters() == ids({1, 2, 3, 4, 5, 6, 7}));
   fall_silent(b, 2);
   b.run(11s);
@@ -361,7 +361,7 @@ TEST_CASE("an older start of the same name counts as gone as soon as it is silen
   b.start(named(3, "c"));
   b.run(1s);
   REQUIRE(b.voters() == ids({1, 2, 3}));
-  b.start(named(4, "c")); // both live: that is no reason
+  b.start(named(4, "c")); // no eviction while both are alive
   b.run(1min);
   CHECK(b.voters() == ids({1, 2, 3}));
   fall_silent(b, 3);

@@ -46,7 +46,7 @@ TEST_CASE("a new cluster uses all that its founder knows of the machine") {
   b.start(o);
   b.run(0ms);
   CHECK(b.content().machine_version == 3);
-  b.start(bench::options(2, {1})); // knows the first version alone
+  b.start(bench::options(2, {1})); // supports only version 1
   b.run(1s);
   CHECK(b.state(2) == membership::failed);
   CHECK(b.obstacle(2).code == errc::version_unsupported);
@@ -204,14 +204,14 @@ TEST_CASE("founders that do not know each other hear of each other from a common
   b.run(10s);
   REQUIRE(b.clusters() == 1);
   for (std::uint64_t id = 1; id <= 3; ++id)
-    CHECK(b.state(id) == membership::member); // 3 was told by the founder
+    CHECK(b.state(id) == membership::member); // the founder has notified 3
 }
 
 TEST_CASE("B1: founders that only share a seed make one cluster, whoever starts when") {
   for (auto delay = 0ms; delay <= 4s; delay += 70ms) {
     CAPTURE(delay.count());
     bench b;
-    b.delay_max = 400ms; // 3 hears late of the new cluster
+    b.delay_max = 400ms; // 3 learns of the new cluster late
     b.start(bench::options(3, {9}));
     b.start(founder_with_seeds(2, {3}));
     b.run(delay);
@@ -237,7 +237,7 @@ TEST_CASE("a founder does not wait for a smaller one that has started again unde
   b.start(founder_with_seeds(2, {100}));
   b.start(founder_with_seeds(1, {2}));
   b.ask(2, seed_met{{100}, {1}});
-  b.silent = {{1}}; // it lost power, and nobody is told
+  b.silent = {{1}}; // it lost power, so its peers get no notification
   b.run(1s);
   b.stop(1);
   b.silent.clear();
@@ -258,7 +258,7 @@ TEST_CASE("B1: nothing crosses between two clusters") {
   const auto one = b.content(0).cluster;
   const auto other = b.content(1).cluster;
   CHECK(one != other);
-  // A node that means one of them is refused by the other, and told why.
+  // A node configured for one cluster is refused by the other, and receives the reason.
   auto lost = bench::options(3, {2});
   lost.cluster = one;
   b.start(lost);
@@ -268,7 +268,7 @@ TEST_CASE("B1: nothing crosses between two clusters") {
   const auto* answer = std::get_if<enter_reply>(&b.sent.back().what);
   REQUIRE(answer != nullptr);
   CHECK(answer->code == errc::cluster_mismatch);
-  // One that knows both seeds can not choose.
+  // A node with seeds in both clusters cannot choose.
   b.start(bench::options(5, {1, 2}));
   b.run(1s);
   CHECK(b.obstacle(5).code == errc::cluster_mismatch);

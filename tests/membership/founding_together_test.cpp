@@ -114,7 +114,7 @@ private:
 
   std::vector<std::string> names_;
   std::map<member_id, std::unique_ptr<founder>> nodes_;
-  std::map<member_id, member_id> at_; ///< who answers at an address
+  std::map<member_id, member_id> at_; ///< the node at each address
   std::vector<std::pair<member_id, letter>> mail_;
   std::uint64_t last_id_ = 0;
   instant now_{1h};

@@ -36,13 +36,13 @@ inline configuration group(std::uint64_t members, std::initializer_list<std::uin
   return c;
 }
 
-/// Where random tests begin; UNDERSTUDY_SEED repeats one of their cases.
+/// Returns the first seed for random tests. UNDERSTUDY_SEED repeats one case.
 inline std::uint64_t first_seed() {
   const char* text = std::getenv("UNDERSTUDY_SEED");
   return text ? std::strtoull(text, nullptr, 10) : 1;
 }
 
-/// How many of `usual` cases to run: one when a seed was named.
+/// Returns the number of cases to run, which is 1 if UNDERSTUDY_SEED is set.
 inline std::uint64_t cases(std::uint64_t usual) {
   return std::getenv("UNDERSTUDY_SEED") ? 1 : test_support::walks(usual);
 }

@@ -16,7 +16,7 @@ using membership_test::ids;
 
 namespace {
 
-/// The steps that `id` said it took.
+/// Returns the leave steps that `id` reported.
 std::string steps_of(drill& b, std::uint64_t id) {
   std::string text;
   for (const auto& e : b.node(id).events)
@@ -79,7 +79,7 @@ TEST_CASE("{1} with temporary 2: 1 leaves by swap and hand-over") {
   b.leave(1);
   b.run(1s);
   CHECK(b.end_of(1) == leave_outcome::left);
-  CHECK(b.node(1).transfers.empty()); // there was nobody to hand over to before the swap
+  CHECK(b.node(1).transfers.empty()); // no other voter existed before the swap
   CHECK(b.voters() == ids({2}));
   CHECK(b.leader() == member_id{2});
   CHECK_FALSE(b.listed(1));
@@ -105,7 +105,7 @@ TEST_CASE("M6: a leader that can not hand over tries again, and goes by the chan
   const auto changes = b.node(1).asked_changes.size();
   b.leave(1);
   b.run(800ms);
-  CHECK(b.node(1).asked_changes.size() == changes); // that is for whoever leads then
+  CHECK(b.node(1).asked_changes.size() == changes); // left to the next leader
   b.run(700ms);
   CHECK(b.node(1).asked_changes.size() > changes);
   CHECK(b.node(1).transfers.size() >= 10);
@@ -203,7 +203,7 @@ TEST_CASE("a successor that never catches up: the vote goes at the bound, the no
   CHECK(b.node(3).ends[0].detail == "hand over: nobody took over the vote");
   CHECK(b.voters() == ids({1, 2, 3}));
   b.stop(3);
-  b.run(8s); // leave_limit, as the leader knows it
+  b.run(8s); // the leader's leave_limit
   CHECK(b.voters() == ids({1, 2}));
   b.run(12s);
   CHECK_FALSE(b.listed(3));
@@ -274,14 +274,14 @@ TEST_CASE("the last step succeeds although the node sees no roster without itsel
   b.drains = false;
   b.leave(4);
   b.run(1s);
-  b.blind = {{4}}; // what it sees ends here
+  b.blind = {{4}}; // its view is frozen from here on
   int replies = 0;
   b.loses = [&](const letter& l) {
     return std::holds_alternative<order_reply>(l.what) && ++replies == 1;
   };
   b.ask(4, calls_drained{});
   b.run(1s);
-  CHECK(replies == 2); // the order was repeated
+  CHECK(replies == 2); // the request was repeated
   CHECK(b.end_of(4) == leave_outcome::left);
 }
 
@@ -300,7 +300,7 @@ TEST_CASE("a leader that does not find the node in the roster says by this that 
   b.loses = {};
   b.lead(2);
   core_view last = b.log().view_of({4});
-  last.committed = last.newest = seen; // it hears who leads, and gets no further entry
+  last.committed = last.newest = seen; // it learns the leader, but gets no further entry
   b.ask(4, last);
   b.run(1s);
   CHECK(b.end_of(4) == leave_outcome::left);
@@ -313,7 +313,7 @@ TEST_CASE("a node that is dropped while it asks to be is done") {
   b.run(1s);
   b.loses = [](const letter& l) { return std::holds_alternative<order_request>(l.what); };
   b.change(drop_member{{4}});
-  CHECK_FALSE(b.end_of(4).has_value()); // its calls are open still
+  CHECK_FALSE(b.end_of(4).has_value()); // its requests are still open
   b.ask(4, calls_drained{});
   CHECK(b.end_of(4) == leave_outcome::left);
   CHECK(b.events(4, node_event::kind::evicted, errc::removed) == 0);
@@ -566,7 +566,7 @@ TEST_CASE("a node that stops does not count on a leader that others still name a
     auto o = drill::options(4, {1});
     o.self.durable = true;
     if (!is_back)
-      b.unled.insert({4}); // its core names a leader, of which it hears nothing itself
+      b.unled.insert({4}); // its core knows the leader only from second-hand reports
     b.start(o);
     b.run(1s);
     b.drains = false;

@@ -21,7 +21,7 @@ static_assert(component<monitor>);
 
 namespace {
 
-/// Every configuration that ever stood in the log keeps to the settings, and grew at its end only.
+/// Checks that every configuration in the log obeys the settings, and grew only at its end.
 void check_log(const bench& b, const membership_test::toy_log& log) {
   for (std::size_t i = 0; i < log.entries.size(); ++i) {
     const auto& now = *log.entries[i].content;
@@ -37,7 +37,7 @@ void check_log(const bench& b, const membership_test::toy_log& log) {
   CHECK(b.clusters() == 1);
 }
 
-/// The voters are exactly those with the claim.
+/// Checks that the voters are exactly the members with a claim.
 void check_seats(const configuration& now) {
   const auto seating = seats(now);
   REQUIRE(now.voters.size() == seating.seats);
@@ -131,7 +131,7 @@ TEST_CASE("every member answers a census: the count, the leader and where it is 
     REQUIRE(reply != nullptr);
     CHECK(b.sent.back().to == member_id{9});
     CHECK(reply->cluster == b.content().cluster);
-    CHECK(reply->members == 2); // one is on its way out
+    CHECK(reply->members == 2); // excludes the marked member
     CHECK(reply->leader == member_id{1});
     CHECK(reply->leader_address == "host1");
     CHECK_FALSE(reply->founding);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
 /// \file
-/// Monitors in random histories: nodes enter, leave, crash, fall silent and come back, operators
-/// evict and pin, and leadership changes hands, through loss and delay. A majority always lives.
+/// Runs monitors in random histories, with message loss and delay. Nodes enter, leave, crash, fall
+/// silent and rejoin. Operators evict and pin, and leaders change. A majority always stays alive.
 
 #include <understudy/core/random.hpp>
 #include <understudy/membership/monitor.hpp>
@@ -76,7 +76,7 @@ public:
       elect();
   }
 
-  /// Nothing happens any more.
+  /// Ends all faults and lets the cluster settle.
   void calm_down() {
     loss_ = 0;
     while (!b_.silent.empty())
@@ -101,7 +101,7 @@ private:
     return *at;
   }
 
-  /// A majority of the voters lives and answers, also without `id`.
+  /// Returns true if a majority of the voters is alive and reachable without `id`.
   [[nodiscard]] bool is_spare(member_id id) {
     const auto& voters = b_.log().newest().content->voters;
     const auto living = std::ranges::count_if(voters, [&](member_id v) {
@@ -170,13 +170,13 @@ private:
         return b_.lead(id.value);
   }
 
-  /// Those that have left, or were sent away, end.
+  /// Stops the nodes that have left or were evicted.
   void retire() {
     for (auto id : std::vector<member_id>{alive_.begin(), alive_.end()}) {
       const auto end = b_.end_of(id.value);
       const bool gone = b_.state(id.value) == membership::failed && !find(b_.content(), id);
       last_member_ |= end == leave_outcome::last_member;
-      // Not so if it left before it knew that it had been taken in: then it is found dead.
+      // A node that left before it learned of its admission stays listed until it is found dead.
       const bool entered = b_.lines(id.value, decision::leave) == 5;
       if (end == leave_outcome::left && entered && find(b_.content(), id))
         FAIL("a member has left, and is in the roster");
@@ -188,11 +188,11 @@ private:
     }
   }
 
-  /// The last member has left, or was about to.
+  /// Returns true if the last member has left, or was about to.
   [[nodiscard]] bool over() const { return last_member_ || alive_.empty(); }
 
-  /// No id comes back, only a voter's mark is taken back, which makes it the last in line, no voter
-  /// in line loses its seat, and every configuration is sound.
+  /// Checks that every configuration is valid, no id reappears, and no voter in line loses its
+  /// seat. Only a voter's mark may be removed, which makes that voter the last in line.
   void check_log() {
     std::set<member_id> departed;
     const auto& all = b_.log().entries;
@@ -217,7 +217,7 @@ private:
     }
   }
 
-  /// Everybody who lives has the place that the seats call for.
+  /// Checks that every live node has the role that the seats require.
   void check_end() {
     const auto now = b_.content();
     const auto picture = [&] {
@@ -246,7 +246,7 @@ private:
         REQUIRE((m.status != standing::present || !has_successors));
         REQUIRE(has_vote(now, m.id)); // kept by the floor, else it would be dropped
       }
-    for (auto id : alive_) // those that know dead seeds only can not enter
+    for (auto id : alive_) // nodes with only dead seeds cannot enter
       REQUIRE((b_.state(id.value) != membership::member || find(now, id) != nullptr
                || b_.end_of(id.value).has_value()));
     REQUIRE(open_seats(now) == 0);
@@ -280,7 +280,7 @@ TEST_CASE("in random histories everybody gets its place, and nobody comes back")
     changes += run.changes();
   }
   if (count > 1)
-    CHECK(changes > 10 * count); // else the walks lead nowhere
+    CHECK(changes > 10 * count); // the walks must cause changes
 }
 
 } // namespace monitor_walk_test

@@ -20,7 +20,7 @@ monitor_options joiner() {
   return options;
 }
 
-/// The complaints after `spoil` changed a good set of options.
+/// Returns the errors after `spoil` has changed valid options.
 template <class Change> std::vector<std::string> after(Change spoil) {
   auto options = joiner();
   spoil(options);

@@ -16,14 +16,14 @@ using membership_test::ids;
 
 namespace {
 
-/// The code with which `what`, ordered at `at`, ends.
+/// Submits `what` at node `at`, and returns the result code.
 errc outcome(drill& b, std::uint64_t at, order what) {
   b.order_at(at, std::move(what));
   b.run(100ms);
   return b.outcome_at(at);
 }
 
-/// The text that went with it.
+/// Returns the error text of the last admin request.
 std::string text(drill& b, std::uint64_t at) {
   return b.answer_at(at)->error().detail;
 }
@@ -63,8 +63,8 @@ TEST_CASE("M12: what an operator evicts is swapped out, told so once, and does n
   CHECK(b.events(2, node_event::kind::evicted, errc::removed) == 1);
   b.run(1min);
   CHECK(b.events(2, node_event::kind::evicted, errc::removed) == 1);
-  CHECK(b.count_sent<enter_request>(2) == 1); // of its youth
-  // A request of then that arrives now, and a second start under the old id.
+  CHECK(b.count_sent<enter_request>(2) == 1); // from when it first entered
+  // A delayed enter request arrives, then a second process starts under the old id.
   b.tell(2, 1, enter_request{.newcomer = drill::options(2).self});
   CHECK_FALSE(b.listed(2));
   b.start(drill::options(2, {1}));
@@ -242,7 +242,7 @@ TEST_CASE("U1: a version is used when every member knows it, and no sooner") {
   CHECK(text(b, 2)
         == "member 1 knows the state machine only up to version 1, not 2: update the node first");
   CHECK(b.content().machine_version == 1);
-  CHECK(outcome(b, 2, use_machine_version{1}) == errc::none); // as it is
+  CHECK(outcome(b, 2, use_machine_version{1}) == errc::none); // already in use
 }
 
 TEST_CASE("nobody says of another what it knows") {

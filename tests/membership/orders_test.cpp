@@ -74,7 +74,7 @@ TEST_CASE("another leader is asked at once, under the same number") {
   b.order_at(4, pin_member{{4}, true});
   b.run(50ms); // in the middle of a pause
   REQUIRE(b.count_sent<order_request>(4) == 1);
-  b.lead(2); // what was appended is gone
+  b.lead(2); // discards the appended entry
   CHECK(b.count_sent<order_request>(4) == 2);
   b.commits = true;
   b.run(0ms);
@@ -172,11 +172,11 @@ TEST_CASE("a stranger's answer to an order counts nothing") {
   const auto id = std::get<order_request>(b.sent.back().what).id;
   b.tell(2, 4, order_reply{id, log_index{1}});
   CHECK_FALSE(b.answer_at(4).has_value());
-  b.tell(1, 4, order_reply{id, fail(errc::not_leader)}); // nor does this end it
+  b.tell(1, 4, order_reply{id, fail(errc::not_leader)}); // the request stays open
   CHECK_FALSE(b.answer_at(4).has_value());
   b.tell(1, 4, order_reply{id, log_index{1}});
   CHECK(b.outcome_at(4) == errc::none);
-  b.tell(1, 4, order_reply{id, log_index{1}}); // twice
+  b.tell(1, 4, order_reply{id, log_index{1}}); // a duplicate
   CHECK(b.node(4).orders_done.size() == 1);
 }
 
@@ -204,7 +204,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
     desk.answered({1}, given.back(), what, {{2}, view, signs, instant{1s}, tickets, notes, out});
   };
   CHECK_FALSE(pump(0s));
-  CHECK_FALSE(pump(1s)); // the same again: it may be lost
+  CHECK_FALSE(pump(1s)); // resent, because it may be lost
   REQUIRE(given.size() == 2);
   CHECK(given[0] == given[1]);
 
@@ -219,7 +219,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   answer(log_index{4});
   CHECK(pump(6s).value() == log_index{4});
   own.withdraw(desk);
-  CHECK_FALSE(pump(6s)); // anew, and at once
+  CHECK_FALSE(pump(6s)); // a new request, sent at once
   CHECK(given.size() == 4);
 }
 

@@ -19,7 +19,7 @@ using membership_test::ids;
 
 namespace {
 
-/// The leader, member 1, sees everybody asking, caught up and in contact.
+/// Returns an input in which all members ask for a seat, are caught up and are in contact.
 plan_input all_ready(const configuration& now, member_id self = {1}) {
   plan_input in{.self = self,
                 .newest = std::make_shared<const configuration>(now),
@@ -34,7 +34,7 @@ outlook& of(plan_input& in, std::uint64_t id) {
   return *std::ranges::find(in.outlooks, member_id{id}, &outlook::id);
 }
 
-/// Not heard of for some time.
+/// Marks `id` as out of contact.
 void silence(plan_input& in, std::uint64_t id) {
   of(in, id) = {.id = {id}};
 }
@@ -43,7 +43,7 @@ plan_result to(std::initializer_list<std::uint64_t> voters) {
   return {plan_reason::change, ids(voters), {}};
 }
 
-/// Without the text for people.
+/// Returns `r` without its human-readable text.
 plan_result bare(plan_result r) {
   r.detail.clear();
   return r;
@@ -140,7 +140,7 @@ TEST_CASE("a claimant that does not catch up is passed over, and takes a later s
   const auto result = plan(in);
   CHECK(bare(result) == to({1, 2, 4}));
   CHECK(result.detail == "2 seats taken, 1 open; new 4; passed over 3");
-  // Caught up at last, it does not push the other from its seat.
+  // After catching up, it does not unseat its replacement.
   now.voters = ids({1, 2, 4});
   CHECK(bare(plan(all_ready(now))) == idle(plan_reason::settled));
 }
@@ -257,7 +257,7 @@ TEST_CASE("the floor does not hold a dead voter where it would keep a living one
   silence(in, 3);
   CHECK(bare(plan(in)) == to({1}));
 
-  now = group(4, {1, 2, 3}); // the same with a successor: two are left in line for one seat
+  now = group(4, {1, 2, 3}); // with a successor, two are left in line for one seat
   at(now, 1).status = standing::leaving;
   at(now, 2).status = standing::leaving;
   at(now, 3).status = standing::evicted;
@@ -279,7 +279,7 @@ TEST_CASE("M10: without one that leaves, the floor holds whoever is evicted, dea
 }
 
 TEST_CASE("the floor is never above the seats that max_voters can give") {
-  auto now = group(4, {1, 2, 3, 4}, 4); // four seats can not be taken, so three are the most
+  auto now = group(4, {1, 2, 3, 4}, 4); // parity allows at most three of the four seats
   now.rules.min_voters = 4;
   at(now, 4).status = standing::evicted;
   auto in = all_ready(now);
@@ -307,8 +307,7 @@ TEST_CASE("of those on their way out, the ones that answer keep their votes firs
   auto in = all_ready(now);
   silence(in, 3);
   silence(in, 4);
-  // Four are in line for three seats. Two seats taken, 6 takes the third, and nobody is kept for
-  // it.
+  // Four are in line for three seats. Two are taken and 6 gets the third, so no marked voter stays.
   CHECK(bare(plan(in)) == to({1, 2, 6}));
   silence(in, 6);
   CHECK(bare(plan(in)) == to({1, 2, 5}));
@@ -336,7 +335,7 @@ TEST_CASE("S5: a leader from outside takes a seat that is open, and none that is
   at(now, 1).status = standing::evicted;
   auto in = all_ready(now, {4});
   silence(in, 1);
-  silence(in, 4); // what others would have to report, it knows of itself
+  silence(in, 4); // the leader needs no report about itself
   CHECK(bare(plan(in)) == to({2, 3, 4}));
 }
 

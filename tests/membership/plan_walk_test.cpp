@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
 /// \file
-/// plan() in random histories: nodes enter, catch up, fall silent, leave, crash, are evicted,
-/// pinned and dropped, settings and leaders change, and changes of the voters succeed or are given
-/// up.
+/// Tests plan() in random histories. Nodes enter, catch up, fall silent, leave, crash, and are
+/// evicted, pinned and dropped. Settings and leaders change. Voter changes succeed or are aborted.
 
 #include <understudy/core/random.hpp>
 #include <understudy/membership/plan.hpp>
@@ -84,7 +83,7 @@ public:
 
   [[nodiscard]] std::uint64_t changes() const { return changes_; }
 
-  /// Everybody who lives is ready. Returns how many changes it took until there were no more.
+  /// Makes all live nodes ready. Returns the number of changes until the plan settles.
   int calm_down() {
     for (auto& [id, node] : nodes_) {
       node.caught_up = node.alive;
@@ -127,7 +126,7 @@ private:
     if (result.reason != plan_reason::change)
       return;
     check_change(result);
-    if (random_.below(8) == 0) // given up: the old voters stay
+    if (random_.below(8) == 0) // aborted: the old voters stay
       now_ = go_back(begin_joint(now_, result.voters).value());
     else
       commit(result);
@@ -139,7 +138,7 @@ private:
     ++changes_;
   }
 
-  /// What must hold of every change, whatever happened before.
+  /// Checks the invariants of every change.
   void check_change(const plan_result& result) {
     const auto& next = result.voters;
     const auto listed = [&](member_id id) { return std::ranges::find(next, id) != next.end(); };
@@ -172,8 +171,8 @@ private:
     REQUIRE(majority_lives(next));
   }
 
-  /// Evicted ones went below the floor: only dead ones, with whom the rest could not decide, and
-  /// only because others go too.
+  /// Checks a removal of evicted voters below the floor. They must be dead and block a majority,
+  /// and the change must remove other voters too.
   void check_below_floor(const std::vector<member_id>& next) {
     bool others_go = false;
     for (auto id : now_.voters) {
@@ -191,7 +190,7 @@ private:
     REQUIRE(others_go);
   }
 
-  /// What is reached once nothing happens any more.
+  /// Checks the settled state.
   void check_calm(const plan_result& result) {
     if (result.reason == plan_reason::no_majority || result.reason == plan_reason::last_member)
       return;
@@ -220,7 +219,7 @@ private:
   [[nodiscard]] member_id pick() { return now_.members[random_.below(now_.members.size())].id; }
   [[nodiscard]] truth& any() { return nodes_[pick()]; }
 
-  /// A leader that is gone is followed by any that lives; whether there is one.
+  /// Replaces a lost leader with any live member. Returns true if there is a leader.
   bool elect() {
     if (find(now_, leader_) && nodes_[leader_].alive)
       return true;
@@ -302,7 +301,7 @@ TEST_CASE("20,000 random histories settle, stay within T, and unseat no healthy 
     changes += run.changes();
   }
   if (count > 1)
-    CHECK(changes > count); // else the walks lead nowhere
+    CHECK(changes > count); // the walks must cause changes
 }
 
 } // namespace plan_walk_test

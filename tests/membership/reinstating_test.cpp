@@ -19,7 +19,7 @@ std::vector<member_id> line_of(const configuration& now) {
   return seats(now).order();
 }
 
-/// Options with which node `id` starts again, as its log shows it.
+/// Returns the options for restarting node `id` from its log.
 monitor_options again(drill& b, std::uint64_t id) {
   auto o = drill::options(id, {1, 2});
   o.returning = own_record{b.content().cluster, *find(b.content(), {id})};
@@ -30,7 +30,7 @@ monitor_options again(drill& b, std::uint64_t id) {
 
 TEST_CASE("a voter that the cluster evicted and that answers again is the last in line") {
   drill b{4, 3};
-  b.lagging = {{4}}; // nobody can take the seat
+  b.lagging = {{4}}; // no member can take the seat
   b.show_all();
   b.silent = {{2}};
   b.change(mark_member{{2}, standing::evicted});
@@ -108,7 +108,7 @@ TEST_CASE("a node that starts again after it asked to leave votes until it is re
   b.show_all();
   b.run(5s);
   CHECK(b.state(2) == membership::member);
-  CHECK_FALSE(b.end_of(2).has_value()); // it was not asked to leave in this life
+  CHECK_FALSE(b.end_of(2).has_value()); // this incarnation was not asked to leave
   CHECK(b.voters() == ids({1, 2, 3}));
   b.lagging.clear();
   b.show_all();

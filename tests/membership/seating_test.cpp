@@ -112,7 +112,7 @@ TEST_CASE("a claimant that never catches up is passed over, and the next in line
   CHECK(b.content().voters == ids({1, 2, 3}));
   b.run(500ms);
   CHECK(b.content().voters == ids({1, 3, 5}));
-  CHECK(b.log().tracked.empty()); // no seat is open: nobody is brought up to date for one
+  CHECK(b.log().tracked.empty()); // without an open seat, the leader tracks no claimant
   const auto& lines = b.node(1).it->journal().lines();
   CHECK(std::ranges::count(lines, decision::passed_over, &journal_line::what) == 1);
   // Caught up too late, it waits for the next seat.
@@ -148,7 +148,7 @@ TEST_CASE("M22: one change of the voters at a time") {
   REQUIRE(b.log().newest().content->joint());
   CHECK(b.node(1).asked_changes.size() == 1);
   CHECK(b.plan_of(1).reason == plan_reason::under_way);
-  // Those whose seats are on their way ask no more.
+  // Claimants stop asking while the change that seats them is in progress.
   const auto requests = b.node(2).seat_requests;
   b.run(1s);
   CHECK(b.node(2).seat_requests == requests);
@@ -166,7 +166,7 @@ TEST_CASE("a change that the core refuses is tried again later, not in a loop") 
   auto& giver = b.node(1);
   b.start(bench::options(2, {1}));
   b.start(bench::options(3, {1}));
-  // The core has gone on to another configuration than the monitor has seen.
+  // The core has a newer configuration than the monitor has seen.
   b.refuses_changes = true;
   b.run(1s);
   CHECK(giver.asked_changes.size() >= 9);
@@ -247,7 +247,7 @@ TEST_CASE("a change of the voters does not collide with a mark that is on its wa
   b.run(1s);
   const auto changes = b.node(1).asked_changes.size();
   b.lagging.clear();
-  b.crash(5); // one thing to mark, and one seat to give, at the same moment
+  b.crash(5); // a mark and a seat change are due at the same moment
   b.run(10ms);
   CHECK(b.content().voters == ids({1, 3, 4}));
   CHECK(b.node(1).asked_changes.size() == changes + 1); // none was refused

@@ -43,7 +43,7 @@ TEST_CASE("letters and contact are signs") {
   auto view = leader_of(group(3, {1, 2, 3}));
   signs.refresh(view, start);
   signs.saw({2}, start + 1s);
-  signs.saw({9}, start + 1s); // a stranger
+  signs.saw({9}, start + 1s); // not a member
   view.peers = {{.id = {3}, .in_contact = true}};
   signs.refresh(view, start + 2s);
   CHECK(signs.last({2}) == start + 1s);

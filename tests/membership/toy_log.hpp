@@ -20,7 +20,7 @@
 
 namespace membership_test {
 
-/// What all cores of one cluster agree on: configurations, and who leads.
+/// The state that all cores of one cluster share: the configurations and the leader.
 struct toy_log {
   std::vector<placed_configuration> entries;
   log_index commit = {};
@@ -38,8 +38,7 @@ struct toy_log {
     return last;
   }
 
-  /// What the core of `id` shows, but for its peers. If it is `led` it never loses sight of a
-  /// leader.
+  /// Returns the core view of `id` without its peers. With `led`, it always has leader contact.
   [[nodiscard]] core_view view_of(member_id id, bool led = true) const {
     core_view view{.term = term, .leader = leader};
     if (led)
@@ -54,10 +53,10 @@ struct toy_log {
   }
 };
 
-/// One node: its monitor, and what it said to those that are not on the bench.
+/// One node: its monitor, and its output to the components that the bench lacks.
 struct seat_on_bench {
   std::unique_ptr<monitor> it;
-  toy_log* log = nullptr; ///< set once the node founded or was taken in
+  toy_log* log = nullptr; ///< set once the node founded or was admitted
   std::deque<sibling_message> inbox = {};
   std::optional<instant> wake_at = {};
   std::vector<node_event> events = {};
@@ -67,29 +66,29 @@ struct seat_on_bench {
   std::vector<transfer_leadership> transfers = {};
   std::vector<order_done> orders_done = {};
   std::vector<leave_ended> ends = {};
-  bool may_lead_alone = true; ///< as the monitor said last
-  int drains = 0;             ///< how often it was told to take no more calls
-  int seat_requests = 0;      ///< sent
+  bool may_lead_alone = true; ///< the monitor's latest decision
+  int drains = 0;             ///< number of drain requests
+  int seat_requests = 0;      ///< number sent
 };
 
-/// What a test can make go wrong.
+/// The faults that a test can inject.
 struct bench_switches {
-  bool commits = true;                           ///< else entries stay as they are
-  bool refuses_changes = false;                  ///< of the voters
-  bool refuses_roster = false;                   ///< changes of the roster
-  interval delay_max{0};                         ///< of a letter
+  bool commits = true;                           ///< if false, entries stay uncommitted
+  bool refuses_changes = false;                  ///< the core refuses voter changes
+  bool refuses_roster = false;                   ///< the core refuses roster changes
+  interval delay_max{0};                         ///< maximum delay of a letter
   std::set<member_id> lagging = {};              ///< never caught up
   std::set<member_id> silent = {};               ///< letters from and to these are lost
   std::set<member_id> unheard = {};              ///< their cores do not answer the leader's
-  std::set<member_id> unfit = {};                ///< their machines have stopped
-  std::set<member_id> unled = {};                ///< their cores hear of no leader
-  std::set<member_id> blind = {};                ///< their cores show them nothing new
-  bool transfers = true;                         ///< leadership goes where the monitor says
-  bool drains = true;                            ///< calls are answered at once
-  std::function<bool(const letter&)> loses = {}; ///< letters to lose, besides
-  std::map<member_id, log_index> matches = {};   ///< what the core says of their logs
+  std::set<member_id> unfit = {};                ///< their state machines have stopped
+  std::set<member_id> unled = {};                ///< their cores have no leader contact
+  std::set<member_id> blind = {};                ///< their core views are frozen
+  bool transfers = true;                         ///< leadership transfers succeed
+  bool drains = true;                            ///< draining completes at once
+  std::function<bool(const letter&)> loses = {}; ///< selects further letters to lose
+  std::map<member_id, log_index> matches = {};   ///< match indexes that the core reports
 
-  /// What the leader's core says of a peer.
+  /// Returns a peer's progress as the leader's core reports it.
   [[nodiscard]] peer_progress progress_of(member_id id, bool runs) const {
     const bool hears = runs && !silent.contains(id) && !unheard.contains(id);
     return {.id = id,

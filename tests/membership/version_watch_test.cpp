@@ -15,7 +15,7 @@ using membership_test::drill;
 
 namespace {
 
-/// Node `id` ends and comes back at once, with its log, as a build that knows `version`.
+/// Restarts node `id` at once, with its log, as a build that supports `version`.
 void come_back(drill& b, std::uint64_t id, std::uint32_t version) {
   auto o = drill::options(id);
   o.returning = own_record{b.content().cluster, *find(b.content(), {id})};
@@ -39,7 +39,7 @@ TEST_CASE("U3: the roster shows what the build knows as which a node has come ba
     b.run(200ms);
     CHECK(shown(b, id) == 2);
   }
-  come_back(b, 3, 1); // and back again
+  come_back(b, 3, 1); // a downgrade
   b.run(200ms);
   CHECK(shown(b, 3) == 1);
   b.order_at(1, use_machine_version{2});

@@ -25,7 +25,7 @@ plan_input all_ready(const configuration& now) {
   return in;
 }
 
-/// Of three members and so on: what becomes of the voters if `who` leaves.
+/// Returns the forecast for the voters if `who` leaves.
 forecast if_leaves(const configuration& now, std::uint64_t who) {
   return plan_if(all_ready(now), {{{who}, fate::leaves}});
 }
@@ -86,8 +86,8 @@ TEST_CASE("a mark that is there already is not lessened") {
   CHECK(then.voters == ids({1, 3, 4}));
   auto three = group(3, {1, 2, 3});
   at(three, 3).status = standing::evicted;
-  CHECK(if_leaves(three, 3).voters == ids({1, 2, 3})); // the floor holds it still
-  CHECK(plan_if(all_ready(now), {{{9}, fate::dies}}).voters == ids({1, 3, 4})); // a stranger
+  CHECK(if_leaves(three, 3).voters == ids({1, 2, 3})); // the floor still keeps it
+  CHECK(plan_if(all_ready(now), {{{9}, fate::dies}}).voters == ids({1, 3, 4})); // not a member
 }
 
 TEST_CASE("safe to stop: whoever has a successor, or leaves enough behind") {

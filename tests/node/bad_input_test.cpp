@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What a node makes of options, commands and neighbours that are wrong: a typed error that names
-// what is wrong, and everything else as it was.
+// Invalid options, commands and peers must cause a typed error that names the problem, and change
+// nothing else.
 
 #include <understudy/node.hpp>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Nodes with a directory: they come back under their id, with all that they had confirmed.
+// Nodes with a directory restart under their id, with all data that they had confirmed.
 
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_faults.hpp>
@@ -44,7 +44,7 @@ struct fixture : test_support::node_fixture {
     return o;
   }
 
-  /// Durable nodes that have entered one by one.
+  /// Starts `count` durable nodes, which enter one by one.
   void grow_durable(std::size_t count) {
     nodes.reserve(count + 8);
     auto first = durable("a");
@@ -62,7 +62,7 @@ struct fixture : test_support::node_fixture {
       });
   }
 
-  /// Ends a node's process, softly or not, and waits until it is gone.
+  /// Stops or crashes a node, and waits until it has ended.
   static void end(inventory_node& n, bool softly) {
     if (softly)
       n.stop();
@@ -71,7 +71,7 @@ struct fixture : test_support::node_fixture {
     REQUIRE(is_over(n.stop()));
   }
 
-  /// Starts it again, with no word of where the others are.
+  /// Restarts the node without seeds.
   inventory_node& restart(inventory_node& n, const std::string& name) {
     auto started = spawn_node<inventory>(system, durable(name));
     REQUIRE_MESSAGE(started, started.error().detail);
@@ -174,14 +174,14 @@ TEST_CASE_FIXTURE(fixture, "D5: without room for a snapshot there is none, and t
       ;
   }
   CHECK(a.snapshot_now().get().error().code == errc::storage_full);
-  CHECK(restock(a) == 2); // its log has room that it took before
+  CHECK(restock(a) == 2); // its log has preallocated space
   std::filesystem::remove(filler);
   REQUIRE(a.snapshot_now().get());
   end(a, false);
   a = spawn_node<inventory>(system, store()).value();
   wait(a, [](const node_status& s) { return s.ready; });
   CHECK(stock(a) == 2);
-  end(a, true); // before its file system goes
+  end(a, true); // before its file system is unmounted
 }
 
 TEST_CASE_FIXTURE(fixture, "a machine that can be frozen is written down while it goes on") {
@@ -202,7 +202,7 @@ TEST_CASE_FIXTURE(fixture, "a machine that can be frozen is written down while i
   auto again = spawn_node<shop>(system, durable("a")).value();
   REQUIRE(again.wait_until([](const node_status& s) { return s.ready; }, test_support::patience));
   CHECK(count(again) == 6);
-  auto second = options("b"); // without a directory: there, too, another thread writes
+  auto second = options("b"); // without a directory, another thread still writes the snapshot
   second.seeds = {again};
   auto fresh = spawn_node<shop>(system, second).value();
   REQUIRE(fresh.wait_until([](const node_status& s) { return s.ready; }, test_support::patience));
@@ -294,7 +294,7 @@ TEST_CASE_FIXTURE(fixture,
                   "a node that was evicted while it was down enters again, with its old log") {
   grow_durable(3);
   restock(nodes[0]);
-  auto spare = durable("d"); // without it the evicted one would keep its seat
+  auto spare = durable("d"); // without it the evicted voter would keep its seat
   spare.seeds = {nodes[0]};
   add(std::move(spare));
   wait(nodes[3], [](const node_status& s) { return s.ready; });

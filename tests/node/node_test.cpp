@@ -30,7 +30,7 @@ using test_support::value;
 
 namespace {
 
-/// Where the next command stands in the log.
+/// Submits a command and returns its log index.
 log_index index_of_write(const inventory_node& at) {
   const auto written = at.submit_with_receipt(inventory::restock{"apple", 1}).get();
   REQUIRE_MESSAGE(written, written.error());
@@ -64,7 +64,7 @@ TEST_CASE_FIXTURE(fixture, "S7 S9: nodes enter one by one, and each takes reques
     CHECK(value(n.submit(inventory::restock{"apple", 1})) == ++total);
   for (const auto& n : nodes)
     CHECK(value(n.query(inventory::in_stock{"apple"})) == total);
-  // What a listener has applied it pulled.
+  // A listener has pulled the entries that it applied.
   wait(d, [](const node_status& s) { return s.lag == 0 && s.pulls.entries > 0; });
 }
 
@@ -160,7 +160,7 @@ TEST_CASE_FIXTURE(fixture, "a command that the machine's check refuses does not 
 TEST_CASE_FIXTURE(fixture, "a peer's command that can not be read is refused at the door") {
   const auto& a = found();
   const auto before = index_of_write(a);
-  const bytes torn{std::string_view{"\0", 1}}; // a restock, and nothing of it
+  const bytes torn{std::string_view{"\0", 1}}; // the tag of a restock, without its fields
   std::promise<failure> refused;
   auto why = refused.get_future();
   const auto door = a.body().doors.front;
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(fixture, "what is asked of a stopped node is answered at once"
 }
 
 TEST_CASE_FIXTURE(fixture, "whoever waits when a node stops gets an answer that is true") {
-  // Its seed is gone, so it never finds a cluster: nothing that it is asked can have been applied.
+  // Its seed is gone, so it never finds a cluster. None of its requests can have been applied.
   found();
   nodes.reserve(8);
   testing::crash(nodes[0]);
@@ -368,7 +368,7 @@ TEST_CASE_FIXTURE(fixture, "a node starts and stops a thousand times and leaves 
     if (late.valid())
       static_cast<void>(late.get());
   }
-  // What is left would keep the actor system, and this test, from ending.
+  // A leaked actor would keep the actor system, and this test, from ending.
 }
 
 } // namespace node_test

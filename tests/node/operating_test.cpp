@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What an operator does with nodes, and what becomes of a cluster whose members come and go.
+// Tests admin requests, and clusters whose members enter and leave.
 
 #include <understudy/actors/node_faults.hpp>
 #include <understudy/node.hpp>
@@ -28,7 +28,7 @@ using test_support::value;
 namespace {
 
 struct fixture : test_support::node_fixture {
-  /// The nodes that are left, once all know of all, and `voters` of them vote.
+  /// Waits until all remaining nodes know each other, and `voters` of them vote.
   void settle(std::size_t voters) const {
     for (const auto& n : nodes)
       wait(n, [&](const node_status& s) {
@@ -37,7 +37,7 @@ struct fixture : test_support::node_fixture {
       });
   }
 
-  /// Takes a node out of those that are looked at.
+  /// Removes a node from `nodes`, and returns it.
   inventory_node without(const inventory_node& which) {
     auto gone = which;
     std::erase_if(nodes, [&](const inventory_node& n) { return n.id() == gone.id(); });

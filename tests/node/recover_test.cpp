@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// A cluster that has lost its majority for good, and goes on as another one.
+// A cluster loses its majority permanently, and continues as a new cluster.
 
 #include <understudy/actors/node_faults.hpp>
 #include <understudy/node.hpp>
@@ -38,13 +38,13 @@ struct fixture : test_support::node_fixture {
     return o;
   }
 
-  /// Its process ends, and nobody is told.
+  /// Crashes the node and waits until it has ended.
   static void lose(inventory_node& n) {
     testing::crash(n);
     REQUIRE(is_over(n.stop()));
   }
 
-  /// The first `count` nodes at one blow: those who go last do not replace those who went first.
+  /// Crashes the first `count` nodes together, so that none of them can replace another.
   void lose_first(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i)
       testing::freeze(nodes[i]);
@@ -66,7 +66,7 @@ struct fixture : test_support::node_fixture {
   }
 
   static int stock(const inventory_node& n) { return value(n.query(inventory::in_stock{"apple"})); }
-  /// One more, and it is in this very node's data; that a majority has it would not be enough here.
+  /// Adds one item and waits until this node has it. A majority alone is not enough here.
   int restock(const inventory_node& n) const {
     const auto done = n.submit_with_receipt(inventory::restock{"apple", 1}).get();
     REQUIRE_MESSAGE(done, done.error());
@@ -109,14 +109,14 @@ TEST_CASE_FIXTURE(fixture, "what is left of the old cluster does not reach the n
   lose_first(2);
   auto o = options("c");
   o.recover = left_at(nodes[2]);
-  const auto heir = start(std::move(o)); // while the old one still runs
+  const auto heir = start(std::move(o)); // while the old node still runs
   wait(heir, [](const node_status& s) { return s.members.size() == 1 && s.voters.size() == 1; });
   CHECK(restock(heir) == 4);
   const auto old = wait(nodes[2], [](const node_status& s) { return !s.ready; });
   CHECK(old.cluster != heir.status().cluster);
   CHECK(old.members.size() == 3);
   CHECK(test_support::code(client.submit(inventory::restock{"apple", 1}, 500ms))
-        != errc::none); // it does not find its way into another history
+        != errc::none); // the command must not reach another history
   CHECK(stock(heir) == 4);
 }
 
@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(fixture,
                   "old and new clients never share a session, though both histories open some") {
   grow_to(2, 1);
   restock(nodes[1]);
-  const auto left = left_at(nodes[1]); // what follows is lost
+  const auto left = left_at(nodes[1]); // later writes are lost
   const auto open_at = [&](const inventory_node& n) {
     auto client = spawn_client<inventory>(system, {n}).value();
     value(client.submit(inventory::restock{"apple", 1}));
@@ -148,7 +148,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(stock(heir) == 9);
   for (auto& client : young)
     value(client.submit(inventory::restock{"apple", 1}));
-  CHECK(stock(heir) == 13); // each has counted, and once
+  CHECK(stock(heir) == 13); // each command was applied exactly once
 }
 
 TEST_CASE_FIXTURE(fixture, "the heir has an id of its own, even where chance is fixed") {
@@ -209,7 +209,7 @@ TEST_CASE_FIXTURE(fixture, "a directory is inherited in the same place, and noth
   CHECK(restock(nodes[0]) == 1);
   CHECK(restock(nodes[2]) == 2);
   lose_first(2);
-  REQUIRE(is_over(nodes[2].stop())); // what it had is on its disk
+  REQUIRE(is_over(nodes[2].stop())); // its data is on its disk
 
   const std::vector all{remains_in(disk.path("c")).value()};
   const auto best = inherit(all);

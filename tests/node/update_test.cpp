@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// A cluster goes from one build of its machine to the next.
+// Updates a cluster from one build of its state machine to the next.
 
 #include <understudy/node.hpp>
 
@@ -27,12 +27,12 @@ using test_support::patience;
 using test_support::scratch;
 using test_support::value;
 
-/// The next build: it can sell out, and then has another form of snapshots.
+/// The next build. Its version 2 adds `sell_out` and changes the snapshot format.
 struct larger_inventory {
   static constexpr std::string_view service_name = "test_support::inventory";
   static constexpr std::uint32_t machine_version = 2;
   struct sell_out {
-    using reply = int; ///< how many there were
+    using reply = int; ///< the previous stock
     static constexpr std::uint32_t since = 2;
     std::string sku = {};
     template <class Archive> void serialize(Archive& archive) { archive(sku); }
@@ -54,7 +54,7 @@ struct larger_inventory {
   std::uint32_t used = 1;
   int sold_out = 0;
 
-  // The version is told before anything is read.
+  // The state machine receives the version before it reads a snapshot.
   template <class Archive> void serialize(Archive& archive) {
     archive(shelf.stock);
     if (used > 1)
@@ -94,7 +94,7 @@ struct fixture : test_support::node_fixture {
     return start<M>(name, durable(name));
   }
 
-  /// The nodes a, b and c, of which each votes.
+  /// Starts the voters a, b and c.
   void grow() {
     auto first = durable("a");
     first.found = true;
@@ -129,7 +129,7 @@ struct fixture : test_support::node_fixture {
     all.at(name) = std::monostate{};
   }
 
-  /// Stops it, and starts it again as the other build; all wait until the roster shows that.
+  /// Restarts the node as build `M`, and waits until every roster shows that.
   template <class M> node<M> restart_as(const std::string& name) {
     stop(name);
     const auto again = start<M>(name);
@@ -156,7 +156,7 @@ TEST_CASE_FIXTURE(
   CHECK(code(c.submit(larger_inventory::sell_out{"apple"})) == errc::version_not_in_use);
   CHECK(refusal(c.use_machine_version(2)) == errc::version_unsupported);
 
-  // Nor does it pass where a client or a node of the new build brings it to an old one.
+  // An old node also rejects the command from a client or a node of the new build.
   auto client = spawn_client<larger_inventory>(system, {old}).value();
   CHECK(code(client.submit(larger_inventory::sell_out{"apple"})) == errc::version_not_in_use);
   client.update_nodes({c});

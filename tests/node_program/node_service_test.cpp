@@ -25,7 +25,7 @@ namespace {
 
 constexpr understudy::interval patience = 30s;
 
-/// One node with its API on a port of its own: what the program is made of.
+/// One node with its API on its own port, as in the node program.
 struct served_node {
   explicit served_node(understudy::node<key_value> of)
       : node{of}, table{of}, api{table, counters},
@@ -65,7 +65,7 @@ struct fixture {
   }
   ~fixture() {
     for (auto& n : nodes)
-      n.node.stop().wait(); // what still waits in a request is answered by that
+      n.node.stop().wait(); // completes the requests that still wait
   }
 
   template <class Condition> static void wait(const served_node& n, Condition condition) {
@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(fixture, "a write that is sent again to another node is applie
     const auto again = add(n, first);
     CHECK(again->status == told->status);
     CHECK(json_of(again).at("value") == 1);
-    // The entry is another one: as a commit token it is as good.
+    // The retry has another index, which is equally valid as a commit token.
     CHECK(json_of(again).at("index") > json_of(told).at("index"));
   }
   CHECK(json_of(add(leader(), first, 2)).at("error") == "sequence_reused");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// A durable node is its identity, and not its address. Copies of its directory are started beside
-// it and in its place, and nodes come back at other addresses.
+// A durable node keeps its identity at any address. These tests start copies of its directory
+// beside it and in its place, and restart nodes at other addresses.
 
 #include <doctest/doctest.h>
 
@@ -38,7 +38,7 @@ void expect_stop(resident& who, const std::string& error) {
   CHECK(who.process->wait() == 1);
 }
 
-/// Starts a process again whose identity is used by another one.
+/// Restarts a process whose identity another process uses, and expects a new id.
 void expect_new_id(durable_group& all, resident& who, const std::string& old) {
   all.start(who);
   REQUIRE_MESSAGE(who.process->says("event=entered"), who.process->last_words());

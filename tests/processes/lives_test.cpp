@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Groups of durable nodes live through what happens to services: restarts, crashes, pauses, lost
-// disks and operators' requests. Every node is a process of the node program with one command line
-// that never changes, and a supervisor starts it again whenever it has ended.
+// Puts groups of durable nodes through restarts, crashes, pauses, lost disks and admin requests.
+// Every node is a process of the node program with a fixed command line. A supervisor restarts it
+// whenever it ends.
 //
 // UNDERSTUDY_SEED selects the first life, UNDERSTUDY_SECONDS sets the length: see tools/torture.
 
@@ -23,7 +23,7 @@ namespace {
 
 using namespace lives;
 
-/// So long a run meets every trouble.
+/// A run of this length meets every kind of fault.
 constexpr auto long_run = 10min;
 
 constexpr std::array every_trouble{"SIGKILL",

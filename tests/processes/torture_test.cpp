@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Real processes of the node program, killed, stopped, cut off and left without room while clients
-// call. What the clients were told must be explained by one table that did one thing at a time.
+// Kills, pauses and partitions real node processes, and fills their disks, under client load. The
+// history of the clients must be linearizable.
 //
-// UNDERSTUDY_SEED starts elsewhere, UNDERSTUDY_SECONDS takes longer: see tools/torture.
+// UNDERSTUDY_SEED selects the first seed, UNDERSTUDY_SECONDS the duration: see tools/torture.
 
 #include <doctest/doctest.h>
 
@@ -43,7 +43,7 @@ struct counts {
   int full = 0;
 };
 
-/// How long a fault lasts that has an end: up to ten election timeouts. Calls go on meanwhile.
+/// Lets a temporary fault last for up to ten election timeouts, while clients continue.
 void let_last(ledger& told, testing::random_stream& random) {
   constexpr std::size_t never = 1'000'000'000;
   told.wait_for_more(never, std::chrono::milliseconds{random.below(
@@ -58,8 +58,8 @@ void let_last(ledger& told, testing::random_stream& random) {
   return side;
 }
 
-/// A partition of some shape: one or two against all others, or against some of them only; closed,
-/// or silent, or silent in one direction.
+/// Partitions one or two nodes from all or some of the rest. The connections are closed, silent, or
+/// silent in one direction.
 void cut_off(cluster& all, testing::random_stream& random, counts& count) {
   ++count.cuts;
   const auto side = draw_side(all, random);
@@ -81,15 +81,15 @@ void expect_end(running_node& one, int signal, int status) {
   CHECK_MESSAGE(ended == status, one.process->last_words());
 }
 
-/// One bad thing, and its end: what nodes that keep everything in memory must survive, as long as
-/// a majority of the voters does.
+/// Injects one fault, and ends it. In-memory nodes must survive it as long as a majority of the
+/// voters does.
 void harm(cluster& all, ledger& told, testing::random_stream& random, counts& count) {
   const auto one = static_cast<std::size_t>(random.below(all.nodes.size()));
   const auto replace = [&](int signal, int status) {
     auto gone = std::move(all.nodes[one]);
     all.nodes.erase(all.nodes.begin() + static_cast<std::ptrdiff_t>(one));
     expect_end(gone, signal, status);
-    gone.network.reset(); // connecting is refused now, as it would be without it
+    gone.network.reset(); // refuses connections now, as without a proxy
     all.start();
   };
   switch (random.below(5)) {
@@ -113,13 +113,13 @@ void harm(cluster& all, ledger& told, testing::random_stream& random, counts& co
   }
 }
 
-/// Takes all the room that is left on a file system, until it goes.
+/// Occupies all free space of a file system during its lifetime.
 class filler {
 public:
   explicit filler(const std::string& at)
       : path_{at + "/filler"}, file_{::open(path_.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)} {
     REQUIRE(file_);
-    // A piece for which there is no room is not there at all afterwards.
+    // A failed allocation takes no space at all.
     for (off_t piece = off_t{1} << 30, taken = 0; piece >= 4'096;)
       if (::posix_fallocate(file_.get(), taken, piece) == 0)
         taken += piece;
@@ -135,8 +135,8 @@ private:
   descriptor file_;
 };
 
-/// Several bad things at once, and their ends: what nodes must survive that have a disk, whoever of
-/// them ends. `disk` is that of all, if it can be filled.
+/// Injects several faults at once, and ends them. Durable nodes must survive them, whichever nodes
+/// crash. `disk` is the shared file system, if it can be filled.
 void harm_at_will(cluster& all, ledger& told, testing::random_stream& random,
                   const std::optional<std::string>& disk, counts& count) {
   std::set<std::size_t> killed;
@@ -166,7 +166,7 @@ void harm_at_will(cluster& all, ledger& told, testing::random_stream& random,
   all.heal();
 }
 
-/// Harms `all` again and again while customers call, and looks at what they were told.
+/// Repeatedly injects faults into `all` while customers call, and checks their history.
 void torture(cluster& all, std::uint64_t seed, const std::function<void(ledger&)>& harm_once,
              const counts& count) {
   const auto limit = std::chrono::seconds{test_support::number_from("UNDERSTUDY_SECONDS", 15)};

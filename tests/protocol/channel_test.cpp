@@ -38,7 +38,7 @@ security::tls_context shows(const std::string& name,
       .value();
 }
 
-/// One end, with all that has come out of it.
+/// One side of a channel, with all its output.
 struct end {
   end(std::uint64_t id, side which, std::optional<security::tls_context> tls)
       : it{{.id = {id}, .start = id, .name = "n" + std::to_string(id)},
@@ -96,7 +96,7 @@ void exchange(end& a, end& b) {
 TEST_CASE("with TLS all messages arrive, and nothing is written without it") {
   end a{1, side::opener, shows("n1")};
   end b{2, side::acceptor, shows("n2")};
-  CHECK_FALSE(a.it.send(protocol::encode(peer_message{presence{}}))); // to whom nobody knows
+  CHECK_FALSE(a.it.send(protocol::encode(peer_message{presence{}}))); // the peer is unidentified
   exchange(a, b);
   REQUIRE(a.met);
   REQUIRE(b.met);

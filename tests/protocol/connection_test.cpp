@@ -37,7 +37,7 @@ hello node(std::uint64_t id, cluster_id cluster = {77}) {
   return {.id = {id}, .start = id, .cluster = cluster, .name = "n" + std::to_string(id)};
 }
 
-/// One end, with all that has come out of it.
+/// One side of a connection, with all its output.
 struct end {
   explicit end(hello own, connection_options o = {}, side which = side::opener)
       : it{std::move(own), which, o, instant{}} {}
@@ -56,7 +56,7 @@ struct end {
     collect(out);
   }
 
-  /// What it wants to write now; it is written at once.
+  /// Returns the pending output, and reports it as written.
   std::vector<std::byte> take_output() {
     std::vector<std::byte> all;
     for (;;) {
@@ -97,7 +97,7 @@ private:
   }
 };
 
-/// Carries what both ends write to the other one.
+/// Delivers each side's output to the other side.
 void exchange(end& a, end& b, instant now = {}) {
   a.now = std::max(a.now, now);
   for (int i = 0; i < 5; ++i) {
@@ -112,7 +112,7 @@ struct pair {
   pair() { exchange(a, b); }
 };
 
-/// A node that says hello on a connection of its own.
+/// Returns the hello of node `id` with a fresh nonce.
 hello fresh(std::uint64_t id) {
   auto made = node(id);
   made.nonce = *security::fresh_nonce();
@@ -126,7 +126,7 @@ connection_options keyed(char fill) {
   return o;
 }
 
-/// Two ends that have met, each with the key made of this character, or none for 0.
+/// Two connected peers. Each has a key made of one character, or no key for 0.
 struct keyed_pair {
   end a;
   end b;
@@ -137,19 +137,19 @@ struct keyed_pair {
   }
 };
 
-/// Whether `e` has refused the other end, and taken nothing from it.
+/// Returns true if `e` has refused its peer and accepted nothing from it.
 bool has_refused(const end& e) {
   return e.over && e.over->code == errc::not_trusted && !e.met && e.messages.empty()
          && !e.it.is_introduced();
 }
 
-/// Whether `e` was refused, and told so.
+/// Returns true if `e` has received a refusal.
 bool was_refused(const end& e) {
   return e.over && e.over->code == errc::stopped && e.over->detail.starts_with("not_trusted: ")
          && !e.met;
 }
 
-/// What a node called n2 makes of n1, which has shown a certificate for `names`.
+/// Returns the side of n2 after n1 has presented a certificate for `names`.
 end met_with_certificate(const std::vector<std::string>& names, connection_options o,
                          peer_role role = peer_role::node) {
   auto own = node(1);
@@ -274,7 +274,7 @@ TEST_CASE("SEC3: a proof comes with whatever else the network delivers, cut anyw
       };
       carry(a, b);
       if (b.it.is_introduced() && i == 2)
-        CHECK(b.it.send(presence{})); // right behind its verdict
+        CHECK(b.it.send(presence{})); // right after its verdict
       carry(b, a);
     }
     REQUIRE(a.met);
@@ -320,7 +320,7 @@ TEST_CASE("SEC3: who only says that it has the key gets nothing for it") {
     }
     end b{fresh(2), keyed('k'), which};
     b.receive(on_the_wire({said, {frame_kind::requests, bytes{std::string(600, 'x')}}}));
-    REQUIRE(b.over); // nor does it get more room
+    REQUIRE(b.over); // the frame size limit stays low
     CHECK(b.over->code == errc::too_large);
   }
 }
@@ -336,7 +336,7 @@ TEST_CASE("SEC3: a proof that is given back to whom it came from is none") {
   REQUIRE(own_proof.size() == 3 * frame_header_bytes + 32 + starts); // and its service
   a.receive(own_proof);
   CHECK(has_refused(a));
-  // Nor is its hello: that is its own name.
+  // A reflected hello is refused too, because it has the receiver's own name.
   end b{fresh(1), keyed('k')};
   b.receive(b.take_output());
   REQUIRE(b.over);
@@ -358,7 +358,7 @@ TEST_CASE("SEC3: a proof of one connection is none on another") {
   end later{fresh(2), keyed('k'), side::acceptor};
   later.receive(heard);
   CHECK(has_refused(later));
-  // And the acceptor's: not even where the opener says the same again.
+  // A new opener does not accept the acceptor's reply to the replayed bytes either.
   end again{fresh(1), keyed('k')};
   again.take_output();
   end other{fresh(2), keyed('k'), side::acceptor};
@@ -370,7 +370,7 @@ TEST_CASE("SEC3: a proof of one connection is none on another") {
 }
 
 TEST_CASE("SEC3: a proof by who says that it is the other end is none") {
-  // Both believe that they have opened the connection.
+  // Both sides act as the opener.
   end a{fresh(1), keyed('k')};
   end b{fresh(2), keyed('k')};
   exchange(a, b);
@@ -534,7 +534,7 @@ TEST_CASE("who is shown out while something is being written to it is told why a
   end a{node(1)};
   connection_outbox greeting;
   a.it.settle(a.now, greeting);
-  REQUIRE(greeting.write.size() == 1); // and nothing says that it has been written
+  REQUIRE(greeting.write.size() == 1); // the write never completes
   SUBCASE("for what it has done") {
     a.receive(on_the_wire({{frame_kind::ping, {}}}));
     REQUIRE(a.over);
@@ -592,7 +592,7 @@ TEST_CASE("SEC5: a client that does not take its answers is shown out, and a nod
                       = {{.id = {1}, .result = reply{.body = bytes{std::string(900, 'a')}}}}};
   connection_outbox out;
   a.it.send(large);
-  a.it.settle(a.now, out); // and is never written
+  a.it.settle(a.now, out); // the write never completes
   for (int i = 0; i < 5; ++i) {
     a.it.send(large);
     connection_outbox more;
@@ -684,7 +684,7 @@ TEST_CASE("two nodes that send each other more than the connection carries keep 
   for (auto* one : {&a, &b}) {
     connection_outbox out;
     one->it.send(presence{});
-    one->it.settle(one->now, out); // and is never written
+    one->it.settle(one->now, out); // the write never completes
     while (one->it.send(presence{})) {
     }
     CHECK(one->it.listens());
@@ -702,7 +702,7 @@ TEST_CASE("garbage in the middle of a conversation ends it, and hurts nobody") {
           = static_cast<std::byte>(random.below(256));
     p.a.receive(stream);
     p.a.receive(stream);
-    CHECK((p.a.over || p.a.messages.size() == 2)); // two, where the bytes are what they were
+    CHECK((p.a.over || p.a.messages.size() == 2)); // two if the bytes are unchanged
     if (p.a.over)
       CHECK((p.a.over->code == errc::undecodable || p.a.over->code == errc::too_large));
   }

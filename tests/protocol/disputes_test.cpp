@@ -110,7 +110,7 @@ TEST_CASE("an old copy of a directory is refused by each member that knows more"
   s.hall.at(50).board.records().confirm_own({.vote = {{5}, {1}}, .last = {10}}, {});
   s.meet(50, 1);
   s.hall.run_for(200ms);
-  s.hall.send(50, exchange_hall::address_of(1)); // the news go with messages
+  s.hall.send(50, exchange_hall::address_of(1)); // updates travel with messages
   s.hall.run_for(200ms);
   s.meet(1, 2);
   s.hall.kill(50);
@@ -132,7 +132,7 @@ TEST_CASE("if two members have accepted two processes, both stop") {
   s.meet(50, 1);
   s.hall.run_for(200ms);
   s.hall.at(1).lives = true;
-  s.hall.cut(2); // the members do not tell each other
+  s.hall.cut(2); // the members cannot exchange their records
   s.start(51, {1, 2});
   s.hall.open(3);
   s.meet(51, 3);

@@ -26,7 +26,7 @@ const std::vector<frame> some_frames{{frame_kind::ping, {}},
                                      {frame_kind::answers, bytes{std::string(5'000, 'x')}},
                                      {frame_kind::presence, {}}};
 
-/// What a reader makes of `stream`, delivered in pieces of these sizes in turn.
+/// Returns the frames of `stream`, which is read in pieces of these sizes in turn.
 std::vector<frame> read_in_pieces(const std::vector<std::byte>& stream,
                                   const std::vector<std::size_t>& sizes) {
   frame_reader reader{10'000};

@@ -167,7 +167,7 @@ TEST_CASE("a client shows no starts") {
 }
 
 TEST_CASE("proofs are what they were from the first release on") {
-  // HMAC-SHA256 of "understudy opener" and the two hellos, each behind its length in 8 bytes.
+  // HMAC-SHA256 of "understudy opener" and the two hellos, each after its length in 8 bytes.
   introduction a{node_of_version(1, 1), side::opener, with_key()};
   introduction b{node_of_version(2, 1), side::acceptor, with_key()};
   const auto by_a = a.received(b.opening())->at(0);
@@ -196,7 +196,7 @@ TEST_CASE("whatever is changed in a hello on its way, the proof is none") {
     introduction b{node(2), side::acceptor, with_key()};
     const auto by_a = a.received({frame_kind::hello, bytes{std::span<const std::byte>{raw}}});
     if (!by_a)
-      continue; // it was no hello any more
+      continue; // no longer a valid hello
     REQUIRE(b.received(a.opening()));
     const auto by_b = b.received(by_a->at(0));
     REQUIRE_FALSE(by_b);

@@ -56,7 +56,7 @@ frame with_byte(frame f, std::size_t at, unsigned value) {
   return {f.kind, bytes{std::span<const std::byte>{raw}}};
 }
 
-/// Compares with what is kept: a line for each sample, in their order. It is only ever added to.
+/// Compares with the golden file, which has a line per sample in order and is append-only.
 void check_golden(const std::string& name, const std::vector<frame>& samples) {
   const auto golden = std::filesystem::path{__FILE__}.parent_path() / "golden" / name;
   std::ifstream file{golden};
@@ -166,10 +166,10 @@ TEST_CASE("settings without a lease are what they were before there was one") {
 TEST_CASE("settings with a lease are of no use to a release that knows of none") {
   const auto leased = encode(order_request{{1}, set_rules{{.lease_ms = 100}}});
   const auto place = leased.body.size() - 5;
-  CHECK(leased.body.text()[place] == '\x02'); // where those releases read true or false
+  CHECK(leased.body.text()[place] == '\x02'); // older releases read a bool here
   const auto back = std::get<order_request>(decoded(leased));
   CHECK(std::get<set_rules>(back.what).rules == settings{.lease_ms = 100});
-  CHECK_FALSE(decode(with_byte(leased, place + 1, 0))); // a lease of nothing is none
+  CHECK_FALSE(decode(with_byte(leased, place + 1, 0))); // a lease of 0 is invalid
 }
 
 TEST_CASE(
@@ -210,7 +210,7 @@ TEST_CASE("SEC5: whatever the bytes are, what comes of them is a message or a re
                       static_cast<unsigned>(random.below(256)));
       const auto read = decode(f);
       refused += read ? 0 : 1;
-      if (read) // it is one that could have been sent
+      if (read) // a decoded message must be valid
         CHECK(encode(*read).kind == f.kind);
     }
   CHECK(refused > 100);

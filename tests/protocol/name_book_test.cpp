@@ -69,7 +69,7 @@ TEST_CASE("a name is looked up again while it or one of its places is used, but 
   name_book book;
   static_cast<void>(look_up(book, start, hosts{"10.0.0.1"}));
   CHECK(book.use(at("10.0.0.1"), start + 999ms).empty());
-  CHECK(book.use(at("10.0.0.9"), start + 1s).empty()); // is no place of it
+  CHECK(book.use(at("10.0.0.9"), start + 1s).empty()); // not an address of this name
   CHECK(book.use({"10.0.0.1", 7000, {5}}, start + 1s).empty());
   CHECK(book.use(at("10.0.0.1"), start + 1s) == endpoints{service});
   CHECK(book.use(at("10.0.0.1"), start + 1min).empty()); // a look-up is under way

@@ -69,7 +69,7 @@ TEST_CASE("a member learns of starts, addresses and confirmed entries from the o
   it.learn(record_of(report_of({1, 2}), at(5, 10)));
   CHECK(it.address_of(other) == "tcp:host:2/2");
   CHECK(judge(it, report_of({1, 2, 3}, 9)) == errc::directory_outdated);
-  it.learn(record_of(report_of({1}), at(5, 10))); // old news
+  it.learn(record_of(report_of({1}), at(5, 10))); // outdated record
   CHECK(it.address_of(other) == "tcp:host:2/2");
   CHECK(judge(it, report_of({1, 2, 3}, 10)) == errc::none);
 }

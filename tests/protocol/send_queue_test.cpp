@@ -27,7 +27,7 @@ TEST_CASE("frames go out in the order in which they came, several at a time") {
   const auto first = q.take(2 * frame_header_bytes + 30);
   REQUIRE(first.size() == 2);
   CHECK(first[1].body.size() == 20);
-  CHECK(q.take(1).size() == 1); // one always does
+  CHECK(q.take(1).size() == 1); // always takes at least one frame
   CHECK(q.take(1'000).size() == 1);
   CHECK(q.empty());
   CHECK(q.bytes_waiting() == 0);
@@ -35,7 +35,7 @@ TEST_CASE("frames go out in the order in which they came, several at a time") {
 
 TEST_CASE("where there is no room what comes is dropped, and counted") {
   send_queue q{1'000};
-  CHECK(q.push(of(frame_kind::append_entries, 5'000))); // one always may wait
+  CHECK(q.push(of(frame_kind::append_entries, 5'000))); // one frame always fits
   CHECK_FALSE(q.push(of(frame_kind::append_entries, 10)));
   CHECK_FALSE(q.push(of(frame_kind::request_vote, 10)));
   CHECK(q.dropped() == 2);

@@ -52,7 +52,7 @@ TEST_CASE("an answer goes over the connection that is there, whoever made it") {
   hall.send(1, exchange_hall::address_of(2));
   hall.run_for(10ms);
   hall.at(1).listens = false;
-  hall.send(2, endpoint{{}, 0, {1}}, 5); // a guest, whose address nobody knows
+  hall.send(2, endpoint{{}, 0, {1}}, 5); // a guest with an unknown address
   hall.run_for(10ms);
   CHECK(hall.received(1, 2) == numbers{5});
 }
@@ -154,7 +154,7 @@ TEST_CASE("a member that ends is found out, also by one that never has anything 
         hall.at(1).lost, [&](const peer_lost& l) { return l.gone && l.who == member_id{id}; });
   };
   CHECK(is_gone(2));
-  CHECK_FALSE(is_gone(3)); // nobody knows where it would be
+  CHECK_FALSE(is_gone(3)); // its address is unknown
 }
 
 TEST_CASE("a broken connection is told at once, and made anew") {
@@ -170,7 +170,7 @@ TEST_CASE("a broken connection is told at once, and made anew") {
   CHECK(hall.at(2).lost.size() == 1);
   hall.send(1, exchange_hall::address_of(2), 2); // lost: it may be another process that answers
   hall.run_for(20ms);
-  CHECK(hall.wires_between(1, 2) == 1); // made anew in any case
+  CHECK(hall.wires_between(1, 2) == 1); // reconnected in any case
   hall.send(1, exchange_hall::address_of(2), 3);
   hall.run_for(10ms);
   CHECK(hall.received(2, 1) == numbers{1, 3});
@@ -187,7 +187,7 @@ TEST_CASE("where connecting is refused the process that had answered has ended")
     hall.send(from, exchange_hall::address_of(2), 1);
     hall.run_for(10ms);
   }
-  hall.send(1, exchange_hall::address_of(9), 1); // nobody has ever answered there
+  hall.send(1, exchange_hall::address_of(9), 1); // no process has ever replied there
   hall.run_for(10ms);
   CHECK_FALSE(std::ranges::any_of(hall.at(1).lost, &peer_lost::gone));
   hall.kill(2);
@@ -217,7 +217,7 @@ TEST_CASE("a silent wire is given up after a second") {
   hall.open(2);
   hall.send(1, exchange_hall::address_of(2));
   hall.run_for(5s);
-  CHECK(hall.at(1).lost.empty()); // both ask for signs of life
+  CHECK(hall.at(1).lost.empty()); // both send pings
   hall.deaf = true;
   hall.run_for(600ms);
   CHECK(hall.at(1).lost.empty()); // it may be slow
@@ -302,7 +302,7 @@ TEST_CASE("nodes of two clusters do not talk, and each learns of the other's clu
   CHECK(hall.at(1).clusters[0].address == "tcp:host:2");
   REQUIRE_FALSE(hall.at(2).clusters.empty());
   CHECK(hall.at(2).clusters[0].cluster == cluster_id{5});
-  CHECK(hall.at(2).clusters[0].address.empty()); // it was called, and does not know from where
+  CHECK(hall.at(2).clusters[0].address.empty()); // the acceptor lacks the caller's address
 }
 
 TEST_CASE("a node of another service is refused on both sides, and its cluster does not count") {
@@ -393,7 +393,7 @@ TEST_CASE("T6: a client that calls itself a member does not come between it and 
   hall.send(1, exchange_hall::address_of(2), 1);
   hall.run_for(10ms);
   auto own = exchange_hall::hello_of(2);
-  own.role = peer_role::client; // and so its name is in no certificate that would be looked at
+  own.role = peer_role::client; // so its name is not checked against a certificate
   hall.intrude(
       1, protocol_samples::on_the_wire({protocol::encode(own), frame{frame_kind::service, {}}}));
   hall.run_for(10ms);
@@ -432,7 +432,7 @@ TEST_CASE("however connections cross and break, one is left, and it works") {
             hall.send(from, exchange_hall::address_of(to), sent);
       hall.run_for(2s);
     };
-    send_all(); // what comes after a break may be lost, but has the connection made
+    send_all(); // a message after a break may be lost, but triggers a reconnect
     send_all();
     for (std::uint64_t from = 1; from <= nodes; ++from)
       for (std::uint64_t to = 1; to <= nodes; ++to)

@@ -17,7 +17,7 @@ namespace {
 
 const auto start = instant{} + 1h;
 
-/// Time as a core sees it that is woken at every heartbeat.
+/// Advances time as for a core that wakes at every heartbeat.
 void live(abstention& silence, instant from, interval length) {
   for (auto at = from; at <= from + length; at += 50ms)
     silence.pass(at);
@@ -68,7 +68,7 @@ TEST_CASE(
   constexpr interval lease = 100ms;
   constexpr core_options options{.heartbeat = 50ms, .election_timeout_min = 1ms};
   const auto owed = abstention_for(lease, options);
-  // True time goes by in steps of 5 ms, which show as 10 ms here; at one of them an hour is added.
+  // Real time passes in steps of 5 ms, which this clock shows as 10 ms. One step adds an hour.
   for (int jump = 0; jump < 40; ++jump) {
     CAPTURE(jump);
     abstention silence{options.heartbeat};

@@ -19,13 +19,13 @@ core_options durable() {
   return {.volatile_log = false};
 }
 
-/// To the question whether one may ask in `term`; the answerer is in the one before.
+/// Returns a granted pre-vote for `term`, from a voter in the previous term.
 vote_reply maybe_in(std::uint64_t term) {
   return {
       .term = {term - 1}, .round = round::pre_vote, .asked = {term}, .verdict = verdict::granted};
 }
 
-/// Node 1 of five, in the vote of term 2: it asked everyone, and nobody has answered.
+/// Returns five nodes. Node 1 has requested all votes for term 2, and has no reply yet.
 group asking() {
   group g{made_of({1, 2, 3, 4, 5}, {1, 2, 3, 4, 5})};
   g.hold([](const mail&) { return true; });
@@ -53,7 +53,7 @@ void outvote(group& g) {
   REQUIRE_FALSE(g[1].campaigning_now());
 }
 
-/// How long it takes until node 1 stands again; at most a second.
+/// Returns the time until node 1 campaigns again, at most one second.
 interval time_to_stand(group& g) {
   const auto from = g.now;
   while (!g[1].campaigning_now() && g.now - from < 1s)
@@ -106,7 +106,7 @@ TEST_CASE("a vote is not given again when its candidate has become a follower (E
   g.receive(1, 2, append_entries{.term = {2}, .previous = {{9}, {2}}});
   CHECK_FALSE(g[1].campaigning_now());
   g.exchange();
-  g.now += 10s; // node 2 is not heard any more
+  g.now += 10s; // node 2 stays silent
   g.held.clear();
   g.receive(1, 3, request_vote{.term = {2}, .last = {{99}, {2}}});
   g.exchange();
@@ -121,7 +121,7 @@ TEST_CASE("who is outvoted does not wait for a timeout, but lets the winner writ
     outvote(g);
     const auto waited = time_to_stand(g);
     CHECK(waited >= 5ms);  // a step
-    CHECK(waited <= 16ms); // and two more by chance
+    CHECK(waited <= 16ms); // plus up to two random steps
   }
   SUBCASE("after a slow one: votes may be on their way to the winner, not stored yet") {
     g.pass_time(10ms);
@@ -195,7 +195,7 @@ TEST_CASE("a leader that was lost is not waited for in a vote, unless it answers
 TEST_CASE("who asks again and again and can not win puts nobody's turn off for good") {
   group g{made_of({1, 2, 3}, {1, 2, 3}), {.campaign_step = 700ms}};
   g.cut(2, 1);
-  g.cut(3, 1); // node 1 is deaf, but heard
+  g.cut(3, 1); // node 1 sends, but receives nothing
   g.stand(1);
   g.exchange();
   g.pass_time(5s);
@@ -263,7 +263,7 @@ TEST_CASE(
   CHECK(g[next].log().last().index > stored);
   g.pass_time(3s);
   CHECK(g.leader() == next);
-  CHECK(g[next].vote().term == term); // and stays
+  CHECK(g[next].vote().term == term); // it stays leader
   g.finish_disk(2);
   g.finish_disk(3);
   g.pass_time(200ms);
@@ -295,7 +295,7 @@ TEST_CASE("D5: on a full disk, too, nobody is asked for a vote before the own on
   CHECK(written.vote == g[2].vote());
   g.tell(2, store_written{{1}, written.write});
   g.exchange();
-  CHECK(asked == 1); // the other one is cut off
+  CHECK(asked == 1); // the other voter is cut off
 }
 
 TEST_CASE("the log that is newer wins, not the one that is longer (E3)") {
@@ -412,7 +412,7 @@ TEST_CASE("half has the longer log, half the higher term, and a leader is found 
   larger.members.push_back({.id = {7}, .entered = {2}});
   for (std::uint64_t id : {1u, 2u, 3u})
     g.know(id, {entry_of(1, 1, all), entry_of(2, 2, larger)}, 1);
-  // From one that is not here: the answers would tell the first half what it has to find out.
+  // The sender is outside the group, because the replies would reveal the term to the first half.
   for (std::uint64_t id : {4u, 5u, 6u})
     g.receive(id, 7, request_vote{.term = {9}, .last = {}});
   CHECK(g[1].vote().term == term_number{2});
@@ -508,7 +508,7 @@ TEST_CASE("grants count for the round and the term they were asked in (E15)") {
   g.receive(1, 4, yes_in(1));
   CHECK_FALSE(g[1].leads());
   g.receive(1, 2, yes_in(2));
-  g.receive(1, 2, yes_in(2)); // doubled
+  g.receive(1, 2, yes_in(2)); // duplicated
   CHECK_FALSE(g[1].leads());
   g.receive(1, 9, yes_in(2)); // does not vote
   CHECK_FALSE(g[1].leads());
@@ -537,7 +537,7 @@ TEST_CASE("L1: the only node with the newest log is elected though its machine h
   g.cut(1, 3);
   g.propose(1, "kept");
   g.exchange();
-  REQUIRE(g.applied(1) == "kept"); // by nodes 1 and 2, and so somebody may have been told
+  REQUIRE(g.applied(1) == "kept"); // committed by nodes 1 and 2, so a client may have the reply
   g.tell(2, machine_failed{.index = {3}});
   g.part({1});
   g.pass_time(3s);
@@ -548,7 +548,7 @@ TEST_CASE("L1: the only node with the newest log is elected though its machine h
 TEST_CASE("a leader whose machine has failed goes on until its successor has everything") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
-  g.part({3}); // for good
+  g.part({3}); // permanently
   g.hold([](const mail& m) {
     const auto* a = m.as<append_entries>();
     return a && !a->entries.empty();

@@ -38,8 +38,8 @@ struct bench {
     return !out.notices.empty();
   }
 
-  /// One step. Returns how often the replica was asked; the orders that were answered are added to
-  /// `answers`.
+  /// Runs one step, and returns the number of requests to the replica. Adds completed admin
+  /// requests to `answers`.
   std::size_t step() {
     outbox out;
     rule.consider(state, now, out);
@@ -207,7 +207,7 @@ TEST_CASE("a snapshot that the store left out is staged once more for whoever or
     b.staged(errc::storage_full);
     REQUIRE(b.answers.size() == 2);
     CHECK(b.answers[1].result.error().code == errc::storage_full);
-    CHECK(b.step() == 0); // nobody asks for it any more
+    CHECK(b.step() == 0); // no request is left
   }
   SUBCASE("and there is room") {
     b.staged();
@@ -228,7 +228,7 @@ TEST_CASE("a snapshot that is ordered is taken however short the log, and answer
   b.rule.order({7});
   CHECK(b.step() == 1);
   CHECK(b.answers.empty());
-  b.rule.order({8}); // after the replica was asked: this one is for a later state
+  b.rule.order({8}); // after the request to the replica, so it needs a later state
   b.taken(40);
   b.state.applied = {50};
   CHECK(b.step() == 0);
@@ -285,7 +285,7 @@ TEST_CASE("what a snapshot covers is let go once it is on the disk, and not befo
   REQUIRE(b.state.image);
   CHECK(b.state.image->at.index == log_index{80});
   CHECK(b.state.log.base().index == log_index{70});
-  CHECK_FALSE(b.asks()); // the next one would take its place on the disk
+  CHECK_FALSE(b.asks()); // the next snapshot would replace it on the disk
   b.store_all();
   CHECK(b.asks());
 }
@@ -319,7 +319,7 @@ TEST_CASE("without room for a snapshot the log stays, and another one is tried b
   CHECK(b.state.log.base().index == log_index{90});
   b.store_all();
   b.grow_to(150);
-  CHECK(b.asks()); // there is room again
+  CHECK(b.asks()); // there is space again
 }
 
 TEST_CASE("who orders a snapshot does not wait for another try") {

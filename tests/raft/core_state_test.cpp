@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What a node makes of what its store kept; all else of core_state.hpp is met in every role.
+// Tests how a core resumes from its store. The tests of the roles cover the rest of core_state.hpp.
 
 #include <understudy/raft/core_state.hpp>
 
@@ -84,7 +84,7 @@ TEST_CASE("a node that may have led knows by its vote that the end of its log ma
   CHECK(returned(found).has_unfinished());
   found.vote.vote = {3};
   CHECK_FALSE(returned(found).has_unfinished());
-  found.vote = {{3}, {1}}; // it stood again since
+  found.vote = {{3}, {1}}; // it has campaigned again since
   CHECK(returned(found).has_unfinished());
 }
 

@@ -19,7 +19,7 @@ static_assert(component<raft_core>);
 
 namespace {
 
-/// One walk, as a seed decides. Returns what was wrong, or nothing.
+/// Runs the walk for `seed`. Returns the violation, or an empty string.
 std::string walk_of(std::uint64_t seed, int steps, coverage& all) {
   walk w{seed};
   try {
@@ -54,7 +54,7 @@ TEST_CASE("whatever the network and the disks do, what is committed stays, and a
   }
   if (wish)
     return;
-  // Walks that meet nothing prove nothing. Well below the mean, which moves with every draw.
+  // The walks must reach these cases. The bounds are well below the means, which vary.
   CHECK(all.elections > walks);
   CHECK(all.from_outside > walks / 40);
   CHECK(all.committed > 20 * walks);

@@ -178,7 +178,7 @@ TEST_CASE("D14: a disk stalls when a write is under way and nothing is confirmed
   CHECK_FALSE(d.stalls(at(1'100), limit));
   CHECK(d.stalls(at(1'101), limit));
   d.confirmed({.write = {1}}, at(1'101), out);
-  CHECK_FALSE(d.stalls(at(1'200), limit)); // slow, but it goes on
+  CHECK_FALSE(d.stalls(at(1'200), limit)); // slow, but making progress
   CHECK(d.stalls(at(1'202), limit));
   d.confirmed({.write = {3}}, at(1'300), out);
   CHECK_FALSE(d.stalls(at(9'000), limit));
@@ -194,7 +194,7 @@ TEST_CASE("D5: with a full disk a vote leaves once it is stored, and overtakes w
   d.send_when_voted(out, {2}, vote_reply{});
   const auto vote = flushed(d);
   d.confirmed({.write = {}, .ballots = log.write}, {},
-              out); // the disk is full: the vote is not there
+              out); // the disk is full, and the vote is not stored
   CHECK(d.is_full());
   CHECK(out.letters.empty());
   CHECK_FALSE(d.is_voted(vote.write));
@@ -203,7 +203,7 @@ TEST_CASE("D5: with a full disk a vote leaves once it is stored, and overtakes w
   CHECK(std::holds_alternative<vote_reply>(out.letters[0].what));
   CHECK(d.is_voted(vote.write));
   CHECK(d.durable() == log_index{0});
-  d.send_when_voted(out, {2}, vote_reply{}); // nothing new has to be stored for this one
+  d.send_when_voted(out, {2}, vote_reply{}); // this reply needs no new write
   CHECK(out.letters.size() == 2);
   d.confirmed({.write = vote.write}, {}, out);
   CHECK(out.letters.size() == 3);

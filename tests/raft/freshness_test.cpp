@@ -32,7 +32,7 @@ TEST_CASE("contact with a leader makes no data fresh that is not applied") {
     f.told({1'000u + static_cast<unsigned>(i)}, start + 50ms * i, {8});
   CHECK(f.at() == start);
   f.applied({1'001});
-  CHECK(f.at() == start + 50ms); // that word is kept; later ones count from the next on
+  CHECK(f.at() == start + 50ms); // the pending report counts, later reports were ignored
   f.told({1'200}, start + 9s, {1'300});
   CHECK(f.at() == start + 9s);
 }

@@ -17,14 +17,14 @@ namespace {
 const auto start = instant{} + 1h;
 constexpr member_id a{1}, b{2};
 
-/// Listener 4 in term 5, which is told of leaders.
+/// Listener 4 in term 5, which receives leader hints.
 struct listener {
   listener() {
     state.append(entry_of(1, 1, made_of({1, 2, 3, 4}, {1, 2, 3})));
     state.raise_term({5});
   }
 
-  /// A source heard `who` so long before `when`.
+  /// Reports that a source had contact with `who` at `when - silent`.
   void told(member_id who, instant when, interval silent = 0ms, std::uint64_t term = 5) {
     sight.told({who, {term}, when - silent, {1}}, part, state, when, out);
   }
@@ -74,7 +74,7 @@ TEST_CASE("M22: the name of a dead leader does not go round for ever") {
   listener first;
   listener second;
   listener third;
-  first.told(a, start); // by one that hears the leader, which dies now
+  first.told(a, start); // from a node in contact with the leader, which dies now
   const auto tell_on = [](const listener& from, listener& to, instant when) {
     if (const auto said = from.passed_on(when); said.id)
       to.told(said.id, when, said.silent);
@@ -84,7 +84,7 @@ TEST_CASE("M22: the name of a dead leader does not go round for ever") {
     tell_on(second, third, now);
     tell_on(third, first, now);
     CHECK(second.leader(now) == (now < start + 2 * second.lasts - 10ms ? a : member_id{}));
-    CHECK_FALSE(third.leader(now)); // hearsay is passed on once
+    CHECK_FALSE(third.leader(now)); // a second-hand report is passed on only once
   }
 
   for (const auto* l : {&first, &second, &third})
@@ -98,7 +98,7 @@ TEST_CASE("hearsay does not make older what was heard before") {
   CHECK(l.passed_on(start + 2ms).id == a);
   CHECK(l.passed_on(start + 2ms).silent == known_leader::hearsay);
   CHECK(l.sight.last_news(l.part, start + 2ms) == start);
-  l.told(b, start + 3ms, known_leader::hearsay, 6); // another one, of whom nothing is known
+  l.told(b, start + 3ms, known_leader::hearsay, 6); // another leader, without known contact
   CHECK(l.leader(start + 3ms) == b);
   CHECK_FALSE(l.passed_on(start + 3ms).id);
 }

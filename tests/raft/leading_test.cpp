@@ -15,7 +15,7 @@ using namespace support;
 
 namespace {
 
-/// Whether a message carries a configuration of which `is` holds.
+/// Returns true if `m` carries a configuration that satisfies `is`.
 template <class Predicate> bool carries(const mail& m, Predicate is) {
   const auto* a = m.as<append_entries>();
   return a && std::ranges::any_of(a->entries, [&](const entry& e) {
@@ -113,7 +113,7 @@ TEST_CASE("a leader that was paused answers no read from before others went on (
   g.tell(1, read_request{{1}});
   g.exchange();
   CHECK(g.told<read_ready>(1).size() == 1);
-  g.part({1}); // and it does not notice that time passes
+  g.part({1}); // its clock is paused too
   g.elect(2);
   g.propose(2, "x");
   g.exchange();
@@ -234,7 +234,7 @@ TEST_CASE("D14: a leader whose disk stands still hands over, and what was propos
   g.stall_disk(1);
   g.propose(1, "a");
   g.pass_time(200ms);
-  CHECK(g[1].leads()); // slow is not hung
+  CHECK(g[1].leads()); // a slow disk is not a stalled disk
   g.pass_time(1s);
   REQUIRE(g.leader() > 1);
   CHECK(g.applied(g.leader()) == "a");
@@ -327,7 +327,7 @@ TEST_CASE("leadership goes to whose machine runs, and stays where it is if there
   const auto term = g[3].vote().term;
   g.tell(3, machine_failed{.index = {2}});
   g.pass_time(3s);
-  CHECK(g.leader() == 3); // nobody is the better for it if they take turns
+  CHECK(g.leader() == 3); // taking turns would not help
   CHECK(g[3].vote().term == term);
 }
 
@@ -352,7 +352,7 @@ TEST_CASE("a leader whose machine has failed takes no proposals") {
   g.propose(1, "x");
   CHECK(g.told<proposed>(1).back().count == 0);
   CHECK(g.told<proposed>(1).back().why.code == errc::machine_stopped);
-  CHECK(g[1].leads()); // there is nobody else
+  CHECK(g[1].leads()); // it has no successor
 }
 
 TEST_CASE("a leader whose machine has failed is busy as long as another voter could lead") {
@@ -411,8 +411,8 @@ TEST_CASE("a leader that was stopped does not take old answers for contact") {
   g.pass_time(60ms);
   REQUIRE_FALSE(g.held.empty());
   const auto on_their_way = std::exchange(g.held, {});
-  g.part({2}); // it dies,
-  g.now += 1s; // and the leader is stopped for a while
+  g.part({2}); // node 2 dies
+  g.now += 1s; // the leader is paused
   for (const auto& m : on_their_way)
     g.receive(1, 2, *m.as<append_reply>());
   CHECK(code_of(g.change_voters(1, {2})) == errc::busy);
@@ -470,7 +470,7 @@ TEST_CASE("a claimant is sent everything, counts nowhere, and is caught up when 
   g.pass_time(60ms);
   CHECK(g[3].log().last() == g[1].log().last());
   CHECK(is_caught_up(g, 1, 3));
-  CHECK(g[1].commit() == log_index{2}); // 1 and 3 are no majority of 1 and 2
+  CHECK(g[1].commit() == log_index{2}); // 1 and 3 are not a majority of 1 and 2
   g.heal();
   g.part({3});
   g.pass_time(400ms);
@@ -500,7 +500,7 @@ TEST_CASE("a change that needs an heir is taken while that one could take a seat
 TEST_CASE("who is to vote has to be ready when the change is made, not when it was planned (M4)") {
   group g{made_of({1, 2, 3, 4}, {1, 2, 3})};
   g.elect(1);
-  CHECK(code_of(g.change_voters(1, {1, 2, 4})) == errc::busy); // nobody has looked at it
+  CHECK(code_of(g.change_voters(1, {1, 2, 4})) == errc::busy); // node 4 is not tracked
   g.catch_up(1, {4});
   REQUIRE(is_caught_up(g, 1, 4));
   g.part({4});
@@ -510,7 +510,7 @@ TEST_CASE("who is to vote has to be ready when the change is made, not when it w
   REQUIRE(code_of(refused) == errc::busy);
   CHECK(refused.index.error().detail == "member 4 is not ready to vote");
   CHECK_FALSE(g[1].newest().content->joint());
-  CHECK(code_of(g.change_voters(1, {1})) == errc::none); // those that stay are not asked
+  CHECK(code_of(g.change_voters(1, {1})) == errc::none); // remaining voters are not checked
   g.heal();
   g.pass_time(100ms);
   REQUIRE(g[1].newest().content->voters == ids({1}));
@@ -677,7 +677,7 @@ TEST_CASE("going back is out of the question for who has the new voters already"
   group g{made_of({1, 2, 3, 4}, {1, 2, 3})};
   g.elect(1);
   g.catch_up(1, {4});
-  // Node 4 is told of the end of the change, and nobody else is.
+  // Only node 4 receives the end of the change.
   g.hold([](const mail& m) {
     return m.to.value != 4 && carries(m, [](const configuration& c) {
              return !c.joint() && c.voters == ids({1, 2, 4});

@@ -94,7 +94,7 @@ TEST_CASE("of a window that arrived out of order the first refusal counts, and n
   peer.sent({11}, 1, 10);
   peer.refused({10}, before);
   CHECK_FALSE_MESSAGE(peer.has_room(many, many), "the probe is still on its way");
-  peer.accepted({14}, before); // some of it was in order: that is known now, and no more
+  peer.accepted({14}, before); // a part arrived in order, which only raises the match
   CHECK(peer.match() == log_index{14});
   CHECK(peer.mode() == flow::probe);
   peer.accepted({14}, peer.attempt());
@@ -132,7 +132,7 @@ TEST_CASE("a snapshot goes a chunk at a time, and the next one only for news") {
   CHECK(peer.offset() == 4);
   CHECK(peer.chunk_due(start, 300ms, 50ms));
   peer.chunk_sent(start);
-  peer.chunk_received(4); // a doubled answer
+  peer.chunk_received(4); // a duplicated reply
   CHECK_FALSE(peer.chunk_due(start, 300ms, 50ms));
   peer.chunk_received(0); // the peer has lost what it had
   CHECK(peer.offset() == 0);

@@ -50,7 +50,7 @@ struct source {
 
   core_state state;
   pull_desk desk;
-  outbox at_once; ///< what was answered without waiting
+  outbox at_once; ///< immediate replies
 };
 
 } // namespace
@@ -140,7 +140,7 @@ TEST_CASE("what is compacted comes as a snapshot, from where the puller stopped"
   s.put(next);
   CHECK(s.serve()->chunk->data.text() == "4567");
 
-  next.resume.digest ^= 1; // half of another one
+  next.resume.digest ^= 1; // half of another snapshot
   s.put(next);
   CHECK(s.serve()->chunk->offset == 0);
 }
@@ -178,7 +178,7 @@ TEST_CASE("N7: a snapshot that is half sent is sent to its end, whatever is take
     received += chunk.data.text();
     m.resume = chunk.key;
     m.received = received.size();
-    // What follows it is kept for this puller, so that it can go on from there.
+    // The source keeps the entries after the snapshot, so that this puller can continue.
     CHECK(s.desk.needed_from({6}, start, 600ms) == log_index{4});
     take(5, "newer state");
   }
@@ -234,7 +234,7 @@ TEST_CASE("M20: who does not pull is told by the leader where the log ends and w
   CHECK(out.letters[0].to == member_id{9});
   const auto& sign = std::get<append_entries>(out.letters[0].what);
   CHECK(sign.previous == s.state.log.last());
-  CHECK(sign.commit == log_index{6}); // or what it has would pass for fresh
+  CHECK(sign.commit == log_index{6}); // otherwise its data would count as fresh
 }
 
 TEST_CASE("the question of a puller whose link broke is forgotten") {

@@ -15,7 +15,7 @@ using namespace support;
 
 namespace {
 
-/// A snapshot of `text` at `index`, as it lies at a source of the group `of`.
+/// Returns a snapshot of `text` at `index`, with the configuration `of`.
 snapshot image_of(std::uint64_t index, const char* text, const placed_configuration& of) {
   snapshot s{.at = {{index}, {1}}, .members = of, .image = bytes{text}};
   s.digest = digest_of(s.image.view());
@@ -76,8 +76,8 @@ TEST_CASE("term and entry are durable together, before the puller is told") {
 }
 
 TEST_CASE("a leader of the past can not contradict what was pulled (R2, M19)") {
-  // Entry 2 of term 2 was committed by the leader of term 4. Node 2 pulls it, and nothing yet of
-  // term 4, while a message of the leader of term 3, which knew nothing of it, is on its way.
+  // The leader of term 4 committed entry 2 of term 2. Node 2 pulls it, but nothing of term 4 yet. A
+  // message from the leader of term 3, which lacked that entry, is still in flight.
   group g{made_of({1, 2, 3, 4, 5}, {1, 2, 3, 4, 5})};
   g.receive(2, 1, request_vote{.term = {3}, .last = {{1}, {1}}});
   g.exchange();

@@ -30,7 +30,7 @@ configuration half_and_half(const std::string& text) {
   return made;
 }
 
-/// Whether those named in `yes` are a quorum of `text`.
+/// Returns true if the members in `yes` are a quorum of `text`.
 bool carried(const std::string& text, const std::string& yes) {
   return quorum_of(half_and_half(text), [&](member_id id) {
     return yes.find(static_cast<char>('0' + id.value)) != std::string::npos;

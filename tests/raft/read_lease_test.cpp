@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Reads without a round, and what everyone else owes a leader that answers them: each rule by a
-// case that fails without it.
+// Tests reads under a lease, and the rules that voters follow for it. Each rule has a case that
+// fails without it.
 
 #include <understudy/raft/core.hpp>
 #include <understudy/raft/read_lease.hpp>
@@ -19,7 +19,7 @@ using namespace support;
 
 namespace {
 
-/// Voters under leader 1, with a lease of 100 ms: nobody votes for 300 ms.
+/// Voters under leader 1 with a lease of 100 ms. They withhold their votes for 300 ms.
 struct leased : group {
   explicit leased(std::initializer_list<std::uint64_t> all = {1, 2, 3}) : group{made_of(all, all)} {
     elect(1);
@@ -33,7 +33,7 @@ struct leased : group {
     tell(1, change_roster{.what = set_rules{rules}});
   }
 
-  /// Whether a leader answers a question here and now, before any message travels.
+  /// Returns true if `leader` serves a read without exchanging a message.
   bool answers(std::uint64_t leader = 1) {
     const auto before = told<read_ready>(leader).size();
     tell(leader, read_request{{++asked_}});
@@ -41,14 +41,14 @@ struct leased : group {
     return all.size() > before && all.back().code == errc::none;
   }
 
-  /// Node 1 is cut off, and both others see that their links to it broke.
+  /// Cuts node 1 off, and notifies nodes 2 and 3 of the broken connections.
   void break_links() {
     part({1});
     for (const std::uint64_t id : {2u, 3u})
       tell(id, peer_lost{{1}, true});
   }
 
-  /// What `id` says when it is asked for its vote by another with the same log.
+  /// Returns the verdict of `id` on a vote request from a candidate with the same log.
   verdict asked_for_vote(std::uint64_t id, std::uint64_t candidate, enum round round) {
     const auto term = (*this)[id].vote().term.next();
     verdict said{};
@@ -136,13 +136,13 @@ TEST_CASE("the lease ends for good when another node is told to stand") {
   g.exchange();
   REQUIRE(g.held.size() == 1);
   CHECK_FALSE(g.answers());
-  g.pass_time(200ms); // the transfer has failed, and the leader goes on
+  g.pass_time(200ms); // the transfer has failed, and the leader continues
   REQUIRE(g[1].leads());
   CHECK_FALSE(g.answers());
   g.exchange();
-  CHECK(g.told<read_ready>(1).back().code == errc::none); // a round takes its place
+  CHECK(g.told<read_ready>(1).back().code == errc::none); // a round replaces the lease
   CHECK(g[1].state().counts.lease_reads == 0);
-  g.release(); // however late, node 2 stands, and nobody waits
+  g.release(); // node 2 campaigns however late, and no voter waits
   CHECK(g[2].leads());
 }
 
@@ -167,7 +167,7 @@ TEST_CASE("who has not confirmed the newest configuration does not count") {
   REQUIRE(g[1].newest().index == g[1].commit());
   CHECK(g.answers());
   g.cut(2, 1);
-  g.pass_time(250ms); // node 3 echoes every round, with the settings of before
+  g.pass_time(250ms); // node 3 echoes every round, with the old settings
   REQUIRE(g[3].newest().content->rules.lease_ms == 100);
   CHECK_FALSE(g.answers());
   g.release();
@@ -251,7 +251,7 @@ TEST_CASE("a voter whose log ends with a tail in which there is no lease does no
   leased g{{1, 2, 3, 4, 5}};
   for (const std::uint64_t id : {2u, 4u, 5u})
     g.cut(1, id);
-  g.set_lease(0); // which node 3 alone gets to know, and nobody commits
+  g.set_lease(0); // reaches only node 3, and stays uncommitted
   g.exchange();
   g.part({1, 3});
   g.pass_time(700ms);

@@ -128,7 +128,7 @@ TEST_CASE("an echo proves contact as of the heartbeat that it echoes, not of its
   CHECK(b.queue.proven_at(second) == start + beat);
   for (int i = 2; i < 1'000; ++i)
     b.queue.begin_round(b.state, true, start + i * beat);
-  CHECK(b.queue.proven_at(first) == instant{}); // nobody remembers
+  CHECK(b.queue.proven_at(first) == instant{}); // that round is forgotten
   CHECK(b.queue.proven_at(b.queue.round()) == start + 999 * beat);
 }
 

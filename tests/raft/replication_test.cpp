@@ -18,7 +18,7 @@ using namespace support;
 
 namespace {
 
-/// Snapshots after a few entries, sent in small pieces, with nothing kept behind them.
+/// Returns options for frequent snapshots that travel in small chunks and keep no older entries.
 core_options compact_often() {
   core_options o;
   o.snapshot_after_bytes = 20 * 64;
@@ -70,7 +70,7 @@ TEST_CASE("an entry of an earlier term is committed by one of the own term only 
   g.elect(1);
   g.part({1, 2});
   g.hold([](const mail& m) { return m.as<append_reply>() != nullptr; });
-  g.propose(1, "x"); // index 3, of term 2, on 1 and 2; 1 never hears so
+  g.propose(1, "x"); // index 3 of term 2, on 1 and 2, but 1 gets no reply
   g.exchange();
   const auto before = g[1].commit();
   REQUIRE(g[2].log().last().index == log_index{3});
@@ -78,7 +78,7 @@ TEST_CASE("an entry of an earlier term is committed by one of the own term only 
 
   g.hold([](const mail& m) { return carries_term(m, 3); });
   g.elect(1);
-  g.pass_time(120ms); // heartbeats tell 1 that 2 has x
+  g.pass_time(120ms); // heartbeat replies show that 2 has x
   REQUIRE(match_of(g, 1, 2) == log_index{3});
   CHECK(g[1].commit() == before);
   g.release();
@@ -104,8 +104,7 @@ TEST_CASE(
     sent += m.as<append_entries>() && m.to == member_id{2} ? 1 : 0;
     return false;
   });
-  // Each lies before the one that it follows, but for pairs that are in order: so refusals and
-  // acceptances come in turns.
+  // Delivers ordered pairs in reverse, so that refusals and acceptances alternate.
   for (std::size_t end = late.size(); end >= 2; end -= 2) {
     g.pass(std::move(late[end - 2]));
     g.pass(std::move(late[end - 1]));
@@ -444,7 +443,7 @@ TEST_CASE("D5: to a follower whose disk is full each piece of a snapshot is sent
   g.part({3});
   write(g, 1, 200);
   g.heal();
-  std::map<std::uint64_t, int> sent; // pieces, by where they begin
+  std::map<std::uint64_t, int> sent; // count of chunks by offset
   g.hold([&](const mail& m) {
     if (const auto* piece = m.as<install_snapshot>(); piece && !piece->chunk.last())
       ++sent[piece->chunk.offset];

@@ -96,7 +96,7 @@ TEST_CASE("a half-received snapshot whose sender is gone gives way to an older o
   const auto newer = image_of(12, "abcdefghij");
   const auto older = image_of(9, "0123456789");
   intake.take(chunk_of(newer, 0, 4), start);
-  intake.take(chunk_of(newer, 0, 4), start + 300ms); // a doubled chunk is no growth
+  intake.take(chunk_of(newer, 0, 4), start + 300ms); // a duplicated chunk is not progress
   intake.take(chunk_of(older, 0, 10), start + 599ms);
   CHECK(intake.key() == newer.key());
   CHECK(intake.take(chunk_of(older, 0, 10), start + 600ms));

@@ -14,7 +14,7 @@ using namespace understudy;
 namespace {
 
 struct bench {
-  /// The orders that are answered now.
+  /// Returns the admin requests that complete now.
   std::vector<order_done> answered() {
     outbox out;
     orders.answer(store, out);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// A listener steps in for a lost leader (S5): each rule that keeps this safe, by a case that fails
-// without it. Where the rules come from is in thesis §4.2.2 and docs/membership.md.
+// A listener steps in for a lost leader (S5). Each safety rule has a case that fails without it.
+// The rules come from thesis §4.2.2 and docs/membership.md.
 
 #include <understudy/raft/core.hpp>
 
@@ -26,7 +26,7 @@ struct cluster : group {
     pull(4);
   }
 
-  /// `who` pulls everything that the leader has committed, and hears of the leader.
+  /// `who` pulls all committed entries, and receives a leader hint.
   void pull(std::uint64_t who) {
     auto& core = (*this)[1];
     const auto from = (*this)[who].commit();
@@ -43,7 +43,7 @@ struct cluster : group {
     tell(who, leader_hint{{1}, (*this)[1].vote().term, now});
   }
 
-  /// Node 1's process ends, and all others see it.
+  /// Ends node 1's process, and notifies all other nodes.
   void lose_leader() {
     part({1});
     now += 1ms;
@@ -71,14 +71,14 @@ TEST_CASE("S5: when the listener and a voter split the votes, nobody waits for a
   cluster g;
   g.hold([](const mail& m) { return m.as<request_vote>() != nullptr; });
   g.lose_leader();
-  g.pass_time(7ms); // both have asked for pre-votes before either has heard of the other
+  g.pass_time(7ms); // both request pre-votes before either receives the other's request
   REQUIRE(g[4].campaigning_now());
   REQUIRE(g[2].campaigning_now());
   g.release();
   REQUIRE(g[2].vote() == ballot{g[4].vote().term, {2}});
-  REQUIRE(g[3].vote() == g[4].vote()); // one vote each: it takes two
-  REQUIRE(g.leader() == 1);            // as it believes itself
-  CHECK_FALSE(g[2].campaigning_now()); // and the third is gone, so there is nothing to wait for
+  REQUIRE(g[3].vote() == g[4].vote()); // one vote each, but two are needed
+  REQUIRE(g.leader() == 1);            // the lost leader has not stepped down
+  CHECK_FALSE(g[2].campaigning_now()); // the third voter is gone, so waiting is useless
   CHECK_FALSE(g[4].campaigning_now());
   g.pass_time(60ms);
   CHECK(g.leader() != 1);
@@ -97,7 +97,7 @@ TEST_CASE("S5: who gives a pre-vote stands back for a while, but not for good") 
     g.part({1});
     g.tell(4, peer_lost{{1}, true});
     g.pass_time(1ms);
-    REQUIRE(g.held.size() == 2); // the voters hear the leader
+    REQUIRE(g.held.size() == 2); // the voters have leader contact
     for (const std::uint64_t id : {2u, 3u})
       g.tell(id, peer_lost{{1}, true});
   }
@@ -106,7 +106,7 @@ TEST_CASE("S5: who gives a pre-vote stands back for a while, but not for good") 
   CHECK_FALSE(g[3].campaigning_now());
   g.pass_time(4ms);
   CHECK(g[2].campaigning_now());
-  CHECK_FALSE(g[3].campaigning_now()); // they keep their distance
+  CHECK_FALSE(g[3].campaigning_now()); // their turns stay apart
   g.pass_time(5ms);
   CHECK(g[3].campaigning_now());
 }
@@ -130,7 +130,7 @@ TEST_CASE("S5: what goes from mouth to mouth is no sign of life of a leader") {
   }
   CHECK(g.leader() == 4);
 
-  // Nor is it handed on as one.
+  // A second-hand report is not passed on as contact either.
   g.add(9);
   g.tell(9, pulled_entries{{}, {g[2].log().at({1})}, {1}, term});
   g.tell(9, leader_hint{{1}, g[4].vote().term, g.now});
@@ -160,7 +160,7 @@ TEST_CASE("S5: a listener that hears of the leader again does not ask any more")
   cluster g;
   g.cut(4, 2);
   g.cut(4, 3);
-  g.lose_leader(); // its questions reach nobody
+  g.lose_leader(); // its requests are lost
   g.pass_time(2ms);
   g.heal();
   g.pass_time(50ms);
@@ -179,7 +179,7 @@ TEST_CASE("S5: a listener that asks counts itself nowhere") {
   g.part({1});
   g.part({3});
   g.lose_leader();
-  g.pass_time(3s); // node 2 alone is no majority of three, and the listener none of it
+  g.pass_time(3s); // node 2 alone is not a majority of three, and the listener has no vote
   CHECK_FALSE(g[4].leads());
   CHECK_FALSE(g[2].leads());
 }
@@ -220,7 +220,7 @@ TEST_CASE("S5: while joint a listener needs a majority of both halves") {
     const auto* a = m.as<append_reply>();
     return a && a->match >= joint.index && m.from.value >= 4;
   });
-  g.exchange(); // all have the joint configuration; it can not be committed
+  g.exchange(); // all have the joint configuration, which cannot be committed
   REQUIRE(g[4].newest().content->joint());
   g.drop();
   // The last in line was sent it as well, as a claimant is.
@@ -247,7 +247,7 @@ TEST_CASE("S5: the newest configuration in its log counts, committed or not") {
   roster.members[2].pinned = true;
   group g{roster};
   g.elect(1);
-  // Node 5 holds an entry, not committed, by which others vote.
+  // Node 5 holds an uncommitted entry with other voters.
   auto next = roster;
   next.voters = ids({2, 4, 6});
   g.receive(5, 1,
@@ -256,12 +256,12 @@ TEST_CASE("S5: the newest configuration in its log counts, committed or not") {
                            .entries = {entry_of(2, 2), entry_of(3, 2, next)},
                            .commit = {2}});
   REQUIRE(g[5].newest().index == log_index{3});
-  g.part({1, 4, 6}); // nodes 2 and 3 are a majority of the older one only
+  g.part({1, 4, 6}); // nodes 2 and 3 are a majority of only the older configuration
   g.tell(5, peer_lost{{1}});
   g.pass_time(250ms);
   CHECK_FALSE(g[5].leads());
   g.heal();
-  g.part({1, 2, 3}); // nodes 4 and 6 are one of the newest only
+  g.part({1, 2, 3}); // nodes 4 and 6 are a majority of only the newest configuration
   g.pass_time(2s);
   CHECK(g[5].leads());
 }
@@ -281,7 +281,7 @@ TEST_CASE("S5: a listener that led may stand again for what only it has") {
   g.know(4, g[1].log().slice({1}, joint, 10, 1 << 20), joint.value);
   g.tell(4, leader_hint{{1}, g[1].vote().term, g.now});
 
-  // Node 4 leads, and node 5 is lost before what node 4 has begun with is committed.
+  // Node 4 leads, and node 5 is lost before node 4's first entry is committed.
   g.drop();
   g.hold<append_reply>(3, 4);
   g.part({1});
@@ -295,7 +295,7 @@ TEST_CASE("S5: a listener that led may stand again for what only it has") {
   g.pass_time(450ms);
   REQUIRE(g[4].newest().content->joint());
 
-  // So it takes the change back, and nobody hears of that.
+  // Node 4 reverts the change, and no other node receives that entry.
   const auto replies = std::exchange(g.held, {});
   g.hold([](const mail& m) { return m.to.value == 4 || m.from.value == 4; });
   for (const auto& reply : replies)
@@ -307,7 +307,7 @@ TEST_CASE("S5: a listener that led may stand again for what only it has") {
   REQUIRE_FALSE(g[4].leads());
   REQUIRE(g[2].newest().content->joint());
 
-  // It would not stand for the leader that it missed last: that one's seat is not for it.
+  // Node 4 would not step in for the last leader it lost, because it has no claim to that seat.
   g.tell(4, leader_hint{{5}, g[4].vote().term, g.now});
   g.drop();
   g.pass_time(5s);
@@ -329,7 +329,7 @@ TEST_CASE("S5: a listener that led may stand again for the seat it took back") {
   g.exchange(); // the others have the change, which needs node 4 now that node 1 is gone
   g.hold([](const mail& m) { return m.to.value == 4 || m.from.value == 4; });
   g.pass_time(450ms);
-  REQUIRE_FALSE(g[4].newest().content->joint()); // and node 4 took it back
+  REQUIRE_FALSE(g[4].newest().content->joint()); // node 4 has reverted the change
   const auto taken_back = g[4].log().last();
   REQUIRE(g[2].newest().content->joint());
   g.pass_time(1s);

@@ -25,7 +25,7 @@ using support::made_of;
 
 namespace {
 
-/// Remembers what it was told, and has one word that it can not stand.
+/// A state machine that stores notes, and throws on the note "poison".
 struct diary {
   struct note {
     using reply = int;
@@ -45,7 +45,7 @@ struct diary {
   template <class Archive> void serialize(Archive& archive) { archive(notes); }
 };
 
-/// The same, with a copy for whoever writes it down.
+/// A diary that supports `freeze()`.
 struct frozen_diary : diary {
   [[nodiscard]] frozen_diary freeze() const { return *this; }
 };
@@ -174,7 +174,7 @@ TEST_CASE("sessions end: a request is not taken again, and its fate can be asked
   CHECK(again.answer->error().code == errc::session_unknown);
   CHECK(table.settle({.session = {2}, .number = {1}}, {}).has_value());
   CHECK(table.settle({.session = {2}, .number = {2}}, {}).error().code == errc::not_applied);
-  CHECK(table.find({1})->open == false);            // the old leader's own
+  CHECK(table.find({1})->open == false);            // the old leader's session
   CHECK(table.find({state.applied().value})->open); // the founder's
 }
 
@@ -185,7 +185,7 @@ TEST_CASE("no session of another history can be taken for one of this") {
   for (std::uint64_t cluster = 1; cluster <= 100; ++cluster)
     begins.insert(begin_of_history(last, {cluster * 7919}));
   CHECK(begins.size() == 100);
-  CHECK(*begins.begin() - last >= std::uint64_t{1} << 40); // so long may the old one go on
+  CHECK(*begins.begin() - last >= std::uint64_t{1} << 40); // headroom for the old history
   CHECK(*begins.rbegin() - last <= std::uint64_t{1} << 56);
   CHECK(refounded(log.left).base->at.index > begin_of_history(last, {55}));
 }

@@ -98,7 +98,7 @@ TEST_CASE("a marked member votes until it is replaced, so the majority may be in
 }
 
 TEST_CASE("voters who could elect one of them by their own logs are not passed by") {
-  // 1 began a change to 4 and 5 that nobody else has heard of; by its log nobody could be elected.
+  // Only node 1 has the change to 4 and 5. By its log no node could be elected.
   const auto before = made_of({1, 2, 3, 4, 5}, {1, 2, 3});
   auto change = made_of({1, 2, 3, 4, 5}, {1, 4, 5});
   change.outgoing = ids({1, 2, 3});

@@ -19,7 +19,7 @@ namespace {
 
 using namespace understudy;
 
-/// A request of one number, answered by one; `Name` keeps types apart.
+/// A request and a reply of one number each. `Name` distinguishes the types.
 template <class Name, class Reply = int> struct number_request {
   using reply = Reply;
   int value = 0;
@@ -31,7 +31,7 @@ using note_index = number_request<struct note_index_name, std::uint64_t>;
 using get = number_request<struct get_name>;
 using blow_up = number_request<struct blow_up_name, std::string>;
 
-/// A machine with all that is optional.
+/// A state machine with all optional members.
 struct full {
   using commands = understudy::commands<add, note_index>;
   using queries = understudy::queries<get, blow_up>;
@@ -57,8 +57,8 @@ struct full {
   template <class Archive> void serialize(Archive& archive) { archive(sum, noted); }
 };
 
-/// A machine that has been given more commands since its first version. What is not static and
-/// constant has nothing to do with versions, whatever its name.
+/// A state machine that has gained commands since its first version. Only static constants declare
+/// versions, whatever other members are called.
 struct grown {
   struct subtract {
     using reply = int;
@@ -91,25 +91,25 @@ struct grown {
 static_assert(state_machine<grown>);
 static_assert(since_of<add> == 1 && since_of<grown::reset> == 3 && since_of<grown::visit> == 1);
 
-/// Its newest command is of a version that it does not know itself.
+/// Its newest command needs a version above its `machine_version`.
 struct boastful : grown {
   static constexpr std::uint32_t machine_version = 2;
 };
 static_assert(!state_machine<boastful>);
 
-/// A command stands behind one that came later.
+/// Lists a command after a newer command.
 struct reordered : grown {
   using commands = understudy::commands<add, reset, subtract>;
 };
 static_assert(!state_machine<reordered>);
 
-/// The least that a machine can be.
+/// The minimal state machine.
 struct least {
   using commands = understudy::commands<add>;
   int apply(const add& c) { return c.value; }
 };
 
-/// One whose commands mean the same whenever they are applied.
+/// A state machine whose commands mean the same whenever they are applied.
 struct patient : least {
   static constexpr bool accept_offline = true;
 };
@@ -123,7 +123,7 @@ static_assert(state_machine<least>);
 static_assert(command_of<add, full> && !command_of<get, full>);
 static_assert(query_of<get, full> && !query_of<add, full> && !query_of<get, least>);
 
-// Each of these lacks one thing, and the concept named after it says so.
+// Each of these types violates one requirement, which the concept of that name detects.
 
 struct no_commands {
   int apply(const add&) { return 0; }

@@ -24,7 +24,7 @@ namespace {
 using namespace understudy;
 using std::chrono::milliseconds;
 
-/// What an application could bring; some of its requests misbehave on demand.
+/// A typical state machine. Some of its requests misbehave on demand.
 struct inventory {
   struct restock {
     using reply = int;
@@ -84,7 +84,7 @@ struct inventory {
   int not_replicated = 0; ///< given by the node, in no snapshot
   bool refuses_to_be_written = false;
   bool refuses_versions = false;
-  std::vector<std::uint32_t> told = {}; ///< versions that were to be used
+  std::vector<std::uint32_t> told = {}; ///< versions that the replica announced
   int stock_when_told = 0;
 
   template <class Archive> void serialize(Archive& archive) {
@@ -153,7 +153,7 @@ private:
   std::map<std::uint64_t, std::uint64_t> numbers_;
 };
 
-/// A replica, and what it has told.
+/// A replica and its notices.
 struct bench {
   replica component;
   std::vector<sibling_message> told = {};
@@ -190,7 +190,7 @@ struct bench {
     give(ask_replica{{id}, body, at_least, at_ms(until_ms)}, now_ms);
   }
 
-  /// All that was told of one kind, taken away.
+  /// Removes and returns all notices of type `N`.
   template <class N> std::vector<N> take() {
     std::vector<N> found;
     std::vector<sibling_message> rest;
@@ -427,7 +427,7 @@ TEST_CASE("a machine that throws stops before that entry, once and for good") {
     CHECK(b.take<applied_outcomes>().at(0).batch.size() == 2);
     CHECK(b.component.applied() == log_index{2});
 
-    // A query that waited for more is told at once; those that need no more go on.
+    // A query that waits for later entries fails at once. Other queries still work.
     const auto waited = b.take<replica_answer>();
     REQUIRE(waited.size() == 1);
     CHECK(waited[0].result.error().code == errc::machine_stopped);
@@ -466,7 +466,7 @@ TEST_CASE("what a machine changed before it threw is undone, and no query sees i
   CHECK(b.component.sound());
   CHECK(b.component.applied() == log_index{2});
   CHECK(b.component.digest() == image->digest);
-  CHECK(told == 1); // the application does not hear of an entry twice
+  CHECK(told == 1); // the application is notified once per entry
   CHECK(b.take<machine_failed>().empty());
 }
 
@@ -504,7 +504,7 @@ TEST_CASE("a machine refuses a command with a reason, and goes on") {
   CHECK(b.take<machine_failed>().empty());
   CHECK(told == 2); // a refused command was not applied
 
-  // A retry gets the same answer, on nodes that know of it by a snapshot as well.
+  // A retry gets the same reply, also on a node that was restored from a snapshot.
   bench newcomer;
   newcomer.give(restore_snapshot{b.write_snapshot()});
   log.add(again);
@@ -569,7 +569,7 @@ TEST_CASE("U5: the machine is told of a new version where the log says so, and o
   CHECK(b.machine().stock_when_told == 3); // between the two
   CHECK(at == log_index{3});
 
-  // Before a snapshot is read that was written behind that place, too.
+  // The state machine also receives the version before it reads a later snapshot.
   auto image = *b.write_snapshot();
   image.members = {b.component.applied(), *log.at(5).as<configuration_ptr>()};
   bench second;
@@ -812,7 +812,7 @@ TEST_CASE("a query that throws, or is none, fails alone") {
 
 namespace {
 
-/// A log with everything in it that a client and a cluster may do.
+/// Returns a random log with all kinds of client and cluster entries.
 log_book random_history(random_source& random, std::size_t length) {
   log_book log;
   std::vector<std::uint64_t> nodes{1};

@@ -41,7 +41,7 @@ command request(session_id session, std::uint64_t number, std::string_view body 
   return {session, {number}, {answered_below}, text(body)};
 }
 
-/// Carries a command out as a replica would, with a machine that counts and answers `reply`.
+/// Applies commands as a replica would, with a state machine that counts and returns `reply`.
 struct driver {
   session_table table;
   int applied = 0;
@@ -136,7 +136,7 @@ TEST_CASE("a reply over the session's limit in bytes is an error in its place") 
   CHECK(code_of(d.run(request({7}, 2), "123")) == errc::reply_too_large);
   CHECK(code_of(d.table.settle({{7}, {2}}, {})) == errc::reply_too_large);
   CHECK(d.applied == 2);
-  // Once the first is forgotten there is room.
+  // Dropping the first reply frees space.
   CHECK(d.run(request({7}, 3, "body", 2), "123").has_value());
 }
 
@@ -226,7 +226,7 @@ TEST_CASE("C9: a session expires by log time, when the log says so") {
   CHECK(d.run(request({7}, 1), "done", 50));
   d.table.expire(at_ms(149));
   CHECK(d.table.open_count() == 2);
-  // However late: without the entry it does not expire.
+  // A session never expires without the log entry, however late it is.
   CHECK(d.run(request({7}, 2), "done", 1'000));
   d.table.expire(at_ms(1'100));
   CHECK(code_of(d.run(request({7}, 3))) == errc::session_unknown);
@@ -250,7 +250,7 @@ TEST_CASE("a closed session is forgotten after as long as an idle one") {
   CHECK(d.table.close({7}, at_ms(10)));
   d.table.expire(at_ms(109));
   CHECK(d.table.settle({{7}, {1}}, at_ms(109)));
-  // Asking does not keep it.
+  // Settling does not extend its lifetime.
   d.table.expire(at_ms(110));
   CHECK(code_of(d.table.settle({{7}, {1}}, at_ms(110))) == errc::session_unknown);
   CHECK(d.table.find({7}) == nullptr);
@@ -266,7 +266,7 @@ TEST_CASE("no open session is given up for room") {
   CHECK(d.run(request({3}, 1)));
   CHECK(d.table.close({2}, {}));
   CHECK(d.table.open({5}, {}));
-  // A node is always let in.
+  // A node always gets a session.
   d.table.follow(roster_of({1, 6}, {.sessions_max = 3}), {});
   CHECK(d.run(request({6}, 1)));
 }
@@ -289,7 +289,7 @@ TEST_CASE("a node's own session lives as long as the node is in the roster") {
   CHECK(code_of(d.run(request({5}, 1))) == errc::session_unknown);
   d.table.follow(roster_of({1, 5}), {});
   CHECK(d.run(request({5}, 1), "done"));
-  // Another configuration, evicted or leaving or not: still a member.
+  // An evicted or leaving node is still a member.
   auto evicted = roster_of({1, 5});
   evicted.members.back().status = standing::evicted;
   d.table.follow(evicted, {});
@@ -317,7 +317,7 @@ TEST_CASE("deciding changes nothing") {
 
 TEST_CASE("two tables with the same history are the same bytes, however they came to it") {
   const auto history = [](session_table& table, bool by_snapshot) {
-    // A table that once was large keeps its buckets, and so another order than a fresh one.
+    // A table that was once large keeps its buckets, so its order differs from a fresh table's.
     for (std::uint64_t id = 1; id <= 1'000; ++id) {
       CHECK(table.open({id}, {}));
       CHECK(table.close({id}, {}));
@@ -360,7 +360,7 @@ TEST_CASE("a table whose parts contradict each other is not read") {
 
 namespace {
 
-/// The rules of the table once more, without a thought for speed.
+/// A simple, slow reference model of the session table.
 class naive_table {
 public:
   explicit naive_table(settings rules) : rules_{rules} {}
@@ -562,7 +562,7 @@ private:
   std::uint64_t current_ = 0;
   std::int64_t now_ = 0;
   std::map<std::uint64_t, std::uint64_t> below_;
-  std::map<std::pair<std::uint64_t, std::uint64_t>, int> applied_; ///< how often, by name
+  std::map<std::pair<std::uint64_t, std::uint64_t>, int> applied_; ///< count per request
 
 public:
   std::map<errc, int> seen_;

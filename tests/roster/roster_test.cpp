@@ -164,7 +164,7 @@ TEST_CASE(
   CHECK_FALSE(has_departed(now, {100})); // the first of them
   CHECK(now.forgotten == log_index{21});
   CHECK(complaints(now).empty());
-  // It entered at 20, so it first asked when it knew of something older.
+  // It entered at 20, so its first request carried an older index.
   CHECK(code_of(apply(now, enter_member{{.id = {100}, .start = 1}, {19}}, {500})) == errc::removed);
   CHECK(apply(now, enter_member{{.id = {7}, .start = 1}, {21}}, {500}).has_value());
 }
@@ -181,7 +181,7 @@ TEST_CASE("settings are replaced as a whole, and only by valid ones") {
   const auto next = apply(base, set_rules{{.max_voters = 3, .min_voters = 2}}, {9});
   REQUIRE(next.has_value());
   CHECK(next->rules.max_voters == 3);
-  CHECK(next->voters == base.voters); // who goes is for the planner
+  CHECK(next->voters == base.voters); // the planner chooses the voters to remove
   CHECK(complaints(*next).empty());
   CHECK(code_of(apply(base, set_rules{{.max_voters = 0}}, {9})) == errc::invalid_option);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Plays one script, with segments of so many bytes if that is given; tools/play does the same for
-// many, and can write anew what is recorded.
+// Plays one script, with an optional segment size in bytes. tools/play plays many scripts, and can
+// rewrite their recorded output.
 
 #include <understudy/testing/play.hpp>
 

@@ -31,7 +31,7 @@ struct shelf {
   }
 };
 
-/// Whom a session that `shown` accepts now says it is, seen from a session that `by` opens.
+/// Returns the certificate names that `shown` presents when `by` connects to it.
 std::vector<std::string> names_shown(const credentials& shown, const credentials& by) {
   auto opener = *tls_session::begin(by.current(), side::opener);
   auto acceptor = *tls_session::begin(shown.current(), side::acceptor);

@@ -84,7 +84,7 @@ TEST_CASE("SEC8: a key that another user or a foreign group owns is refused") {
         == "has mode 0440 and belongs to user " + std::to_string(found.st_uid)
                + "; set mode 0600, or make root or the user of this process the owner");
   found.st_uid = 0;
-  found.st_gid = 4'000'000'000; // the groups of a user are below
+  found.st_gid = 4'000'000'000; // above all groups of a user
   CHECK(security::detail::complaint_about_access(found)
         == "has mode 0440, which gives access to group 4000000000, but this process is not in that "
            "group; set mode 0600");

@@ -19,7 +19,7 @@ using test_support::write_file;
 
 namespace {
 
-/// A directory with all that is needed, to be spoiled.
+/// A directory with valid TLS files, for tests to damage.
 struct shelf {
   shelf() {
     write_file(files.certificate, own.certificate_pem(), 0644);
@@ -27,7 +27,7 @@ struct shelf {
     write_file(files.authority, ours.pem(), 0644);
   }
 
-  /// What is said about it now.
+  /// Returns the error text from loading the files.
   [[nodiscard]] std::string complaint() const {
     const auto made = tls_context::load(files);
     CHECK(ERR_peek_error() == 0);
@@ -44,7 +44,7 @@ struct shelf {
   tls_files files{dir.path("own.pem"), dir.path("key.pem"), dir.path("ca.pem")};
 };
 
-/// Runs tools/certs; its exit code.
+/// Runs tools/certs, and returns its exit code.
 int run_certs(const std::string& arguments) {
   const auto root = std::filesystem::path{__FILE__}.parent_path().parent_path().parent_path();
   const auto line = (root / "tools" / "certs").string() + " " + arguments + " 2>/dev/null";
@@ -103,7 +103,7 @@ TEST_CASE("a certificate that is damaged is told from none") {
   text.resize(text.size() / 2);
   write_file(s.files.certificate, text);
   CHECK(has(s.complaint(), s.files.certificate + ": is damaged: "));
-  // Also where a good one stands before it: half a chain is none.
+  // A damaged certificate after a valid certificate invalidates the whole chain.
   write_file(s.files.certificate, s.own.certificate_pem() + text);
   CHECK(has(s.complaint(), s.files.certificate + ": is damaged: "));
   write_file(s.files.certificate, s.own.key_pem());

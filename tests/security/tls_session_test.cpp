@@ -57,7 +57,7 @@ const tls_context& context_for(const std::string& name) {
   return name == "n1" ? n1 : n2;
 }
 
-/// One end, with all that has come out of it.
+/// One side of a session, with all its output.
 struct end {
   end(const tls_context& with, side own, const tls_limits& limits = {})
       : it{*tls_session::begin(with, own, limits)} {}
@@ -72,7 +72,7 @@ struct end {
   std::optional<failure> over;
 };
 
-/// Carries what both write to the other one, in pieces of this size, until neither has any.
+/// Delivers each side's output to the other side, `piece` bytes at a time, until none is left.
 void exchange(end& a, end& b, std::size_t piece = SIZE_MAX) {
   const auto carry = [&](end& from, end& to) {
     const auto all = from.it.take_output();
@@ -101,9 +101,9 @@ struct pair {
   }
 };
 
-/// A client by OpenSSL alone, which does what ours never would.
+/// A plain OpenSSL client, for behavior that `tls_session` never shows.
 struct foreign_opener {
-  /// Has no certificate, and believes anybody.
+  /// Has no certificate, and trusts every peer.
   explicit foreign_opener(int newest = TLS1_3_VERSION) : context{SSL_CTX_new(TLS_client_method())} {
     SSL_CTX_set_max_proto_version(context.get(), newest);
     begin(context.get());
@@ -116,7 +116,7 @@ struct foreign_opener {
     SSL_set_connect_state(it.get());
   }
 
-  /// Goes on with its handshake; what it writes.
+  /// Continues the handshake, and returns its output.
   data answer(const data& to) {
     if (!to.empty())
       BIO_write(SSL_get_rbio(it.get()), to.data(), static_cast<int>(to.size()));
@@ -142,14 +142,14 @@ struct foreign_opener {
   test_support::openssl::ssl_ptr it;
 };
 
-/// What the acceptor of this process makes of another's bytes.
+/// Returns the error text of an acceptor that receives `first_bytes`.
 std::string refusal_of(std::string_view first_bytes) {
   end a{context_for("n1"), side::acceptor};
   a.receive(data_of(first_bytes));
   return a.over ? a.over->detail : "";
 }
 
-/// What is said at both ends where the acceptor does not believe what the opener shows.
+/// The error texts of both sides when the acceptor rejects the opener's certificate.
 struct refusal {
   std::string by_acceptor;
   std::string at_opener;
@@ -326,7 +326,7 @@ TEST_CASE("TLS 1.2 is not spoken") {
 TEST_CASE("T12: what speaks no TLS at all is refused with a reason") {
   CHECK(refusal_of("GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n") == "TLS: http request");
   CHECK(refusal_of("usdy\x01\x01, a hello without TLS") == "TLS: wrong version number");
-  CHECK(refusal_of("usd").empty()); // it may become something
+  CHECK(refusal_of("usd").empty()); // too short to judge
 }
 
 TEST_CASE("T12: garbage ends a session, in the handshake and after it, and hurts nobody") {
@@ -344,7 +344,7 @@ TEST_CASE("T12: garbage ends a session, in the handshake and after it, and hurts
     bytes_on_way[at] ^= static_cast<std::byte>(random.between(1, 255));
     auto& victim = is_early ? unknown : p.b;
     victim.receive(bytes_on_way);
-    CHECK((victim.plain.empty() || victim.over)); // nothing of a record that was changed comes out
+    CHECK((victim.plain.empty() || victim.over)); // a changed record yields no data
     CHECK((!victim.over || victim.over->code == errc::not_trusted));
     CHECK_FALSE((is_early && victim.it.is_established()));
   }
@@ -391,7 +391,7 @@ TEST_CASE("a good-bye is told from being cut off") {
 
 TEST_CASE("who is cut off in the handshake is told so") {
   end a{context_for("n1"), side::opener};
-  a.it.close(); // says nothing: there is nobody yet
+  a.it.close(); // sends nothing before the handshake
   CHECK(a.it.ended().error().detail == "TLS: the connection ended during the handshake");
   CHECK(a.it.send(data_of("x")).error().code == errc::not_trusted);
 }
@@ -423,7 +423,7 @@ TEST_CASE("T11: no more than the limit waits to be taken") {
   CHECK(refused.error().code == errc::overloaded);
   CHECK(p.a.it.bytes_waiting() == waiting);
   exchange(p.a, p.b);
-  CHECK(p.a.it.send(some)); // nothing is lost by it
+  CHECK(p.a.it.send(some)); // the limit loses no data
   exchange(p.a, p.b);
   CHECK(p.b.plain.size() == 12'000);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// No bit of what was stored can change without being noticed.
+// Checks that the store detects every flipped bit in its data.
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
@@ -22,20 +22,19 @@ namespace {
 
 constexpr storage::log_layout few_segments{.segment_bytes = 16 * 1024, .seed = 1};
 
-/// What became of the flips.
+/// Counts the flips by outcome.
 struct flip_counts {
-  std::size_t noticed = 0;   ///< the store does not open, and says why
-  std::size_t made_good = 0; ///< of the two ballots the other one was right
-  std::size_t of_mark = 0;   ///< in the mark of what is synced, which may be lost
+  std::size_t noticed = 0;   ///< opening fails with a reason
+  std::size_t made_good = 0; ///< the other ballot file was intact
+  std::size_t of_mark = 0;   ///< in the sync mark, which may be lost
   std::size_t unused = 0;    ///< nothing is stored there
-  std::size_t cut = 0;       ///< in what was written last: taken for torn
+  std::size_t cut = 0;       ///< in the last batch, treated as a torn write
 };
 
-/// How the process came to its end.
+/// The way the process ended.
 enum class ending : std::uint8_t { stopped, killed };
 
-/// A store with a snapshot and a log of `log_bytes` behind it, in segments of which the last one
-/// holds a few batches.
+/// A store with a snapshot and `log_bytes` of log after it. The last segment holds a few batches.
 struct stored {
   explicit stored(std::uint64_t log_bytes, ending how = ending::stopped) {
     auto store = open_store(disk, few_segments);
@@ -87,7 +86,7 @@ struct stored {
   store_model model;
   bool snapshot_taken = false;
   store_extent certain;              ///< all but the last batch
-  std::vector<std::byte> older_mark; ///< of the time before that
+  std::vector<std::byte> older_mark; ///< the sync mark before the last batch
   std::uint64_t whole = 0;
 };
 
@@ -96,8 +95,8 @@ bool is_damage(errc code) {
          || code == errc::cluster_mismatch || code == errc::format_unsupported;
 }
 
-/// Flips every bit of every file on `disk` whose name starts so, one at a time. What is found then
-/// is all, or, where that is said to be possible, all but a part of the last batch.
+/// Flips each bit of each file whose name starts with `prefix`, one at a time. A store that opens
+/// must have all data. With `may_cut`, it may lack a part of the last batch.
 flip_counts flip_all(const stored& s, const std::string& prefix, bool may_cut) {
   flip_counts counts;
   for (const auto& name : s.disk->names()) {

@@ -19,8 +19,8 @@ using namespace support;
 
 namespace {
 
-/// Opens what a crash has left, and holds it against what may be there. Now and then goes on with
-/// it, into the next crash: what was recovered has to be as good as what was written.
+/// Opens the store after a crash, and checks its content against the allowed states. Sometimes
+/// continues into another crash, because recovered data must be as durable as written data.
 void check_disk(const recorded_run& run, const run_point& at,
                 const std::shared_ptr<faulty_disk>& disk, random_stream* go_on) {
   auto store = open_store(disk);
@@ -111,7 +111,7 @@ TEST_CASE("a start that crashes as well loses no more, however often") {
          k += random.between<std::size_t>(1, 2)) {
       CAPTURE(one);
       CAPTURE(k);
-      // The process is killed, and the system goes on; or the power fails.
+      // Either only the process is killed, or the power fails.
       auto disk = random.chance(0.5)
                       ? std::make_shared<faulty_disk>(run.disk->state_after(k).killed())
                       : run.disk->image_after(k, any_subset(random));
@@ -123,13 +123,13 @@ TEST_CASE("a start that crashes as well loses no more, however often") {
           REQUIRE_MESSAGE(store, store.error().detail);
           found = fingerprint_of(*store->recover());
         }
-        // All of what a start has found is durable when it is done.
+        // A completed start has made all recovered data durable.
         const auto done = disk->recording().size();
         check_disk(run, run.points[k], disk->image_after(done, lose_unsynced()), nullptr);
         auto after = open_store(disk->image_after(done, any_subset(random)));
         REQUIRE_MESSAGE(after, after.error().detail);
         REQUIRE(fingerprint_of(*after->recover()) == found);
-        // The power fails somewhere within it, and the next one is killed there, or fails as well.
+        // A power failure or a kill interrupts this start at a random point.
         const auto within = random.below(done + 1);
         disk = random.chance(0.5)
                    ? disk->image_after(within, any_subset(random))

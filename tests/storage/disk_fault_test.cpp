@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// Calls to the disk that fail: nothing that was promised is lost, and nothing is promised after.
+// When a disk call fails, the store must keep all confirmed data and confirm nothing more.
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
@@ -44,7 +44,7 @@ struct failing_run {
     return std::nullopt;
   }
 
-  /// Why what is on `left` may not be; empty if it may.
+  /// Returns the reason why the content of `left` is invalid, or an empty string.
   std::string complaint_of(const std::shared_ptr<faulty_disk>& left) const {
     auto again = open_store(left);
     if (!again)
@@ -52,8 +52,8 @@ struct failing_run {
     return work.model().complaint(shortened(*again->recover()), certain, work.model().told());
   }
 
-  /// `found` as it would be with the newest snapshot: where there was no room for that, and the log
-  /// has all that it covers, the log stands for it.
+  /// Returns `found` as it would be with the newest snapshot. If that snapshot did not fit on the
+  /// disk, a log with all its entries is equivalent.
   recovered_state shortened(recovered_state found) const {
     const auto newest = (*work.model().now().recover()).base;
     if (!newest || (found.base && found.base->at.index >= newest->at.index))
@@ -72,7 +72,7 @@ struct failing_run {
   std::optional<durable_store> store;
 };
 
-/// A snapshot of some size takes the place of the whole log.
+/// Returns a write that replaces the whole log with a snapshot of 5,000 bytes.
 store_write installation(std::uint64_t index) {
   auto image = std::make_shared<snapshot>(snapshot{.at = {{index}, {1}}});
   image->image = bytes{std::string(5'000, 'x')};
@@ -178,13 +178,13 @@ TEST_CASE("a sync that fails once and then succeeds fools nobody, not even after
     const auto found = again->recover();
     const auto complaint = run.work.model().complaint(*found, run.certain, run.work.model().told());
     REQUIRE_MESSAGE(complaint.empty(), complaint);
-    // What the second process found it counts as durable: so it has to be.
+    // The second process treats recovered data as durable, so that data must survive a crash.
     auto after = open_store(disk->after_crash(lose_unsynced()));
     REQUIRE_MESSAGE(after, after.error().detail);
     const auto left = after->recover();
     CHECK(fingerprint_of(run.shortened(*left)) == fingerprint_of(run.shortened(*found)));
     CHECK(left->vote == found->vote);
-    // And so has what it goes on to confirm.
+    // Data that it confirms afterwards must survive a crash too.
     const auto next = again->last().index.next();
     const auto term = std::max<std::uint64_t>(again->last().term.value, 1);
     REQUIRE(again->write({.entries = {entry_of(next.value, term)}}));
@@ -198,8 +198,8 @@ TEST_CASE("a sync that fails once and then succeeds fools nobody, not even after
 }
 
 TEST_CASE("a ballot that a start has found is not lost with the next one that is torn (E2)") {
-  // The first process is killed at a sync, the second one in the midst of a write: that of another
-  // ballot, before what the first one left in memory is on the disk.
+  // The first process is killed at a sync. The second is killed while it writes another ballot,
+  // before the first one's unsynced data is on the disk.
   random_stream random{3};
   for (std::uint64_t sync = 1; sync <= 2; ++sync)
     for (std::uint64_t written = 8; written < storage::file_header::size_bytes; written += 8) {
@@ -248,7 +248,7 @@ TEST_CASE("a start makes anew only what may lose its name (D4)") {
     REQUIRE(store->sync());
     disk->overwrite("synced", 0, std::vector<std::byte>(8'192));
     anew = {"ballot-a", "ballot-b", storage::to_string(storage::segment_name{1, {1}}),
-            storage::to_string(storage::segment_name{2, {1}})}; // what is not certain is carried on
+            storage::to_string(storage::segment_name{2, {1}})}; // uncertain data is copied forward
   }
   SUBCASE("the snapshot, where what it replaces is still there and would go") {
     REQUIRE(store->write({.base = image}));
@@ -294,7 +294,7 @@ TEST_CASE("a full disk loses nothing, and when there is room again all goes on (
     }
     const auto complaint = run.complaint_of(disk->after_crash(any_subset(random)));
     REQUIRE_MESSAGE(complaint.empty(), complaint);
-    // A vote needs no room.
+    // A vote needs no space.
     REQUIRE(run.store->sync().error().code == errc::storage_full);
     const ballot vote{{1'000}, {5}};
     const store_write voting{.vote = vote};
@@ -305,7 +305,7 @@ TEST_CASE("a full disk loses nothing, and when there is room again all goes on (
     if (voted)
       CHECK(voted->recover()->vote == vote);
     else
-      CHECK(voted.error().code == errc::storage_full); // even to cut off what was torn
+      CHECK(voted.error().code == errc::storage_full); // no space to cut off the torn write
     disk->limit_room(1'000'000);
     REQUIRE(run.store->sync());
     run.certain = run.work.model().told();
@@ -328,7 +328,7 @@ TEST_CASE("of snapshots for which a full disk has no room only the newest waits 
   disk->limit_room(1'000'000);
   const auto renamed = disk->calls(disk_call::rename);
   REQUIRE(store->sync());
-  CHECK(disk->calls(disk_call::rename) - renamed == 2); // a snapshot, and a segment behind it
+  CHECK(disk->calls(disk_call::rename) - renamed == 2); // a snapshot, and the segment after it
   const auto found = open_store(disk->after_crash(lose_unsynced()))->recover();
   CHECK(found->base->at.index == log_index{30});
   CHECK(found->entries.size() == 1);

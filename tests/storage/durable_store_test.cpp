@@ -39,7 +39,7 @@ struct used_disk {
     REQUIRE(store.sync());
   }
 
-  /// What opening says.
+  /// Returns the error from opening the store.
   [[nodiscard]] failure refusal() const {
     const auto before = image();
     auto store = open_store(disk);
@@ -63,7 +63,7 @@ struct used_disk {
     return all;
   }
 
-  /// Whether all that was stored is there.
+  /// Returns true if all stored data is recovered.
   [[nodiscard]] bool is_whole() const {
     auto store = open_store(disk);
     REQUIRE_MESSAGE(store, store.error().detail);
@@ -146,7 +146,7 @@ TEST_CASE("a snapshot lets the segments go that it covers") {
   image->digest = digest_of(image->image.view());
   used.write(*store, {.base = image});
   CHECK(used.segments().size() < before / 2);
-  store = tl::unexpected<failure>{failure{}}; // the directory is given up
+  store = tl::unexpected<failure>{failure{}}; // releases the directory
   CHECK(used.is_whole());
 }
 
@@ -191,7 +191,7 @@ TEST_CASE("garbage behind the log is cut off") {
   const auto size = used.disk->contents(last).size();
   used.disk->overwrite(last, size - 64, std::vector<std::byte>(64, std::byte{0x5a}));
   CHECK(used.is_whole());
-  CHECK(used.is_whole()); // and so the next time
+  CHECK(used.is_whole()); // also on the second opening
 }
 
 TEST_CASE("damage in the middle stops the node, with file, offset and reason (D3)") {
@@ -219,7 +219,7 @@ TEST_CASE("a log that ends before what had been synced is damaged") {
   used_disk used{8};
   const auto last = used.segments().back();
   auto content = used.disk->contents(last);
-  // The last record is gone without a trace, but for the mark.
+  // Only the mark shows that the last record existed.
   auto end = content.size();
   while (end > 0 && content[end - 1] == std::byte{0})
     --end;
@@ -266,7 +266,7 @@ TEST_CASE("blocks that took each other's place are noticed (D13)") {
 TEST_CASE("records of another segment are none of this one's (D12)") {
   used_disk used;
   const auto all = used.segments();
-  // What a file system would leave in a block that it uses again: here right behind the log.
+  // Simulates stale data in a reused block, right after the end of the log.
   auto old = used.disk->contents(all.front());
   auto& last = all.back();
   auto content = used.disk->contents(last);

@@ -43,7 +43,7 @@ configuration everything() {
   return all;
 }
 
-/// One of everything that can be stored: what is written, in order.
+/// Returns a sequence of writes with every kind of stored data.
 std::vector<store_write> one_of_everything() {
   const auto image = [] {
     auto made = std::make_shared<snapshot>();

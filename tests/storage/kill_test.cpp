@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Processes that write to a real disk and are killed: what they had confirmed is there. And real
-// disks that are full or can only be read, where this machine lets a test make them.
+// Kills processes that write to a real disk, and checks that confirmed data survives. Also tests
+// full and read-only file systems, if the host allows creating them.
 
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/posix_directory.hpp>
@@ -50,7 +50,7 @@ expected<durable_store> open_in(const std::string& path) {
   return durable_store::open(std::move(*held), {.node = {7}, .start = 99}, layout);
 }
 
-/// The entry at an index: the same whoever makes it.
+/// Returns the entry for `index`, which is identical in every process.
 entry entry_at(std::uint64_t index) {
   random_stream random{index};
   std::string text(static_cast<std::size_t>(random.below(600)), 'x');
@@ -64,17 +64,17 @@ std::shared_ptr<const snapshot> image_at(std::uint64_t index) {
   return made;
 }
 
-/// A writer puts a snapshot in the place of its entries when it has this many after the last one.
+/// Number of entries after which a writer takes the next snapshot.
 constexpr std::uint64_t entries_a_snapshot = 100;
-/// At most this many entries more come with a sync.
+/// Maximum number of new entries per sync.
 constexpr std::uint64_t entries_a_sync = 40;
 
 std::uint64_t imaged_up_to(const recovered_state& found) {
   return found.base ? found.base->at.index.value : 0;
 }
 
-/// A process of its own that adds entries, and says after each sync how many are stored. Now and
-/// then it takes back some that it has not synced.
+/// A child process that appends entries, and reports the stored count after each sync. It sometimes
+/// truncates unsynced entries.
 struct writer {
   explicit writer(const std::string& path) {
     int ends[2];
@@ -92,7 +92,7 @@ struct writer {
   writer& operator=(const writer&) = delete;
   ~writer() { ::close(said); }
 
-  /// Hears what is confirmed until that is `enough`, then kills. Returns what was confirmed last.
+  /// Kills the process once it has confirmed `enough` entries. Returns the last confirmed count.
   std::uint64_t kill_after(std::uint64_t enough) {
     std::uint64_t confirmed = 0;
     while (confirmed < enough && ::read(said, &confirmed, sizeof confirmed) == sizeof confirmed) {
@@ -102,7 +102,7 @@ struct writer {
     }
     int status = 0;
     REQUIRE(::waitpid(process, &status, 0) == process);
-    REQUIRE(WIFSIGNALED(status)); // it has not given up by itself
+    REQUIRE(WIFSIGNALED(status)); // it did not exit by itself
     return confirmed;
   }
 
@@ -138,8 +138,8 @@ private:
   int said = -1;
 };
 
-/// An ext4 file system in a file, which turns read-only when it finds an error. No other one does
-/// that while a file is open for writing: the system refuses to make it read-only then.
+/// An ext4 file system in a file, which turns read-only on an error. The kernel refuses an ordinary
+/// read-only remount while a file is open for writing.
 class failing_file_system {
 public:
   explicit failing_file_system(const scratch& in)
@@ -160,7 +160,7 @@ public:
   [[nodiscard]] explicit operator bool() const { return is_there_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
-  /// As the kernel does when it finds something wrong. False: it can not be asked to.
+  /// Triggers a file system error in the kernel. Returns false if that is not possible.
   [[nodiscard]] bool fail() const {
     struct stat about {};
     if (::stat(path_.c_str(), &about) != 0)
@@ -191,8 +191,8 @@ private:
   bool is_there_ = false;
 };
 
-/// What `look` returns in a process that has no more rights than anybody; none if this one can not
-/// become such.
+/// Returns the result of `look` in an unprivileged process, or nothing if privileges cannot be
+/// dropped.
 template <class Look> std::optional<int> as_nobody(Look look) {
   constexpr int not_possible = 99;
   const auto process = ::fork();
@@ -231,7 +231,7 @@ TEST_CASE("a process that is killed while it writes, 200 times, has lost nothing
     REQUIRE(store->last().index.value >= std::max(confirmed, before));
     for (const auto& e : found->entries)
       REQUIRE(same_content(e, entry_at(e.index.value)));
-    // a snapshot was due with the sync before the last one that was confirmed, at the latest
+    // A snapshot was due no later than the second-to-last confirmed sync.
     REQUIRE(imaged_up_to(*found) + entries_a_snapshot + 2 * entries_a_sync >= confirmed);
     before = store->last().index.value;
   }

@@ -15,7 +15,7 @@ using namespace understudy;
 
 namespace {
 
-/// What a test wants a store to do, and what was asked of it.
+/// The behavior that a test sets for a store, and the calls that the store received.
 struct orders {
   bool fail_write = false;
   bool fail_sync = false;
@@ -50,7 +50,7 @@ private:
   std::shared_ptr<orders> orders_;
 };
 
-/// One that also keeps ballots apart.
+/// A store that also syncs ballots separately.
 class ballot_store : public obedient_store {
 public:
   explicit ballot_store(std::shared_ptr<orders> o) : obedient_store{o}, orders_{std::move(o)} {}
@@ -66,7 +66,7 @@ private:
   std::shared_ptr<orders> orders_;
 };
 
-/// The same with a snapshot for which it had no room.
+/// A store that has left out a snapshot for lack of space.
 struct leaving_store : obedient_store {
   using obedient_store::obedient_store;
   [[nodiscard]] log_index left_out() const { return {9}; }
@@ -160,7 +160,7 @@ TEST_CASE("while the disk is full nothing is confirmed, and it is tried again (D
   b.writer.wake(again, b.out);
   b.writer.settle(again, b.out);
   CHECK(b.store->syncs == 2);
-  CHECK(b.out.notices.empty()); // it is said once
+  CHECK(b.out.notices.empty()); // reported only once
   b.store->full = false;
   b.writer.settle(again + b.writer.retry_after, b.out);
   REQUIRE(b.out.notices.size() == 2);
@@ -183,7 +183,7 @@ TEST_CASE(
   CHECK(first.ballots == generation{2});
   b.out.clear();
   b.write(3);
-  b.writer.settle({}, b.out); // too soon to look for room again
+  b.writer.settle({}, b.out); // too soon to check for space again
   CHECK(b.store->syncs == 2);
   CHECK(b.store->ballots == 2);
   REQUIRE(b.out.notices.size() == 1);

@@ -31,7 +31,7 @@ std::shared_ptr<const snapshot> image_at(std::uint64_t index, std::uint64_t term
   return std::make_shared<snapshot>(snapshot{.at = {{index}, {term}}});
 }
 
-/// "base 4: 5/1 6/1", index and term of what is kept.
+/// Returns the stored indexes and terms, such as "base 4: 5/1 6/1".
 std::string kept(memory_store& store) {
   const auto found = *store.recover();
   std::string text = found.base ? "base " + std::to_string(found.base->at.index.value) + ":" : "";

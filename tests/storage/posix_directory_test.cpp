@@ -114,7 +114,7 @@ TEST_CASE("what is written is read, and a file ends where it ends") {
   REQUIRE(made);
   auto& file = **made;
   REQUIRE(file.write(3, raw("hello")));
-  REQUIRE(file.begin_sync(0, 4096)); // also behind the end
+  REQUIRE(file.begin_sync(0, 4096)); // also past the end
   REQUIRE(file.sync());
   CHECK(content_of(file) == std::string("\0\0\0hello", 8));
   std::array<std::byte, 10> more{};

@@ -26,7 +26,7 @@ std::span<const std::byte> raw(std::string_view text) {
   return std::as_bytes(std::span{text});
 }
 
-/// The bytes of records with these contents, all of which know of a sync at `synced`.
+/// Returns encoded records with these contents. Each record reports a sync at `synced`.
 std::vector<std::byte> records_of(const std::vector<std::string>& contents,
                                   std::uint64_t synced = 0) {
   record_batch batch{salt, start};
@@ -35,13 +35,13 @@ std::vector<std::byte> records_of(const std::vector<std::string>& contents,
   return {batch.view().begin(), batch.view().end()};
 }
 
-/// A file that holds something where records begin.
+/// A file with `content` at the offset of the first record.
 struct with_content {
   explicit with_content(std::span<const std::byte> content) {
     REQUIRE(from->write(start.offset, content));
   }
 
-  /// What can be read, and what is said to stand behind it.
+  /// Returns the readable records and the reason why reading stopped, as text.
   std::string read() {
     record_reader reader{*from, salt, start, *from->size()};
     std::string text;
@@ -119,7 +119,7 @@ TEST_CASE("behind the end there is nothing, a torn write, or proof that it was s
   CHECK(behind(std::vector<std::byte>(5'000'000)) == log_tail::nothing);
   CHECK(behind(std::vector<std::byte>(64, std::byte{0xff})) == log_tail::torn);
   CHECK(behind({}) == log_tail::nothing);
-  // A record that knows of no sync since proves nothing; one that does proves it, even far behind.
+  // Only a record that reports a later sync is proof, even if it comes much later in the file.
   auto torn = records_of({"gone", "and this one"}, start.offset);
   std::fill(torn.begin(), torn.begin() + 40, std::byte{0});
   CHECK(behind(torn) == log_tail::torn);

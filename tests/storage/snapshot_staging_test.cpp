@@ -56,7 +56,7 @@ struct bench {
     return all;
   }
 
-  /// How many bytes the disk has to write for `what`.
+  /// Returns the number of bytes that the disk writes for `what`.
   std::size_t bytes_for(const store_write& what) {
     const auto before = disk->recording().size();
     write(what);
@@ -80,7 +80,7 @@ TEST_CASE("what was staged only has to be given its name") {
   CHECK(b.snapshots() == std::vector{name_at(30) + ".new"});
   CHECK(b.bytes_for({.base = image_at(30)}) < 1'000);
   CHECK(b.snapshots() == std::vector{name_at(30)});
-  CHECK(b.bytes_for({.base = image_at(35)}) > 5'000); // this one was not
+  CHECK(b.bytes_for({.base = image_at(35)}) > 5'000); // this snapshot was not staged
   REQUIRE(b.store.close());
   auto again = open_store(b.disk);
   REQUIRE(again);

@@ -16,7 +16,7 @@ namespace {
 
 static_assert(component<snapshot_writer>);
 
-/// What the component tells when it is told `what`.
+/// Returns the writer's reply to `what`.
 template <class N> sibling_message answer_to(N what, snapshot_stager stage = {}) {
   snapshot_writer writer{std::move(stage)};
   outbox out;

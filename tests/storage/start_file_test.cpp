@@ -23,7 +23,7 @@ process_start start_of(std::uint64_t number) {
   return {.number = number, .found = {.vote = {{number}, {2}}, .last = {number * 10}}};
 }
 
-/// Adds a start as a node does, and returns the list that the next one reads.
+/// Adds a start as a node does, and returns the list that the next start reads.
 start_list begin(const scratch& where, const node_identity& who, std::uint64_t number) {
   auto in = storage::posix_directory::open(where.path(), storage::access::look);
   REQUIRE(in);

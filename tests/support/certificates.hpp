@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// Certificates made within a test: an authority, and what it signs. Without doctest: fuzzers use
-/// it, too.
+/// Creates authorities and certificates for tests. Avoids doctest, because fuzzers use it too.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/security/openssl.hpp>
@@ -32,7 +31,7 @@ inline void write_file(const std::string& path, const std::string& text, mode_t 
   UNDERSTUDY_ASSERT(::chmod(path.c_str(), mode) == 0, "its mode can be set");
 }
 
-/// What a certificate says; times are in seconds from now.
+/// The content of a certificate. Times are in seconds from now.
 struct certificate_wish {
   std::vector<std::string> names = {}; ///< DNS
   std::string common_name = "somebody";
@@ -68,7 +67,7 @@ private:
   }
 };
 
-/// Signs certificates, its own first. Keys are elliptic: they take no time to make.
+/// A certificate authority. It uses elliptic curve keys, which are fast to generate.
 class authority {
 public:
   explicit authority(const std::string& name = "authority")
@@ -125,7 +124,7 @@ private:
   identity own_;
 };
 
-/// Writes what a process shows, and whom it believes, to files in `directory`; returns where.
+/// Writes a process's identity and its trusted authority to `directory`. Returns the paths.
 inline understudy::security::tls_files
 write_tls_files(const std::string& directory, const identity& own, const authority& believed) {
   const understudy::security::tls_files files{directory + "/own.pem", directory + "/key.pem",

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A program that a test starts, looks at, and does bad things to. What can not be done is thrown.
+/// Starts, observes and signals a program for a test. Throws on failure.
 
 #include "support/spawn.hpp"
 #include <fcntl.h>
@@ -25,7 +25,7 @@
 
 namespace test_support {
 
-/// Its standard error stream is read line by line. Killed when this goes.
+/// A process whose standard error stream is read line by line. The destructor kills it.
 class child_process {
 public:
   explicit child_process(std::vector<std::string> command) {
@@ -56,7 +56,7 @@ public:
 
   [[nodiscard]] pid_t id() const { return id_; }
 
-  /// Whether it runs still. Does not wait.
+  /// Returns true if the process still runs. Returns immediately.
   [[nodiscard]] bool is_running() const {
     siginfo_t ended{};
     return !status_
@@ -64,7 +64,7 @@ public:
            && ended.si_pid == 0;
   }
 
-  /// Its exit status; 128 and the signal, if one has ended it.
+  /// Waits for the exit status, which is 128 plus the signal if a signal ended the process.
   [[nodiscard]] int wait() {
     while (!status_) {
       int how = 0;
@@ -76,8 +76,7 @@ public:
     return *status_;
   }
 
-  /// Waits until it has written a line with this in it. False: its stream has ended, or it took too
-  /// long.
+  /// Waits for a line that contains `text`. Returns false if the stream ends or `limit` passes.
   [[nodiscard]] bool says(std::string_view text,
                           std::chrono::seconds limit = std::chrono::seconds{30}) {
     std::unique_lock lock{mutex_};
@@ -89,7 +88,7 @@ public:
     return has();
   }
 
-  /// What stands behind `key` in the first line that has it, up to a blank; empty: there is none.
+  /// Returns the text from the first `key` in the output to the next blank, or an empty string.
   [[nodiscard]] std::string said(const std::string& key) {
     const std::lock_guard lock{mutex_};
     for (const auto& l : lines_)

@@ -2,10 +2,9 @@
 #pragma once
 
 /// \file
-/// Data from outside the repository, which a machine may have or not.
+/// Finds optional test data outside the repository.
 ///
-/// A test that needs a file it cannot have is not a failure. It says so and
-/// ends:
+/// If its file is missing, a test reports that and ends without a failure:
 ///
 /// \code
 /// const auto log = test_support::outside_data("access.log");
@@ -22,14 +21,13 @@
 
 namespace test_support {
 
-/// Where outside data lies: what UNDERSTUDY_DATA names, else beside the sources.
+/// Returns the data directory: UNDERSTUDY_DATA if set, otherwise a directory beside the sources.
 inline std::filesystem::path data_directory() {
   const char* named = std::getenv("UNDERSTUDY_DATA");
   return named != nullptr && *named != '\0' ? named : UNDERSTUDY_DATA_DEFAULT;
 }
 
-/// The path of `file` below the data directory; nothing, and a word about it,
-/// when it is missing.
+/// Returns the path of `file` in the data directory. Reports a missing file, and returns nothing.
 inline std::optional<std::filesystem::path> outside_data(std::string_view file) {
   auto path = data_directory() / file;
   if (std::filesystem::exists(path))

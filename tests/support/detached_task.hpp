@@ -6,7 +6,7 @@
 
 namespace test_support {
 
-/// A coroutine that nobody waits for.
+/// A fire-and-forget coroutine.
 struct detached_task {
   struct promise_type {
     detached_task get_return_object() { return {}; }

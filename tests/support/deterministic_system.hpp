@@ -30,7 +30,7 @@ public:
   /// Runs until no actor has anything to do. Returns how many times an actor was run.
   std::size_t run() { return scheduler().run(); }
 
-  /// Lets time pass in small steps: an actor that sets its timer anew each time gets each turn.
+  /// Advances time in small steps, so that a timer that is set repeatedly fires each time.
   void pass(understudy::interval length) {
     constexpr understudy::interval step = std::chrono::milliseconds{1};
     run();
@@ -43,7 +43,7 @@ public:
   /// Lets time pass while no actor runs, as when the process is stopped. An actor may call this.
   void pause(understudy::interval length) { scheduler().advance_time(length); }
 
-  /// Lets time pass until `condition()` holds, at most `limit`. Returns whether it does.
+  /// Advances time until `condition()` holds, for at most `limit`. Returns true if it holds.
   template <class Condition> bool pass_until(Condition condition, understudy::interval limit) {
     run();
     for (; !condition() && limit > understudy::interval{0}; limit -= std::chrono::milliseconds{1})

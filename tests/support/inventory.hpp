@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A machine for tests of whole nodes.
+/// A state machine for tests of whole nodes.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/core/routing.hpp>
@@ -15,15 +15,15 @@
 
 namespace test_support {
 
-/// So many of each thing.
+/// Counts the stock of each item.
 struct inventory {
   struct restock {
-    using reply = int; ///< how many there are now
+    using reply = int; ///< the new stock
     std::string sku = {};
     int by = 0;
     template <class Archive> void serialize(Archive& archive) { archive(sku, by); }
   };
-  /// Makes the machine throw.
+  /// Makes the state machine throw.
   struct drop_everything {
     using reply = int;
     template <class Archive> void serialize(Archive&) {}

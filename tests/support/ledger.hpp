@@ -15,18 +15,18 @@
 
 namespace test_support {
 
-/// What all clients of a cluster did and were told, from whatever threads.
+/// Records the requests and replies of all clients of a cluster, from any thread.
 template <class Machine> class ledger {
 public:
   using model = understudy::testing::machine_model<Machine>;
 
-  /// Client `who` is about to ask. `key` names the part of the machine that it is about.
+  /// Records the start of a request by client `who`. `key` names the affected part of the state.
   std::size_t ask(std::uint64_t who, const std::string& key, typename model::call what) {
     const std::lock_guard lock{mutex_};
     return recorder_.invoke(who, std::move(what), {}, key);
   }
 
-  /// It was told this.
+  /// Records the result of request `id`.
   template <class Asked>
   void end(std::size_t id, const understudy::expected<typename Asked::reply>& result) {
     {
@@ -47,7 +47,7 @@ public:
     changed_.wait_for(lock, limit, [&, aim = ended_ + count] { return ended_ >= aim; });
   }
 
-  /// Waits until `count` more have succeeded. False: they do not.
+  /// Waits until `count` more operations have succeeded. Returns false on a timeout.
   [[nodiscard]] bool wait_for_done(std::size_t count) {
     std::unique_lock lock{mutex_};
     return changed_.wait_for(lock, std::chrono::seconds{30},
@@ -59,10 +59,10 @@ public:
     return done_;
   }
 
-  /// When nobody asks any more.
+  /// Returns the history. All clients must have ended.
   [[nodiscard]] const auto& history() const { return recorder_.history(); }
 
-  /// Whether one machine that did one thing at a time explains it all. When nobody asks any more.
+  /// Returns true if the history is linearizable. All clients must have ended.
   [[nodiscard]] bool is_linearizable() const {
     return understudy::testing::check_linearizable(model{}, history()).found
            == understudy::testing::linearity::linearizable;

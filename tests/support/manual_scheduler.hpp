@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// A scheduler and a clock for CAF 1.x that move only when a test says so. CAF has such a pair for
-/// its own tests, but does not export it.
+/// A scheduler and a clock for CAF 1.x that a test advances manually. CAF has both for its own
+/// tests, but does not export them.
 
 #include <caf/action.hpp>
 #include <caf/actor_clock.hpp>
@@ -31,7 +31,7 @@ public:
     return std::move(what).as_disposable();
   }
 
-  /// Runs what is due by then, in order.
+  /// Advances the clock, and runs the due actions in order.
   void advance(duration_type length) {
     now_ += length;
     while (!due_.empty() && due_.begin()->first <= now_) {

@@ -10,7 +10,7 @@
 
 namespace test_support {
 
-/// A file system of its own, if this process may make one.
+/// Mounts a separate file system, if this process has the permission.
 class mounted {
 public:
   mounted(const scratch& on, const char* options) : path_{on.make("mounted")} {

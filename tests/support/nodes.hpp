@@ -24,7 +24,7 @@ namespace test_support {
 
 using inventory_node = understudy::node<inventory>;
 
-/// Far longer than anything takes; only a failing test waits for it.
+/// A generous timeout that only a failing test reaches.
 inline constexpr understudy::interval patience = std::chrono::seconds{30};
 
 /// An actor system and the nodes of one cluster in it.
@@ -56,7 +56,7 @@ struct node_fixture {
     return add(std::move(o));
   }
 
-  /// The first nodes of the alphabet, entered in that order, once all know of all and `voters` of
+  /// Starts `count` nodes, named a, b, c and so on. Waits until all know each other and `voters` of
   /// them vote.
   void grow_to(std::size_t count, std::size_t voters) {
     nodes.reserve(count + 8);
@@ -85,7 +85,7 @@ struct node_fixture {
     return *std::ranges::find(nodes, who, &inventory_node::id);
   }
 
-  /// Any that does not lead.
+  /// Returns a node that does not lead.
   inventory_node& follower() {
     const auto who = leader().id();
     return *std::ranges::find_if(nodes, [&](const inventory_node& n) { return n.id() != who; });

@@ -44,7 +44,7 @@ public:
     return {text.data(), static_cast<std::size_t>(got < 0 ? 0 : got)};
   }
 
-  /// Returns the next report with this in it, and drops those before; empty if none comes in time.
+  /// Skips to the next report that contains `part`. Returns it, or an empty string on a timeout.
   [[nodiscard]] std::string next_with(std::string_view part) const {
     while (true) {
       auto report = next(std::chrono::seconds{30});

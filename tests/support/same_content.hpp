@@ -5,7 +5,7 @@
 
 namespace test_support {
 
-/// Whether two entries say the same, wherever their payloads are.
+/// Returns true if two entries are equal, comparing their payloads by value.
 [[nodiscard]] inline bool same_content(const understudy::entry& a, const understudy::entry& b) {
   if (a.index != b.index || a.term != b.term || a.stamp != b.stamp || !a.what || !b.what)
     return false;

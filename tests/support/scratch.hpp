@@ -10,7 +10,7 @@
 
 namespace test_support {
 
-/// A directory of its own, which goes with it.
+/// A temporary directory. The destructor removes it.
 class scratch {
 public:
   scratch() {
@@ -26,18 +26,18 @@ public:
     std::filesystem::remove_all(path_, ignored);
   }
 
-  /// The directory, or what is called `below` in it.
+  /// Returns the path of the directory, or of `below` in it.
   [[nodiscard]] std::string path(const std::string& below = {}) const {
     return below.empty() ? path_ : path_ + "/" + below;
   }
 
-  /// A directory in it, made now.
+  /// Creates a subdirectory, and returns its path.
   [[nodiscard]] std::string make(const std::string& below) const {
     std::filesystem::create_directory(path(below));
     return path(below);
   }
 
-  /// Leaves the directory on the disk, for whoever looks for the cause of a failure.
+  /// Leaves the directory on the disk, for debugging a failure.
   void keep() { kept_ = true; }
 
 private:

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// A network that fails on demand: stands before a node's port, and does to each connection what
-/// the test wants. Whoever connects is known by the name in its hello.
+/// A proxy in front of a node's port that injects faults into its connections. It identifies each
+/// dialer by the name in its hello.
 
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/frame.hpp>
@@ -38,13 +38,13 @@
 
 namespace test_support {
 
-/// What becomes of the bytes of one connection, each way: to the node, and back from it.
+/// The faults of one connection, in each direction.
 struct wire_fault {
   enum class kind : std::uint8_t {
     none,
-    cut,   ///< the connection is closed, and each new one at once
-    stall, ///< nothing is passed on; it is kept
-    lose,  ///< nothing is passed on, ever
+    cut,   ///< closes the connection, and each new connection at once
+    stall, ///< holds the data back
+    lose,  ///< discards the data
   };
   kind to_node = kind::none;
   kind from_node = kind::none;
@@ -55,10 +55,10 @@ struct wire_fault {
   [[nodiscard]] bool cuts() const { return to_node == kind::cut || from_node == kind::cut; }
 };
 
-/// One node's network. Runs a thread; every call is safe from any other.
+/// The proxy of one node. It runs its own thread. Every function is safe from any thread.
 class tcp_proxy {
 public:
-  /// Passes on to `target` on the loopback device.
+  /// Forwards to port `target` on the loopback device.
   explicit tcp_proxy(std::uint16_t target)
       : target_{target},
         listening_{::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)} {
@@ -84,7 +84,7 @@ public:
 
   [[nodiscard]] std::uint16_t port() const { return port_; }
 
-  /// From now on, for whom `dialer` names; empty: for all that have no fault of their own.
+  /// Sets the fault for `dialer`. An empty name sets the default for all dialers.
   void set(const std::string& dialer, wire_fault what) {
     {
       const std::lock_guard lock{mutex_};
@@ -93,7 +93,7 @@ public:
     wake();
   }
 
-  /// The network is sound again.
+  /// Removes all faults.
   void heal() {
     {
       const std::lock_guard lock{mutex_};
@@ -102,7 +102,7 @@ public:
     wake();
   }
 
-  /// Puts these bytes before what comes next to the node on every connection.
+  /// Inserts `garbage` before the next data to the node, on every connection.
   void inject(std::vector<std::byte> garbage) {
     {
       const std::lock_guard lock{mutex_};
@@ -121,7 +121,7 @@ private:
     instant due;
     std::vector<std::byte> data;
   };
-  /// One way through the proxy.
+  /// One direction of a connection.
   struct way {
     std::deque<chunk> waiting = {};
     std::size_t bytes = 0;
@@ -172,7 +172,7 @@ private:
     }
   }
 
-  /// Until something can be done, or a moment has passed: delays are measured in milliseconds.
+  /// Waits for a ready socket or a short timeout, because delays are measured in milliseconds.
   void wait() {
     std::vector<pollfd> all{{wake_out_.get(), POLLIN, 0}, {listening_.get(), POLLIN, 0}};
     bool anything_waits = false;
@@ -237,13 +237,13 @@ private:
     }
   }
 
-  /// What comes first says who it is.
+  /// Reads the dialer's name from the first frame.
   static void learn_name(passage& p, std::span<const std::byte> data) {
     if (p.is_named)
       return;
     const auto first = p.hello.next(data);
     if (first && !*first)
-      return; // more has to come
+      return; // the frame is incomplete
     p.is_named = true;
     if (first)
       if (const auto who = understudy::protocol::decode_hello(**first))
@@ -295,7 +295,7 @@ struct networked_node {
   std::string name;
 };
 
-/// Between two nodes, whoever of them has connected; `what` is as seen from the first.
+/// Applies `what` between two nodes, as seen from `one`, whichever node has connected.
 inline void set_between(const networked_node& one, const networked_node& other, wire_fault what) {
   one.network.set(other.name, what);
   std::swap(what.to_node, what.from_node);

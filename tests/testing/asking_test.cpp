@@ -16,7 +16,7 @@ using namespace understudy::testing;
 
 namespace {
 
-/// Keeps what it is told, and answers when the test says so.
+/// Records requests, and replies on the test's demand.
 class listener_of_calls : public asking<listener_of_calls> {
 public:
   void tell(member_id at, sibling_message what) {

@@ -18,10 +18,10 @@ namespace brute_force {
 
 using namespace understudy::testing;
 
-/// The next state of a register, if the answer fits.
+/// Returns the next state of a register, if the reply fits.
 inline std::optional<register_value> after(const register_value& now,
                                            const operation<register_call, register_reply>& o) {
-  using result = std::optional<register_value>; // of which a register without value is one
+  using result = std::optional<register_value>; // an empty register is a valid state
   const bool fits = now == o.call.from;
   switch (o.call.what) {
   case register_call::kind::read:
@@ -36,7 +36,7 @@ inline std::optional<register_value> after(const register_value& now,
   return result{std::in_place, fits ? o.call.to : now};
 }
 
-/// The next text, likewise.
+/// Returns the next state of a text, if the reply fits.
 inline std::optional<std::string> after(const std::string& now,
                                         const operation<text_call, text_reply>& o) {
   switch (o.call.what) {
@@ -76,12 +76,12 @@ bool explains(const History& all, const std::map<std::string, State>& now, std::
   return false;
 }
 
-/// Whether some order explains the whole history.
+/// Returns true if some order explains the whole history.
 template <class History, class State> bool explains(const History& all, const State& initial) {
   return explains(all, std::map<std::string, State>{}, std::vector<bool>(all.size()), initial);
 }
 
-/// What the history was when the operation at `place` had just returned.
+/// Returns the history as it was just after the operation at `place` returned.
 template <class History> History cut_after(const History& all, std::size_t place) {
   History part;
   for (auto o : all) {

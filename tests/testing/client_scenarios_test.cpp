@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// How a client stays with its cluster, told on whole nodes.
+// Tests on whole nodes that a client keeps track of its cluster.
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What tests of disks write, and what they find.
+/// Builds writes and formats recovered state for the tests of disks.
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/recovered_state.hpp>
@@ -23,7 +23,7 @@ inline understudy::store_write entries(std::uint64_t write, std::uint64_t from, 
   return w;
 }
 
-/// "t2: 1 2 3"
+/// Returns the term and the indexes, such as "t2: 1 2 3".
 inline std::string text(const understudy::recovered_state& found) {
   auto all = "t" + std::to_string(found.vote.term.value) + ":";
   for (const auto& e : found.entries)

@@ -14,7 +14,7 @@ std::string written(std::string_view text) {
   return edn_reader{text}.read().written();
 }
 
-/// Where and why a text can not be read.
+/// Returns the position and the reason of a parse error.
 std::string complaint(std::string_view text) {
   try {
     static_cast<void>(edn_reader{text}.read());

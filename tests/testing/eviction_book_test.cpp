@@ -20,7 +20,7 @@ TEST_CASE("I12: whom a leader sends away while it runs needs an heir, and nobody
   book.decided(a, true);
   CHECK(book.needs_heir(a));
   CHECK_FALSE(book.needs_heir(b));
-  book.decided(a, false); // what was decided before was not written down, and now it has ended
+  book.decided(a, false); // the earlier decision was never logged, and the node has now ended
   CHECK_FALSE(book.needs_heir(a));
 }
 

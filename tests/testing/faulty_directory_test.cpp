@@ -27,7 +27,7 @@ std::span<const std::byte> raw(std::string_view text) {
   return std::as_bytes(std::span{text});
 }
 
-/// Zeros are shown as '.', "-" is no file.
+/// Returns a file's content with zeros as '.', or "-" if the file is missing.
 std::string text_of(const disk_handle& disk, std::string_view name = "log") {
   if (!disk->has(name))
     return "-";
@@ -37,7 +37,7 @@ std::string text_of(const disk_handle& disk, std::string_view name = "log") {
   return text;
 }
 
-/// A process: it fails the test where a call fails.
+/// A simulated process. A failing call fails the test.
 struct process {
   explicit process(disk_handle disk) : directory{std::move(disk)} {}
 
@@ -487,7 +487,7 @@ TEST_CASE("a full disk takes what has room, and has room again when something go
   CHECK(error_of(s.log->write(2, raw("abcdef")))
         == "storage_full: write to log: no space left (simulated)");
   CHECK(text_of(s.disk) == "12abcd");
-  write(*s.log, 0, "xy"); // takes no room
+  write(*s.log, 0, "xy"); // takes no space
   CHECK_FALSE(s.log->allocate(7));
   CHECK_FALSE(s.log->write(8, raw("z")));
   CHECK(text_of(s.disk) == "xyabcd");

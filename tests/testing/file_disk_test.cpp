@@ -47,7 +47,7 @@ TEST_CASE("of what the store has not synced a crash leaves more or less, in orde
     REQUIRE(disk.write(entries(1, 1, 2, 1)));
     REQUIRE(disk.sync());
     REQUIRE(disk.write(entries(2, 3, 4, 2)));
-    disk.begin(entries(3, 5, 5, 3)); // the writer has not come to it
+    disk.begin(entries(3, 5, 5, 3)); // the writer has not reached it
     CHECK(text(disk.certain()) == "t1: 1 2");
     static_cast<void>(disk.crash(random));
     seen.insert(text(disk.recover()));
@@ -122,7 +122,7 @@ TEST_CASE("D3: a store that does not take up its own files again breaks a rule, 
   random_stream random{1};
   REQUIRE(disk.write(entries(1, 1, 10, 1)));
   REQUIRE(disk.sync());
-  REQUIRE(disk.write(entries(2, 11, 20, 1))); // which say that those before them had been synced
+  REQUIRE(disk.write(entries(2, 11, 20, 1))); // these records report the previous sync
   REQUIRE(disk.sync());
   const auto names = disk.files().names();
   const auto segment = std::ranges::find_if(

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Nodes made by hand, to be shown to the checker: as they should be, and as they must never be.
+/// Hand-made valid and invalid node states for the invariant checker.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
@@ -41,7 +41,7 @@ inline configuration_ptr members(std::vector<member_id> all, std::vector<member_
   return std::make_shared<configuration>(std::move(made));
 }
 
-/// A log that lets itself be written as one likes.
+/// A log that a test can modify freely.
 struct hand_log {
   [[nodiscard]] log_position base() const { return start; }
   [[nodiscard]] log_position last() const {
@@ -59,7 +59,7 @@ struct hand_log {
   std::vector<entry> entries;
 };
 
-/// A node as the checker is to see it. All is stored and nothing is applied unless said otherwise.
+/// A node state for the checker. By default all entries are stored and none is applied.
 struct hand_node {
   member_id id;
   hand_log log = {};
@@ -108,10 +108,10 @@ struct hand_node {
             .holdings = holdings};
   }
 
-  placed_configuration known = {}; ///< what a snapshot at the base says
+  placed_configuration known = {}; ///< the configuration in the snapshot at the base
 };
 
-/// Checks one observation, and says which rule it breaks.
+/// Checks one observation, and returns the rule that it breaks.
 inline std::string broken(invariants& rules, const observation& o,
                           const std::vector<letter>& sent = {}) {
   try {

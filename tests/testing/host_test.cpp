@@ -19,10 +19,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// What the components below did, in order.
+/// The actions of the test components, in order.
 using journal = std::vector<std::string>;
 
-/// Answers a message by a notice for its siblings, and keeps a timer.
+/// Emits a notice for each message, and keeps a timer.
 struct front {
   using peer_messages = type_list<timeout_now>;
   using notices = type_list<peer_lost>;
@@ -67,7 +67,7 @@ struct back {
   bool restless = false;
 };
 
-/// Also listens to it.
+/// A second receiver of `machine_failed`.
 struct witness {
   using peer_messages = type_list<>;
   using notices = type_list<machine_failed>;

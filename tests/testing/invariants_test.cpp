@@ -60,7 +60,7 @@ TEST_CASE("I9: a node that comes back has what it had stored, and need not have 
 
 TEST_CASE("I9: what a snapshot of another log has replaced is not missed, what was committed is") {
   hand_cluster x;
-  for (int i = 0; i < 3; ++i) // the first of them another one than was committed
+  for (int i = 0; i < 3; ++i) // the first differs from the committed entry
     x.nc.log.add(1, share(no_op{}));
   x.nc.commit = 1;
   x.look(x.nc);
@@ -103,7 +103,7 @@ TEST_CASE("I9: what a snapshot of another log has replaced is not missed, what w
 TEST_CASE("I9: what was committed is owed, though a snapshot that is not stored has replaced it") {
   hand_cluster x;
   x.nc.log.add(1, x.na.log.at({2}).what);
-  x.look(x.nc); // stores what is committed, and does not know that it is
+  x.look(x.nc); // stores the committed entry, unaware of the commit
   for (auto* n : {&x.na, &x.nb}) {
     n->log.add(1, share(no_op{}));
     x.look(*n);
@@ -284,7 +284,7 @@ TEST_CASE("I4: two states after the same entry are seen") {
 
 TEST_CASE("I4b: a node that goes on where it does not know what is used is seen (U6)") {
   hand_cluster x;
-  x.na.applied = 1; // where version 1 is used, which all know
+  x.na.applied = 1; // here version 1 is in use, which all nodes support
   auto o = x.na.seen();
   o.machine_version = 0;
   CHECK(broken(x.rules, o) == "I4b");
@@ -391,7 +391,7 @@ TEST_CASE("I7: who reads under a lease while another has been elected is seen") 
   auto asked = x.na;
   ++asked.lease_reads;
   CHECK(x.broken_by(asked) == "I7");
-  x.na.leased = true; // nobody asks, but somebody might
+  x.na.leased = true; // a lease is a violation even without a read
   CHECK(x.broken_by(x.na) == "I7");
 }
 
@@ -622,7 +622,7 @@ TEST_CASE("I14: a peer that is credited with what it has not stored is seen") {
     x.nb.vote = {term_number{2}, {}};
     x.nb.log.add(2, share(open_session{}));
     x.look(x.nb);
-    // In a later term this leader can not know it.
+    // In a later term this leader cannot know it.
     CHECK(x.broken_by(x.na) == "none");
   }
   SUBCASE("it has it") {
@@ -660,7 +660,7 @@ TEST_CASE("what a run has been through is counted") {
   hand_cluster x;
   x.nc.log.add(1, share(open_session{}));
   x.nc.log.entries.back().term = {1};
-  // c followed another leader for a while: its second entry is of term 2, and goes again.
+  // c followed another leader for a while. Its second entry is of term 2, and will be truncated.
   x.nc.log.keep(1);
   x.nc.vote = {term_number{2}, {}};
   x.nc.log.add(2, share(no_op{}));

@@ -25,7 +25,7 @@ std::uint64_t first_seed() {
   return given == nullptr ? 1 : std::strtoull(given, nullptr, 10);
 }
 
-/// Changes something about an operation, most likely so that it makes no sense any more.
+/// Changes a random operation, which most likely makes the history invalid.
 template <class History> void spoil(random_stream& random, History& history) {
   auto& one = random.pick(history);
   auto& other = random.pick(history);
@@ -55,12 +55,12 @@ template <class History> void spoil(random_stream& random, History& history) {
   }
 }
 
-/// Compares the checker with trying every order, on a history and on what becomes of it.
+/// Compares the checker with brute force, on a history and on damaged variants of it.
 template <class Model, class Make, class State>
 void compare(std::uint64_t seed, const Model& model, Make make, const State& initial) {
   CAPTURE(seed);
   random_stream random{seed};
-  // Small limits of patience, so that short histories see all ways to search.
+  // Small limits make short histories exercise all search strategies.
   const search_limits limits{.patience = 1 + random.below(30), .reach = 1 + random.below(4)};
   const crowd how{2 + random.below(4), 1 + random.below(7), random.chance(0.5) ? 0.3 : 0.0,
                   random.chance(0.5) ? 0.1 : 0.0};
@@ -99,7 +99,7 @@ TEST_CASE("short histories of texts are judged as by trying every order") {
   }
 }
 
-/// Changes what the first read was told that was called after `at` operations.
+/// Changes the reply of the first read after `at` operations.
 template <class History, class Change>
 std::size_t spoil_read_after(History& history, std::size_t at, Change change) {
   for (; at < history.size(); ++at)
@@ -113,7 +113,7 @@ TEST_CASE("ten thousand operations of fifty clients on one register are explaine
   for (const double lost : {0.0, 0.1})
     for (const std::uint64_t values : {5u, 100u, 1'000'000u})
       for (const bool exchanges : {false, true}) {
-        // Crashed exchanges of some hundred values are what the search is slow at.
+        // The search is slow for crashed exchanges over about a hundred values.
         if (exchanges && lost > 0 && values == 100)
           continue;
         CAPTURE(lost);

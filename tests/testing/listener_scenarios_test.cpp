@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What listeners must not do, and what must not be done to them, each told on whole nodes.
+// Tests the rules for listeners on whole nodes.
 
 #include <doctest/doctest.h>
 
@@ -31,7 +31,7 @@ simulation_options at_most_voters(std::uint32_t max) {
   return options;
 }
 
-/// Somebody at one node who writes and reads, and knows what must come back.
+/// A client at one node that writes, reads and checks the replies.
 struct caller {
   void act(scripted_cluster& x) {
     if (!x.run.runs(at) || ledger.open() >= 8)
@@ -74,7 +74,7 @@ TEST_CASE("M15: a write at a listener that was cut off is done as soon as it see
 
 TEST_CASE("M15: a write at a listener that only the leader does not hear ends by its deadline") {
   simulation_options options;
-  options.rules.evict_after_ms = 60'000; // or the leader would give up on it meanwhile
+  options.rules.evict_after_ms = 60'000; // otherwise the leader would evict it meanwhile
   scripted_cluster x{4, options};
   x.run.cut(x.a, x.d);
   const auto asked = x.run.submit(x.d, tally::bump{1});
@@ -101,7 +101,7 @@ TEST_CASE("M16: listeners are no quorum, however many they are") {
   x.run.heal();
   x.wait([&] { return x.run.answer(asked).has_value(); }, 30s);
   x.rest();
-  CHECK(x.run.result<tally::bump>(asked).value() == 1); // sent anew, to who leads now
+  CHECK(x.run.result<tally::bump>(asked).value() == 1); // resent to the new leader
   CHECK(x.count(x.a, 1) == 1);
 }
 
@@ -189,7 +189,7 @@ TEST_CASE("M19: a listener is sent nothing that its source, once leader, has not
   x.run.heal();
   x.wait([&] { return x.run.open_calls() == 0; }, 30s);
   x.rest();
-  CHECK(x.run.rules().counters().truncations == 1); // of the old leader, and nobody else
+  CHECK(x.run.rules().counters().truncations == 1); // only at the old leader
   x.run.check_all();
 }
 
@@ -295,7 +295,7 @@ TEST_CASE("M22: with a majority dead nobody leads, and what is asked for is not 
   x.wait(done, 60s);
   CHECK_FALSE(led);
   CHECK_FALSE(*x.run.answer(write));
-  CHECK(asked[x.d] >= 1); // whose turn it is
+  CHECK(asked[x.d] >= 1); // it is next in line
   CHECK(asked[x.e] == 0);
   CHECK(x.run.machine(x.c).query(tally::count{1}) == 1);
 }
@@ -308,7 +308,7 @@ TEST_CASE("M22: with a majority dead whoever asks is told that nobody leads") {
   x.run.crash(x.b);
   std::size_t asked = 0;
   x.watch<request_vote>([&](member_id, member_id, const request_vote&) { ++asked; });
-  x.wait([&] { return asked >= 40; }); // by now everybody knows that the leader is lost
+  x.wait([&] { return asked >= 40; }); // all nodes have detected the leader's loss by now
   const auto write = x.run.submit(x.c, tally::bump{1});
   x.wait([&] { return x.run.answer(write).has_value(); }, 30s);
   CHECK(x.run.answer(write)->error().code == errc::no_leader);

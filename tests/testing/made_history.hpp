@@ -21,15 +21,15 @@ namespace made_history {
 
 using namespace understudy::testing;
 
-/// Who asks, how often, and what of it is never answered.
+/// The numbers of clients and operations, and the shares of unsuccessful operations.
 struct crowd {
   std::uint64_t clients = 3;
   std::size_t operations = 6;
-  double lost = 0;   ///< of the operations: the outcome is unknown
-  double failed = 0; ///< of the operations: they certainly had no effect
+  double lost = 0;   ///< share of operations with an unknown outcome
+  double failed = 0; ///< share of operations that certainly had no effect
 };
 
-/// What a client asks next, and of which object.
+/// A client's next call, and the key of its object.
 template <class Model> struct request {
   typename Model::call call = {};
   std::string key = {};
@@ -49,7 +49,7 @@ history_of<Model> play(random_stream& random, const crowd& how, Draw draw, Serve
   for (std::uint64_t i = 0; i < how.clients; ++i)
     clients[i].process = i;
   auto next_process = how.clients;
-  std::vector<request<Model>> late; // they may take effect when nobody waits for them any more
+  std::vector<request<Model>> late; // may take effect after their clients gave up
   std::size_t begun = 0;
   for (auto open = std::size_t{0}; begun < how.operations || open > 0;) {
     if (!late.empty() && random.chance(0.05)) {
@@ -101,7 +101,7 @@ struct registers {
         return {cas_register::read(), key};
       if (kind == 1)
         return {cas_register::write(value()), key};
-      // Of many values one would hardly ever be the right one.
+      // Among many values, a random value would hardly ever match.
       const auto from = random.chance(0.7) ? held[key] : value();
       return {cas_register::cas(from, value()), key};
     };
@@ -118,11 +118,11 @@ struct registers {
   }
 };
 
-/// Texts, each piece of which is put in once.
+/// Texts that are built from pieces, which are unique by default.
 struct texts {
   std::uint64_t keys = 1;
   double puts = 0.1;
-  std::uint64_t pieces = 0; ///< of how many the pieces are; 0: each is another
+  std::uint64_t pieces = 0; ///< number of distinct pieces, or 0 for unique pieces
 
   history_of<key_value> operator()(random_stream& random, const crowd& how) const {
     std::map<std::string, std::string> held;

@@ -14,7 +14,7 @@ using namespace understudy::testing;
 
 namespace {
 
-/// Keeps what its nodes are told.
+/// Records the notices to its nodes.
 struct listener_of_orders : ordering<listener_of_orders> {
   void tell(member_id to, sibling_message what) { told.emplace_back(to, std::move(what)); }
   void sends_away(member_id whom) { away.push_back(whom); }

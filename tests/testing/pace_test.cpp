@@ -16,7 +16,7 @@ namespace {
 
 constexpr instant start{};
 
-/// No timer of the node fires before its own clock says so, and none much later.
+/// Checks that timers never fire early by the node's clock, and never much later.
 void check_round_trip(const pace& p, instant from) {
   for (const auto ahead : {0us, 1us, 333us, 10'000us, 7'777'777us}) {
     const auto wish = p.local(from) + ahead;

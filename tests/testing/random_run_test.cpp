@@ -25,7 +25,7 @@ run_plan quiet_plan() {
   return plan;
 }
 
-/// The rule that a run breaks, with something done to it before it begins.
+/// Returns the rule that a run breaks after `spoil` has changed its setup.
 template <class Spoil> std::string rule_broken(const run_plan& plan, Spoil spoil) {
   random_run all{plan};
   spoil(all.run());

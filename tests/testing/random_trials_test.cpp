@@ -19,11 +19,11 @@ using test_support::scripted_cluster;
 
 namespace {
 
-/// A cluster, and what it is put through.
+/// A cluster and its trials.
 struct bench {
   explicit bench(std::size_t nodes, simulation_options options = {}) : x{nodes, options} {}
 
-  /// The rule that is broken by this.
+  /// Returns the rule that `what` breaks.
   template <class F> std::string rule_broken(F&& what) {
     try {
       what();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Machines that cannot be replicated, in the test that the documentation shows.
+// State machines that cannot be replicated, in the test that the documentation shows.
 
 #include <understudy/testing/simulation.hpp>
 
@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// Adds to an account; what else it does is up to `Book`.
+/// Adds to an account. `Book` defines the rest of its behavior.
 template <class Book> struct bank : Book {
   struct deposit {
     using reply = typename Book::reply;

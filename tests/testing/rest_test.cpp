@@ -38,7 +38,7 @@ TEST_CASE("of the voters that are not marked a majority must live") {
   CHECK(stays(voting(3), {1, 2}));
   CHECK_FALSE(stays(voting(3), {1}));
   CHECK_FALSE(stays(voting(4), {1, 2}));
-  // The marked one lives, and is of no help once its vote is gone.
+  // The marked voter is alive, but does not count once its vote is gone.
   CHECK_FALSE(stays(voting(3, {3}), {1, 3}));
   CHECK(stays(voting(3, {3}), {1, 2}));
   CHECK(stays(voting(1, {1}), {}));

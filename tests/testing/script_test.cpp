@@ -23,7 +23,7 @@ using namespace understudy::testing;
 
 namespace {
 
-/// What is wrong with a script that can not be played, and where.
+/// Returns the error of an invalid script, with its position.
 std::string wrong_with(std::string_view text) {
   const auto result = play(text);
   CHECK(result.verdict == play_verdict::bad);
@@ -31,12 +31,12 @@ std::string wrong_with(std::string_view text) {
   return std::to_string(result.line) + ": " + result.report;
 }
 
-/// A script of some lines that ends with something to expect.
+/// Returns `lines` with an expectation appended.
 std::string expecting(const std::string& lines) {
   return lines + "\nexpect a leads\n";
 }
 
-/// A file that is gone at the end.
+/// A file that the destructor removes.
 class temporary_file {
 public:
   explicit temporary_file(std::string_view text)

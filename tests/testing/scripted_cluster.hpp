@@ -27,7 +27,7 @@ namespace test_support {
 using namespace understudy;
 using namespace understudy::testing;
 
-/// The first so many nodes of the alphabet, entered in that order and at rest; `a` leads.
+/// A settled cluster of the nodes a, b, c and so on, which entered in that order. `a` leads.
 struct scripted_cluster {
   explicit scripted_cluster(std::size_t nodes, simulation_options options = {},
                             std::uint64_t seed = 5)
@@ -51,18 +51,19 @@ struct scripted_cluster {
     REQUIRE(came);
   }
 
-  /// Until nothing is left to do: one leader, equal data, and every seat as it should be.
+  /// Waits until the cluster has one leader, equal data and settled seats.
   void rest() {
     wait([this] { return unrest(run).empty(); }, std::chrono::seconds{60});
   }
 
-  /// Until somebody else than those named leads.
+  /// Waits until a node outside `others` leads, and returns it.
   member_id wait_for_leader_besides(std::vector<member_id> others) {
     wait([&] { return run.leader() && !testing::detail::contains(others, run.leader()); });
     return run.leader();
   }
 
-  /// One more for `who`, asked for at `at` and acknowledged; returns how many that makes.
+  /// Increments the count of `who` through node `at`, waits for the reply, and returns the new
+  /// count.
   std::uint64_t bump(member_id at, std::uint64_t who = 1) {
     const auto asked = run.submit(at, tally::bump{who});
     wait([&] { return run.answer(asked).has_value(); }, std::chrono::seconds{20});
@@ -71,7 +72,7 @@ struct scripted_cluster {
     return *count;
   }
 
-  /// So many at once, all acknowledged.
+  /// Submits `times` increments at once, and waits for all replies.
   void bump_often(member_id at, std::size_t times, std::uint64_t who = 1) {
     for (std::size_t i = 0; i < times; ++i)
       run.submit(at, tally::bump{who});
@@ -79,7 +80,7 @@ struct scripted_cluster {
     REQUIRE(run.machine(at).query(tally::count{who}) >= times);
   }
 
-  /// How many there are for `who`, by a linearizable read at `at`.
+  /// Returns the count of `who`, by a linearizable read at `at`.
   std::uint64_t count(member_id at, std::uint64_t who = 1) {
     const auto asked = run.ask(at, tally::count{who});
     wait([&] { return run.answer(asked).has_value(); }, std::chrono::seconds{20});
@@ -88,7 +89,7 @@ struct scripted_cluster {
     return *seen;
   }
 
-  /// How each node stands, for the report of a failure.
+  /// Returns the state of each node, for a failure report.
   [[nodiscard]] std::string standing_of_all() {
     std::string text = unrest(run);
     for (const auto& row : run.status())
@@ -101,7 +102,7 @@ struct scripted_cluster {
 
   // -- the network ------------------------------------------------------------------------------
 
-  /// Shows every message of kind `Message` that is sent from now on, and lets it pass.
+  /// Calls `see` for every `Message` that is sent from now on, and lets it pass.
   template <class Message, class See> void watch(See see) {
     run.net().drop([see](member_id from, member_id to, const peer_message& what) mutable {
       if (const auto* m = std::get_if<Message>(&what))
@@ -110,7 +111,7 @@ struct scripted_cluster {
     });
   }
 
-  /// Lets no message of kind `Message` pass for which `about(from, to, message)` holds.
+  /// Drops every `Message` for which `about(from, to, message)` holds.
   template <class Message, class About> network::rule_id drop(About about) {
     return run.net().drop([about](member_id from, member_id to, const peer_message& what) {
       const auto* m = std::get_if<Message>(&what);
@@ -118,8 +119,8 @@ struct scripted_cluster {
     });
   }
 
-  /// Until `at` has had two more answers to its pulls, so that it knows of the leader what its
-  /// sources know.
+  /// Waits for two more pull replies at `at`, so that it knows as much about the leader as its
+  /// sources.
   void let_pull(member_id at) {
     const auto answers = [this, at] {
       const auto& pulls = run.part<puller>(at).counters();
@@ -128,7 +129,7 @@ struct scripted_cluster {
     wait([&, before = answers()] { return answers() >= before + 2; });
   }
 
-  // -- looking ----------------------------------------------------------------------------------
+  // -- inspection -------------------------------------------------------------------------------
 
   [[nodiscard]] const configuration& newest(member_id at) { return *run.look(at).newest.content; }
   [[nodiscard]] bool is_joint(member_id at) { return newest(at).joint(); }
@@ -137,7 +138,7 @@ struct scripted_cluster {
   [[nodiscard]] log_index commit(member_id at) { return run.look(at).commit; }
   [[nodiscard]] bool leads(member_id at) { return run.runs(at) && run.look(at).leads; }
 
-  /// Who votes as far as `at` knows, by a configuration that is committed; empty if it is not.
+  /// Returns the voters at `at`, or nothing if its newest configuration is uncommitted or joint.
   [[nodiscard]] std::vector<member_id> voters(member_id at) {
     const auto seen = run.look(at);
     const bool certain = seen.newest.index == seen.committed.index && !is_joint(at);
@@ -173,7 +174,7 @@ struct scripted_cluster {
   member_id g = {};
 };
 
-/// Whether one of the entries changes the voters.
+/// Returns true if one of the entries changes the voters.
 [[nodiscard]] inline bool carries_joint(const append_entries& m) {
   return std::ranges::any_of(m.entries, [](const entry& e) {
     const auto* in = e.as<configuration_ptr>();

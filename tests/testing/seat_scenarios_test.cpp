@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// How seats become free and are taken again, each told on whole nodes.
+// Tests on whole nodes how seats become free and are filled again.
 
 #include <doctest/doctest.h>
 
@@ -24,7 +24,7 @@ using test_support::scripted_cluster;
 
 namespace {
 
-/// How long nobody leads from now on, until somebody else than `old` does.
+/// Returns the time without a leader between `old` and its successor.
 interval gap_in_leadership(scripted_cluster& x, member_id old) {
   x.wait([&] { return !x.leads(old); });
   const auto since = x.run.now();
@@ -71,8 +71,8 @@ TEST_CASE("M6: a leader that is sent away is replaced, and does not go on leadin
 }
 
 TEST_CASE("M7: of two, the leader that leaves runs until the other one leads") {
-  // Cut off just when the change of the voters, or what follows from it, stands in its log, and
-  // just when that is committed.
+  // The partition begins just when a step of the voter change is appended, or just when it is
+  // committed.
   const std::vector<std::function<bool(scripted_cluster&)>> moments{
       [](scripted_cluster& x) { return x.mark(x.a, x.a) == standing::leaving; },
       [](scripted_cluster& x) { return x.is_joint(x.a); },
@@ -141,7 +141,7 @@ TEST_CASE("M10: voters that die one by one do not make a quorum of fewer than th
     x.wait([&] { return x.voters(x.a).size() == left; });
     x.bump(x.a);
   }
-  // Two of three decide. One more, and nobody does: not one of what were five.
+  // Two of three are a quorum. After one more crash, the last of the five must not decide alone.
   x.run.crash(x.b);
   const auto asked = x.run.submit(x.a, tally::bump{1});
   x.wait([&] { return !x.leads(x.a); });
@@ -183,7 +183,7 @@ TEST_CASE("M11: who leaves stays while those who are left would be no majority")
   x.run.pause(x.c);
   x.run.leave(x.a, 60s);
   x.wait([&] { return x.mark(x.b, x.a) == standing::leaving; });
-  // b alone of b and c decides nothing: a is needed, and stays.
+  // b alone is not a majority of b and c, so a stays.
   x.run.run_for(5s);
   CHECK(x.run.runs(x.a));
   x.bump(x.b);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Whole runs from seeds. UNDERSTUDY_SEED starts elsewhere than at 1, UNDERSTUDY_SEEDS makes it more
-// or fewer than 2,000; examples/simulate.cpp runs as many as one likes, on all cores.
+// Whole runs from seeds. UNDERSTUDY_SEED is the first seed (default 1), and UNDERSTUDY_SEEDS the
+// number of runs (default 2,000). examples/simulate.cpp runs any number, on all cores.
 
 #include <understudy/testing/sweep.hpp>
 

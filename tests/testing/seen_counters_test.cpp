@@ -81,7 +81,7 @@ TEST_CASE("a leader that had no vote and gets one is counted") {
 TEST_CASE("a change of anything else is none of the voters") {
   seen_counters count;
   count.count_change(voting({1, 2}), voting({1, 2}), leader);
-  count.count_change(voting({1, 2}, {1}), voting({1, 2}, {1}), leader); // a mark in the midst
+  count.count_change(voting({1, 2}, {1}), voting({1, 2}, {1}), leader); // a mark while joint
   CHECK(count.joint + count.growth + count.swaps + count.shrinking + count.abandoned == 0);
 }
 

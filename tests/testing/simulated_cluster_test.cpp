@@ -33,7 +33,7 @@ struct inventory {
   using queries = understudy::queries<in_stock>;
 
   int apply(const restock& c) {
-    // What a machine must never do, to show that it is found: look at something of its own node.
+    // Depends on node-local state on purpose, to show that the simulator detects it.
     if (c.sku == "odd")
       return stock[c.sku] += static_cast<int>(reinterpret_cast<std::uintptr_t>(this) >> 4 & 0xffff);
     return stock[c.sku] += c.by;
@@ -252,9 +252,9 @@ TEST_CASE(
   REQUIRE(x.run.run_until([&] { return x.voters() == 3 && x.run.settled(); }, 10s));
   CHECK(x.run.machine(x.b).stock.at("lime") == 2);
   CHECK(x.run.name_of(x.a) == "a");
-  CHECK(x.run.status().size() == 3); // one row for each, whatever its earlier lives
+  CHECK(x.run.status().size() == 3); // one row per node, not per incarnation
   CHECK(x.run.counters().returns == 3);
-  const auto again = x.run.submit(x.c, inventory::restock{"lime", 3}); // in a session of this life
+  const auto again = x.run.submit(x.c, inventory::restock{"lime", 3}); // in the new session
   REQUIRE(x.run.run_until([&] { return x.run.answer(again).has_value(); }, 5s));
   CHECK(x.run.result<inventory::restock>(again).value() == 5);
   x.run.check_all();

@@ -37,7 +37,7 @@ TEST_CASE("of what is not synced any beginning of the log may survive, and any b
     disk.write(entries(2, 3, 4, 2));
     auto truncation = entries(3, 4, 4, 3);
     truncation.keep = log_index{3};
-    disk.begin(truncation); // the writer has not come to it
+    disk.begin(truncation); // the writer has not reached it
     const bool lost = disk.crash(random);
     CHECK((lost || text(disk.recover()) == "t3: 1 2 3 4"));
     CHECK(disk.stored().last == log_position{{2}, {1}});

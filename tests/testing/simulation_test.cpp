@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// A user's own machine on the simulator, as the documentation shows it.
+// A user's state machine on the simulator, as the documentation shows it.
 
 #include <understudy/testing/simulation.hpp>
 
@@ -47,7 +47,7 @@ struct bank {
   }
 
   std::map<std::string, int> accounts;
-  bool knows_debts = false; ///< of a build
+  bool knows_debts = false; ///< differs between builds
   template <class Archive> void serialize(Archive& archive) { archive(accounts); }
 };
 

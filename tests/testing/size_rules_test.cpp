@@ -24,7 +24,7 @@ std::shared_ptr<const payload> order_of(std::size_t bytes_in_all) {
   return share(std::move(c));
 }
 
-/// A leader with limits, and commands of 100 bytes each that nobody else has.
+/// A leader with limits, and unreplicated commands of 100 bytes each.
 struct limited_cluster : hand_cluster {
   limited_cluster() { na.limits = &limits; }
 
@@ -33,7 +33,7 @@ struct limited_cluster : hand_cluster {
       na.log.add(1, order_of(100));
   }
 
-  /// All of them went out to b, which has answered for what came before.
+  /// Marks all commands as sent to b, which has confirmed the earlier entries.
   void send_all() {
     progress peer{generation{1}, log_index{2}};
     peer.accepted({2}, {});

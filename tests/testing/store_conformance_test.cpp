@@ -34,7 +34,7 @@ store_opener durable_on(const disk_ptr& disk) {
   };
 }
 
-/// A store that keeps all in memory, and forgets something of it.
+/// An in-memory store that loses a selected part of its data.
 class forgetful_store {
 public:
   enum class flaw { none, last_entry, vote, identity };
@@ -97,7 +97,7 @@ TEST_CASE("a store that forgets is found out") {
   CHECK(complaint_about(flaw::vote).find("the vote for") != std::string::npos);
   CHECK(complaint_about(flaw::identity).find("differs from that of the node that created")
         != std::string::npos);
-  // One that keeps all of it is found out at the end: it does not begin anew.
+  // A store that loses nothing fails at the end, because it does not start empty again.
   CHECK(complaint_about(flaw::none).find("differs from that of its node") != std::string::npos);
 }
 

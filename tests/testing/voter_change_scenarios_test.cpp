@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What must not go wrong while the voters change, each told on whole nodes.
+// Tests the safety of voter changes on whole nodes.
 
 #include <doctest/doctest.h>
 
@@ -21,7 +21,7 @@ using test_support::scripted_cluster;
 
 namespace {
 
-/// Snapshots every few entries, and only the last `kept` ones kept behind them.
+/// Returns options for frequent snapshots that keep only the last `kept` covered entries.
 simulation_options compacting(std::size_t kept = 0) {
   simulation_options options;
   options.core.snapshot_after_bytes = 512;
@@ -30,8 +30,8 @@ simulation_options compacting(std::size_t kept = 0) {
   return options;
 }
 
-/// Three voters and two more that are to get a vote: `a` has begun the change, and no other voter
-/// has heard of it when `a` and the two are cut off from the rest.
+/// Three voters and two claimants. `a` has begun the change. `a` and the claimants are cut off
+/// before another voter receives it.
 struct change_cut_off : scripted_cluster {
   explicit change_cut_off(simulation_options options = {}) : scripted_cluster{4, options} {
     e = run.enter("e");
@@ -86,7 +86,7 @@ TEST_CASE("M1: of two leaders with different changes of the voters only one find
       change_voters{.base = x.run.look(lead).newest.index, .voters = {x.b, x.c}, .id = ticket{1}});
   x.wait([&] { return x.voters(lead) == std::vector{x.b, x.c}; });
 
-  // Those with the other change ask for votes, again and again.
+  // The nodes with the other change request votes repeatedly.
   x.wait([&] { return !x.leads(x.a); });
   std::size_t asked = 0;
   bool led = false;
@@ -139,7 +139,7 @@ TEST_CASE("M2: a second change of the voters waits until the first one is made")
   x.run.give_order(x.a, mark_member{x.c, standing::evicted});
   x.wait([&] { return x.mark(x.a, x.c) == standing::evicted; }, 100ms);
   x.run.tell(x.a, change_voters{x.run.look(x.a).newest.index, {x.a, x.b, x.d}, ticket{2}});
-  // The roster may change meanwhile; who votes may not.
+  // The roster may change meanwhile, but the voters may not.
   CHECK(x.run.look(x.a).newest.index == first.next());
   CHECK(x.newest(x.a).voters == std::vector{x.a, x.b, x.c, x.d, x.e});
   CHECK(x.newest(x.a).outgoing == std::vector{x.a, x.b, x.c});
@@ -155,7 +155,7 @@ TEST_CASE("M3: with a voter down, newcomers that vanish while they get a vote co
   x.e = x.run.enter("e");
   x.wait([&] { return x.is_joint(x.a); });
   x.run.partition({{x.a, x.b, x.c}, {x.d, x.e}});
-  // Of the five to be only two answer: the change is taken back, and the old three decide.
+  // Only two of the five new voters reply. The change is reverted, and the old three decide.
   x.bump(x.a);
   x.wait([&] { return x.voters(x.a) == std::vector{x.a, x.b, x.c}; }, 1s);
   CHECK(x.run.leader() == x.a);
@@ -217,7 +217,7 @@ TEST_CASE("M9: a configuration is taken back although the one before it is compa
   while (x.base(x.a) <= x.run.look(x.a).newest.index)
     x.bump(x.a);
   x.run.partition({{x.a}, {x.b, x.c}});
-  // Not as an order, which would be given to the next leader again.
+  // Avoids an admin request, which would be resent to the next leader.
   x.run.tell(x.a, change_roster{pin_member{x.c, true}, ticket{1}});
   x.wait([&] { return x.run.look(x.a).newest.index > x.commit(x.a); }, 100ms);
   const auto lost = x.run.look(x.a).newest.index;
@@ -239,7 +239,7 @@ TEST_CASE("M14: a snapshot puts an uncommitted configuration out of force") {
   while (x.base(lead) <= change)
     x.bump(lead);
   const auto installs = x.run.part<raft_core>(x.d).state().counts.installs;
-  // Back among the others, it is no voter, although its log said so before.
+  // After rejoining, d is not a voter, although its log listed it as a voter before.
   x.run.partition({{x.b, x.c, x.d}, {x.a, x.e}});
   x.wait([&] { return x.run.part<raft_core>(x.d).state().counts.installs > installs; });
   CHECK(x.newest(x.d).voters == std::vector{x.a, x.b, x.c});
@@ -260,7 +260,7 @@ TEST_CASE("M24: a seat that only the dead leader knew of is none") {
   x.wait([&] { return x.is_joint(x.a); });
   REQUIRE(x.newest(x.a).voters == std::vector{x.a, x.b, x.d});
   x.run.crash(x.a);
-  // With that seat, b and d were two of three. Without it b is one of three, and nobody leads.
+  // With that seat, b and d would be two of three. Without it b is one of three, so no node leads.
   std::set<member_id> asked_by_d;
   std::size_t asked_by_b = 0;
   bool led = false;
@@ -292,7 +292,7 @@ TEST_CASE("M24: a listener that is told to stand, and whose turn it is not, does
   x.run.give_order(x.a, transfer_leadership{x.e});
   x.run.forge(x.a, x.e, timeout_now{term});
   x.bump(x.b);
-  CHECK(arrived == 1); // the forged one: the leader itself sends none
+  CHECK(arrived == 1); // only the forged message, because the leader sends none
   CHECK(x.run.look(x.e).vote.term == term);
   x.run.forge(x.a, x.e, timeout_now{term});
   x.run.crash(x.a);

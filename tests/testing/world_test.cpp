@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// Greets another one every 10 ms, and answers greetings below a limit.
+/// Greets a peer every 10 ms, and replies to greetings below a limit.
 struct greeter {
   using peer_messages = type_list<timeout_now>;
   using notices = type_list<peer_lost, take_snapshot>;

@@ -70,11 +70,11 @@ TEST_CASE("a name has its addresses, and one that nobody has has none") {
     CHECK((address == "127.0.0.1" || address == "::1"));
   CHECK(look_up("127.0.0.1") == std::vector<std::string>{"127.0.0.1"});
   const auto none = look_up("no-such-host.invalid");
-  CHECK((!none || none->empty())); // without a resolver nobody knows
+  CHECK((!none || none->empty())); // the look-up fails without a resolver
 }
 
 TEST_CASE("an attempt that nobody answers ends when its time is up") {
-  const listener busy{0}; // accepts nobody, so those beyond its backlog wait
+  const listener busy{0}; // never accepts, so connections beyond its backlog wait
   std::vector<dial_result> all;
   while (all.size() < 16 && (all.empty() || all.back().socket))
     all.push_back(dial("127.0.0.1", busy.port, 20ms));

@@ -23,7 +23,7 @@ using test_support::is_over;
 using test_support::patience;
 using test_support::value;
 
-/// Holds up functions of the application while it is closed.
+/// Blocks functions of the application while it is closed.
 class gate {
 public:
   void close() {
@@ -41,7 +41,7 @@ public:
     reached_.notify_all();
     closed_.wait(true);
   }
-  /// Waits until a function is held up.
+  /// Waits until a function is blocked.
   void wait() const { reached_.wait(false); }
 
 private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Whole nodes over real sockets, each behind a network that fails. What clients were told must be
-// explained by one inventory that did one thing at a time.
+// Whole nodes over real sockets, each behind a network that fails. The history of the clients must
+// be linearizable.
 
 #include <understudy/client.hpp>
 #include <understudy/node.hpp>
@@ -45,7 +45,7 @@ using ledger = test_support::ledger<inventory>;
 using model = ledger::model;
 using kind = wire_fault::kind;
 
-/// A machine with large replies.
+/// A state machine with large replies.
 struct library {
   struct add {
     using reply = int;
@@ -80,7 +80,7 @@ namespace {
 
 constexpr std::array skus{"apple", "pear", "plum"};
 
-/// Asks for one thing after the other until told to stop.
+/// Sends one request after the other until it is stopped.
 class customer {
 public:
   customer(std::uint64_t number, cluster_client<inventory> shop, ledger& all)
@@ -129,7 +129,7 @@ struct town {
     return "127.0.0.1:" + std::to_string(port);
   }
 
-  /// One more node, behind a network with that fault.
+  /// Starts one more node, behind a proxy with the fault `line`.
   void start(const wire_fault& line = {}) {
     const auto i = nodes.size();
     const auto port = test_support::free_port();
@@ -175,7 +175,7 @@ struct town {
     set_between({*networks[one], name_of(one)}, {*networks[other], name_of(other)}, what);
   }
 
-  /// Between one and all other nodes; clients still reach it.
+  /// Applies `what` between node `one` and all other nodes. Clients still reach it.
   void around(std::size_t one, const wire_fault& what) {
     for (std::size_t other = 0; other < nodes.size(); ++other)
       if (other != one)
@@ -196,9 +196,9 @@ struct town {
     case 1:
       return around(one, wire_fault::both(kind::lose));
     case 2:
-      return around(one, {.to_node = kind::stall}); // it speaks, and does not hear
+      return around(one, {.to_node = kind::stall}); // it sends, but receives nothing
     case 3:
-      return around(one, {.from_node = kind::lose}); // it hears, and is not heard
+      return around(one, {.from_node = kind::lose}); // it receives, but its output is lost
     case 4:
       return around(one, {.delay = 20ms});
     case 5:
@@ -254,7 +254,7 @@ TEST_CASE("whatever the network does, clients are told what one inventory could 
 }
 
 TEST_CASE("N9: a newcomer's snapshot over a line of 1 MB/s changes no leader, and gets there") {
-  // It takes longer than this, and this is longer than a busy machine holds a leader up.
+  // The timeouts are shorter than the transfer, but longer than a busy host delays a leader.
   town all;
   all.core = {.suspect_after = 2s, .election_timeout_min = 2s, .election_timeout_max = 4s};
   all.grow(3);
@@ -288,7 +288,7 @@ namespace {
 constexpr std::size_t mib = std::size_t{1} << 20;
 
 /// A node whose replies have 1 MiB, and its client behind a network that fails. On a busy host a
-/// reply can take longer than the client's default patience.
+/// reply can take longer than the client's default timeout.
 struct reading_room {
   reading_room(const tcp_options& of_node, const tcp_options& of_client)
       : node{spawn_node<library>(system, {.name = "a", .found = true, .network = over_tcp(of_node)})

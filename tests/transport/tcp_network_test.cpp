@@ -33,7 +33,7 @@ using namespace std::chrono_literals;
 using test_support::inventory;
 using inventory_node = node<inventory>;
 
-/// A machine whose commands look like those of another one on their way.
+/// A state machine whose encoded commands look like those of `inventory`.
 struct ledger {
   struct book {
     using reply = int;
@@ -74,7 +74,7 @@ struct fixture {
     return std::move(*started);
   }
 
-  /// As an operator would name it: without its id.
+  /// Returns the node's address without its id, as an operator would give it.
   static contact seed(const inventory_node& n) {
     const contact known = n;
     return tcp_seed(protocol::host_and_port(*protocol::endpoint_of(known.address))).value();
@@ -90,8 +90,8 @@ struct fixture {
     return test_support::value(n.query(inventory::in_stock{"apple"}));
   }
 
-  /// As many nodes as this, of which up to three vote. `network`: how each is connected, if not all
-  /// in the same way.
+  /// Starts `count` nodes, of which up to three vote. The optional `network` selects each node's
+  /// network.
   std::vector<inventory_node> grow(std::size_t count,
                                    const std::function<network_opener(std::size_t)>& network = {}) {
     std::vector<inventory_node> nodes;
@@ -114,12 +114,12 @@ struct fixture {
     return nodes;
   }
 
-  /// A place to listen at that is free; also in `places`.
+  /// Returns a free listen address, and adds it to `places`.
   std::string free_place() {
     return places.emplace_back("127.0.0.1:" + std::to_string(test_support::free_port()));
   }
 
-  /// Waits until the other end has closed.
+  /// Waits until the peer has closed the connection.
   static bool ends(int socket) {
     char drain[256];
     pollfd waits{.fd = socket, .events = POLLIN, .revents = 0};
@@ -277,7 +277,7 @@ TEST_CASE_FIXTURE(fixture, "nodes and clients of two versions of the protocol ar
   all_call();
   REQUIRE(nodes[1].transfer_leadership(static_cast<contact>(nodes[1]).id).get());
   all_call();
-  const auto left = nodes[1].leave().get(); // led, and is the only node that one of them knows
+  const auto left = nodes[1].leave().get(); // the leader, and one client's only seed
   REQUIRE_MESSAGE(left, left.error());
   const auto more = callers[3].submit(inventory::restock{"apple", 1}).get();
   REQUIRE_MESSAGE(more, more.error());
@@ -402,7 +402,7 @@ TEST_CASE_FIXTURE(fixture,
                   "SEC4: with certificates, nodes of the authority talk, and nobody else") {
   const test_support::authority ours;
   const auto with = [&](const test_support::identity& who) {
-    tcp_options o; // the files are read once, and may be others the next time
+    tcp_options o; // the files are read once, so the next call may replace them
     o.certificates
         = security::credentials::load(test_support::write_tls_files(disk.path(""), who, ours))
               .value();

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Strangers that say who they are, whether it is true or not.
+/// Test peers that send a hello with a true or false identity.
 
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/hello.hpp>
@@ -34,7 +34,7 @@ using understudy::protocol::peer_role;
   return {.protocol_max = 3, .role = role, .id = {id}, .start = id, .name = name};
 }
 
-/// The hello, and what has to follow it before anything else: the name of a service, here any.
+/// Returns the hello and, without a key, the service frame that must follow it, here empty.
 [[nodiscard]] inline std::vector<frame> introduction_of(const hello& own) {
   std::vector<frame> all{understudy::protocol::encode(own)};
   if (!own.keyed)
@@ -61,13 +61,13 @@ public:
   [[nodiscard]] stranger& line() { return line_; }
   [[nodiscard]] frames_heard& heard() { return heard_; }
 
-  /// Whether the other end has taken it for who it says it is: it gives a sign of life.
+  /// Returns true if the peer replies to a ping, which shows that it accepted the identity.
   [[nodiscard]] bool is_known(std::chrono::milliseconds limit = patience) {
     say(std::vector{frame{frame_kind::ping, {}}});
     return heard_.next(frame_kind::pong, limit).has_value();
   }
 
-  /// What the other end has said when it ended the connection; empty: it has not, or said nothing.
+  /// Returns the reason in the peer's goodbye frame, or an empty string without that frame.
   [[nodiscard]] std::string last_word() {
     const auto said = heard_.next(frame_kind::goodbye);
     return said ? std::string{said->body.text()} : std::string{};

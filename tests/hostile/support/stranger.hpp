@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Somebody who connects, and says what no node and no client would.
+/// A raw TCP peer that sends data which no node or client would send.
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/protocol/frame.hpp>
@@ -28,10 +28,10 @@
 
 namespace hostile {
 
-/// Far longer than anything takes; only a failing test waits for it.
+/// A generous timeout that only a failing test reaches.
 inline constexpr std::chrono::seconds patience{20};
 
-/// One connection to a port of this machine. Closed when this goes.
+/// One connection to a port on localhost. The destructor closes it.
 class stranger {
 public:
   using clock = std::chrono::steady_clock;
@@ -42,7 +42,7 @@ public:
     socket_ = std::move(made.socket);
   }
 
-  /// Sends all of it, unless the other end has had enough. Returns whether all was sent.
+  /// Sends `what` unless the peer stops accepting data. Returns true if all was sent.
   bool say(std::span<const std::byte> what) {
     const auto until = clock::now() + patience;
     while (!what.empty() && clock::now() < until) {
@@ -59,8 +59,8 @@ public:
   }
   bool say(std::string_view what) { return say(std::as_bytes(std::span{what})); }
 
-  /// Reads what has come, for up to `limit` until something has. Nothing: the other end has closed,
-  /// or the time is up; `is_over` tells them apart.
+  /// Waits up to `limit` for data, and returns it. Returns nothing on a timeout or if the peer has
+  /// closed. `is_over` distinguishes the two.
   std::vector<std::byte> hear(std::chrono::milliseconds limit = patience) {
     std::vector<std::byte> some(std::size_t{64} << 10);
     if (over_ || !is_ready(POLLIN, limit))
@@ -71,7 +71,7 @@ public:
     return some;
   }
 
-  /// Everything up to the end of the connection, which has to come; or up to `limit`.
+  /// Returns all data until the connection closes or `limit` passes.
   std::string hear_all(std::chrono::milliseconds limit = patience) {
     std::string all;
     const auto until = clock::now() + limit;
@@ -81,13 +81,13 @@ public:
     return all;
   }
 
-  /// Whether the other end closes the connection within `limit`. What comes meanwhile is dropped.
+  /// Returns true if the peer closes the connection within `limit`. Discards received data.
   [[nodiscard]] bool ends(std::chrono::milliseconds limit = patience) {
     static_cast<void>(hear_all(limit));
     return over_;
   }
 
-  /// Whether it is closed by now; reads what has come.
+  /// Returns true if the connection is closed. Discards received data.
   [[nodiscard]] bool is_over() {
     while (!over_ && is_ready(POLLIN, std::chrono::milliseconds{0}) && !hear({}).empty())
       ;
@@ -109,12 +109,12 @@ private:
   bool over_ = false;
 };
 
-/// What a node says on a connection, frame by frame.
+/// Reads the frames that a node sends on a connection.
 class frames_heard {
 public:
   explicit frames_heard(stranger& from) : from_{&from} {}
 
-  /// The next frame; none: the connection has ended, or nothing comes.
+  /// Returns the next frame, or nothing if the connection closes or `limit` passes.
   std::optional<understudy::protocol::frame> next(std::chrono::milliseconds limit = patience) {
     for (const auto until = stranger::clock::now() + limit;;) {
       std::span<const std::byte> rest{waiting_};
@@ -129,7 +129,7 @@ public:
     }
   }
 
-  /// The next one of that kind, whatever comes before.
+  /// Returns the next frame of `kind`, and skips other frames.
   std::optional<understudy::protocol::frame> next(understudy::protocol::frame_kind kind,
                                                   std::chrono::milliseconds limit = patience) {
     for (;;) {

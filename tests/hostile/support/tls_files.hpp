@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Certificates of a node that is attacked, and of those who attack it.
+/// Certificates for the attacked node and its attackers.
 
 #include <understudy/security/tls_context.hpp>
 
@@ -17,14 +17,14 @@
 
 namespace hostile {
 
-/// What one process shows, and whom it believes.
+/// The certificate and key of one process, and the authority that it trusts.
 class tls_files {
 public:
-  /// Of an authority of its own.
+  /// Uses a new authority.
   explicit tls_files(const test_support::certificate_wish& own)
       : tls_files{own, test_support::authority{}} {}
 
-  /// Signed by `by`; it believes `other`, or `by`.
+  /// `by` signs the certificate. The process trusts `other` if given, otherwise `by`.
   tls_files(const test_support::certificate_wish& own, const test_support::authority& by,
             const test_support::authority* other = nullptr)
       : files_{test_support::write_tls_files(disk_.path(), by.issue(own), other ? *other : by)} {}
@@ -33,7 +33,7 @@ public:
     return understudy::security::tls_context::load(files_).value();
   }
 
-  /// For the node program.
+  /// Returns the TLS options for the node program.
   [[nodiscard]] std::vector<std::string> options() const {
     return {"--certificate", files_.certificate, "--key",
             files_.key,      "--authority",      files_.authority};

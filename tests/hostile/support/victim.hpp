@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// A process of the node program that is attacked, and what must hold meanwhile: it runs, others
-/// are served, and its memory stays within a bound.
+/// Runs the node program under attack, and checks that it keeps serving with bounded memory.
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -41,7 +40,7 @@ class victim {
 public:
   using options = std::vector<std::string>;
 
-  /// `files_max`: how many files it may have open; 0: as many as this process.
+  /// `files_max` is the maximum number of open files. 0 inherits the limit of this process.
   explicit victim(const options& more = {}, const victim* seed = nullptr,
                   const std::string& name = "a", int files_max = 0)
       : port_{test_support::free_port()}, process_{command(more, seed, name, files_max)} {
@@ -54,12 +53,12 @@ public:
     at_rest_ = resident_bytes();
   }
 
-  [[nodiscard]] std::uint16_t port() const { return port_; } ///< where nodes and clients connect
+  [[nodiscard]] std::uint16_t port() const { return port_; } ///< for nodes and clients
   [[nodiscard]] std::uint16_t http() const { return http_; }
   [[nodiscard]] std::uint64_t id() const { return id_; }
   [[nodiscard]] test_support::child_process& process() { return process_; }
 
-  /// The answer to a request over HTTP, head and body; empty: there is none in time.
+  /// Returns the head and body of the HTTP response, or an empty string on a timeout.
   [[nodiscard]] std::string ask(const std::string& what, const std::string& body = {}) const {
     stranger caller{http_};
     caller.say(what + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: "
@@ -67,7 +66,7 @@ public:
     return caller.hear_all();
   }
 
-  /// Takes a write, and reads it back. Both go through the leader and the log.
+  /// Writes a value and reads it back, both through the leader.
   void must_serve() {
     const auto value = std::to_string(++served_);
     const auto put = ask("PUT /kv/served", value);
@@ -75,7 +74,6 @@ public:
     CHECK(has(ask("GET /kv/served"), "\r\n\r\n" + value));
   }
 
-  /// What it says of itself.
   [[nodiscard]] nlohmann::json status() const {
     const auto answer = ask("GET /status");
     const auto body = answer.find("\r\n\r\n");
@@ -83,14 +81,14 @@ public:
     return nlohmann::json::parse(answer.substr(body));
   }
 
-  /// How many files it has open, sockets among them.
+  /// Returns the number of open files, including sockets.
   [[nodiscard]] std::ptrdiff_t open_files() const {
     namespace fs = std::filesystem;
     const fs::directory_iterator all{"/proc/" + std::to_string(process_.id()) + "/fd"};
     return std::distance(begin(all), end(all));
   }
 
-  /// As /proc has it.
+  /// Returns the resident memory according to /proc.
   [[nodiscard]] std::size_t resident_bytes() const {
     std::ifstream from{"/proc/" + std::to_string(process_.id()) + "/statm"};
     std::size_t all = 0;
@@ -99,7 +97,7 @@ public:
     return resident * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
   }
 
-  /// More than it had before anybody did anything to it.
+  /// Returns the growth of resident memory since before the attack.
   [[nodiscard]] std::size_t grown_bytes() const {
     return std::max(resident_bytes(), at_rest_) - at_rest_;
   }
@@ -116,7 +114,7 @@ public:
     CHECK(has(ask("GET /livez"), " 200 "));
   }
 
-  /// It runs still, leaves its cluster in order, and ends as a node does that nothing happened to.
+  /// Checks that the node still runs, and that it leaves and exits normally on SIGTERM.
   void must_end_well() {
     must_be_well();
     process_.signal(SIGTERM);
@@ -154,8 +152,7 @@ private:
   std::uint64_t served_ = 0;
 };
 
-/// Looks at a victim all the time while something is done to it: the most memory that it has, and
-/// how long it takes at most to serve somebody else.
+/// Measures a victim's peak memory growth and its slowest reply during an attack.
 class watch {
 public:
   explicit watch(victim& of) : of_{&of}, thread_{[this] { look(); }} {}
@@ -169,7 +166,7 @@ public:
       thread_.join();
   }
 
-  /// After `end`.
+  /// Valid after `end`.
   [[nodiscard]] std::size_t grown_bytes_max() const { return grown_; }
   [[nodiscard]] std::chrono::milliseconds slowest() const { return slowest_; }
   [[nodiscard]] int served() const { return served_; }
@@ -185,7 +182,7 @@ private:
                                           std::chrono::steady_clock::now() - begun));
         grown_ = std::max(grown_, of_->grown_bytes());
       } catch (...) {
-        return; // what was required is not so, and is reported; this thread must not end the test
+        return; // the failure is already reported, and this thread must not end the test
       }
     while (!over_);
   }

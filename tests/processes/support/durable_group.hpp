@@ -182,7 +182,7 @@ public:
     return *found;
   }
 
-  /// Returns a node that does not lead; another one for each `place`.
+  /// Returns a node that does not lead. Each `place` selects a different node.
   [[nodiscard]] resident& follower(std::size_t place = 0) {
     const auto& leads = leader();
     for (auto& r : nodes)

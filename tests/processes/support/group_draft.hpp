@@ -25,7 +25,7 @@ struct node_draft {
   std::string name = {};
   bool founds = false;
   bool expects = false;                ///< founds together with all others
-  std::vector<std::size_t> seeds = {}; ///< places in the group; may contain the node itself
+  std::vector<std::size_t> seeds = {}; ///< indexes in the group, may include this node
   test_support::kept_port listen = {};
   test_support::kept_port http = {};
   test_support::kept_port admin = {};
@@ -33,10 +33,10 @@ struct node_draft {
   std::vector<std::string> command = {};
 };
 
-/// What the nodes of a group have in common.
+/// The nodes of a group and their shared settings.
 struct group_draft {
   std::vector<node_draft> nodes = {};
-  std::size_t voters = 3; ///< how many vote when all is well
+  std::size_t voters = 3; ///< number of voters in a healthy group
   std::chrono::milliseconds drain{0};
   std::chrono::milliseconds evict_after{10'000};
 };

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Clients that write to and read from nodes over HTTP, without a pause longer than a moment.
+/// Clients that continuously write to and read from nodes over HTTP.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/testing/random.hpp>
@@ -68,7 +68,7 @@ struct http_write {
   return certain ? errc::not_applied : errc::outcome_unknown;
 }
 
-/// A text of one line for people.
+/// Returns the reply as one human-readable line.
 [[nodiscard]] inline std::string shown(const test_support::http_reply& got) {
   if (got.unsent)
     return "refused";

@@ -29,7 +29,7 @@ class identity_troubles {
 public:
   identity_troubles(durable_group& group, random_stream random) : group_{&group}, random_{random} {}
 
-  /// Makes one trouble, and ends it. Returns a description.
+  /// Injects one fault, and ends it. Returns a description.
   std::string make_one() {
     using trouble = std::string (identity_troubles::*)();
     constexpr std::array<trouble, 6> all{
@@ -39,7 +39,7 @@ public:
     return (this->*random_.pick(all))();
   }
 
-  /// Starts ended processes again until the group is whole.
+  /// Restarts ended processes until the group is whole.
   [[nodiscard]] bool recover() {
     return await([&] {
       for (auto& one : group_->nodes)

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Plays the life of one group of durable nodes: its founding, a number of troubles while clients
-/// call, and its end.
+/// Plays the life of one group of durable nodes: its founding, faults under client load, and its
+/// end.
 
 #include "processes/support/supervised_group.hpp"
 #include "processes/support/troubles.hpp"
@@ -28,7 +28,7 @@ public:
       : random_{seed}, report_{totals},
         group_{draw_group(disk_.path(), random_.fork("group")), disk_.path(), book_, report_} {}
 
-  /// Lives for about `length`. Returns an empty text, or everything that is known of a failure.
+  /// Runs for about `length`. Returns a failure report, or an empty string on success.
   [[nodiscard]] std::string live(std::chrono::seconds length) {
     std::string what;
     try {
@@ -118,7 +118,7 @@ private:
     await_whole();
   }
 
-  /// Every node has the same value under every key.
+  /// Checks that every node has the same value under every key.
   void compare_copies() {
     auto random = random_.fork("last readers");
     std::vector<test_support::http_caller> at;

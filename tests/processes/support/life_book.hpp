@@ -32,7 +32,7 @@ class life_book {
 public:
   using ticket = std::size_t;
 
-  /// Every few seconds clients go on to new keys. This keeps the history of each key short.
+  /// Clients switch to new keys every few seconds. This keeps the history of each key short.
   [[nodiscard]] std::uint64_t chapter() const {
     return static_cast<std::uint64_t>((clock::now() - begun_) / chapter_length);
   }

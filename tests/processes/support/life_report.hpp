@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// Collects what happens in the life of a group: what was done to it, what was seen, and how long
-/// things took.
+/// Collects the injected faults, observations and durations in the life of a group.
 
 #include "processes/support/status_watch.hpp"
 
@@ -23,7 +22,7 @@
 
 namespace lives {
 
-/// A promise that the group did not keep.
+/// A violated guarantee.
 struct finding : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -65,7 +64,7 @@ public:
     longest = std::max(longest, time);
   }
 
-  /// A node has this status.
+  /// Records a node's status.
   void see(const std::string& name, const sighting& s) {
     const std::lock_guard lock{mutex_};
     if (!s.cluster.empty()) {

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Asks a node for its status again and again, and keeps the newest reply.
+/// Polls a node's status, and keeps the newest reply.
 
 #include <nlohmann/json.hpp>
 
@@ -23,7 +23,7 @@ namespace lives {
 
 /// The parts of a node's status that the test uses.
 struct sighting {
-  clock::time_point at = {}; ///< when the request was sent; the epoch: there is none
+  clock::time_point at = {}; ///< send time of the request, or the epoch without a reply
   std::string id = {};
   std::string cluster = {}; ///< empty: the node knows none
   std::string leader = {};
@@ -81,7 +81,7 @@ public:
     return as_member_;
   }
 
-  /// The node has lost its directory, so its status until now has no meaning any more.
+  /// Discards the recorded status, after the node has lost its directory.
   void forget() {
     const std::lock_guard lock{mutex_};
     latest_ = as_member_ = {};

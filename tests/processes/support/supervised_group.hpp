@@ -2,8 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs a group of nodes as a supervisor does, stops them on request, and watches that the group
-/// keeps its promises meanwhile.
+/// Supervises a group of nodes, stops them on request, and checks the group's guarantees.
 
 #include "processes/support/group_draft.hpp"
 #include "processes/support/http_clients.hpp"
@@ -27,11 +26,11 @@
 
 namespace lives {
 
-/// Bounds that a host keeps whose processors are all busy. An idle host needs a tenth of most.
+/// These bounds hold on a fully loaded host. An idle host needs a tenth of most.
 inline constexpr auto service_bound = 10s; ///< from a running majority to an acknowledged write
 inline constexpr auto ready_bound = 30s;   ///< from the last start to the last node that is ready
 inline constexpr auto stop_bound = 2s;     ///< from the end of the drain to the end of the process
-inline constexpr auto leave_bound = 10s;   ///< the same for a node that leaves its cluster
+inline constexpr auto leave_bound = 10s;   ///< replaces `stop_bound` for a node that leaves
 
 /// The processes of one group. Only the thread that made it may use it.
 class supervised_group {
@@ -52,8 +51,7 @@ public:
   [[nodiscard]] sighting latest(std::size_t i) const { return nodes_[i].watch->latest(); }
   [[nodiscard]] const std::string& log(std::size_t i) const { return nodes_[i].log; }
 
-  // -- what is done to nodes
-  // -----------------------------------------------------------------------
+  // -- actions on nodes ----
 
   /// Starts the process after `delay`, or as soon as it has ended.
   void start(std::size_t i, std::chrono::milliseconds delay) {
@@ -89,8 +87,7 @@ public:
     call(i, "/admin/leave", name(i) + ": leaves");
   }
 
-  /// Sends an admin request to `at`, again while the node there starts, and continues without its
-  /// reply.
+  /// Sends an admin request to `at` in the background. Retries while that node starts.
   void call(std::size_t at, const std::string& path, const std::string& what) {
     report_->did(what);
     calls_.emplace_back([this, port = draft_.nodes[at].admin.number(), path, what] {
@@ -103,7 +100,7 @@ public:
     });
   }
 
-  /// Stops the process for a while, without its knowledge.
+  /// Pauses the process for `lasts`.
   void freeze(std::size_t i, std::chrono::milliseconds lasts) {
     auto& n = nodes_[i];
     if (!n.process || n.told_at || n.thaws_at)
@@ -116,8 +113,7 @@ public:
   /// Removes all files of a node as soon as its process has ended.
   void lose_directory(std::size_t i) { nodes_[i].loses_directory = true; }
 
-  // -- how the group is
-  // ----------------------------------------------------------------------------
+  // -- state of the group
 
   [[nodiscard]] bool is_up(std::size_t i) const {
     return nodes_[i].process && !nodes_[i].thaws_at && !nodes_[i].told_at;
@@ -132,7 +128,7 @@ public:
     return is_up(i) && seen.ready && seen.at > nodes_[i].started_at;
   }
 
-  /// Every process runs, and nothing that was done to it still lasts.
+  /// Returns true if every process runs and no injected fault is still active.
   [[nodiscard]] bool all_up() const {
     for (std::size_t i = 0; i < size(); ++i)
       if (!is_up(i))
@@ -140,7 +136,7 @@ public:
     return true;
   }
 
-  /// Since when all processes run.
+  /// Returns the time since which all processes have been running.
   [[nodiscard]] clock::time_point all_up_since() const { return all_up_since_; }
 
   [[nodiscard]] bool all_ready() const {
@@ -150,8 +146,8 @@ public:
            });
   }
 
-  /// Every node knows exactly the nodes of this group, and the expected number votes. One more may:
-  /// no healthy voter loses its vote to make the number odd again.
+  /// Returns true if every node knows exactly the nodes of this group, and the expected number
+  /// vote. One extra voter is allowed, because no healthy voter loses its vote for parity.
   [[nodiscard]] bool is_whole() const {
     std::set<std::string> ids;
     for (const auto& n : nodes_)
@@ -192,7 +188,7 @@ private:
     std::optional<std::chrono::milliseconds> away = std::nullopt; ///< none: until `start`
     std::optional<clock::time_point> starts_at = std::nullopt;
     std::optional<clock::time_point> thaws_at = std::nullopt;
-    std::optional<clock::time_point> told_at = std::nullopt; ///< was told to end at this moment
+    std::optional<clock::time_point> told_at = std::nullopt; ///< time of the request to end
     clock::time_point started_at = {};
     std::chrono::milliseconds bound{0};
     bool killed = false;

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Processes of the node program, each behind a network that fails on demand, and customers that
-/// call them through the library's client and write down what they were told.
+/// Runs processes of the node program, each behind a network that fails on demand. Customers call
+/// them through the library's client and record the replies.
 
 #include <understudy/client.hpp>
 #include <understudy/protocol/endpoint.hpp>
@@ -51,7 +51,7 @@ using shop = cluster_client<key_value>;
 
 inline constexpr std::array keys{"blue", "green", "red"};
 
-/// Calls one after the other, all on keys that others use, too.
+/// Sends requests one at a time, on keys that it shares with other customers.
 class customer {
 public:
   customer(std::uint64_t number, shop calls, ledger& all)
@@ -107,7 +107,7 @@ private:
   return "127.0.0.1:" + std::to_string(port);
 }
 
-/// What a node says of itself, or null if it does not answer.
+/// Returns a node's status, or null if it does not reply.
 [[nodiscard]] inline nlohmann::json status_at(const std::string& host_and_port) {
   const auto where = protocol::parse_host_and_port(host_and_port);
   REQUIRE_MESSAGE(where, host_and_port);
@@ -130,7 +130,7 @@ private:
   return read.is_discarded() ? nlohmann::json{} : read;
 }
 
-/// A process, and the network before it.
+/// A process, and the proxy in front of it.
 struct running_node {
   std::string name;
   std::unique_ptr<tcp_proxy> network;
@@ -141,7 +141,7 @@ struct running_node {
 /// Nodes of which three vote.
 class cluster {
 public:
-  /// With a place for their data the nodes come back with it; else it ends with the process.
+  /// With a `data` directory the nodes are durable. Otherwise they keep their data in memory.
   explicit cluster(std::size_t size, std::optional<std::string> data = std::nullopt)
       : data_{std::move(data)} {
     while (nodes.size() < size)
@@ -181,22 +181,22 @@ public:
       REQUIRE_MESSAGE(made.process->says(event), made.process->last_words());
   }
 
-  /// Starts a node again that has ended, where it was.
+  /// Restarts an ended node with the same command line.
   void restart(std::size_t which) {
     auto& one = nodes[which];
     one.process = std::make_unique<child_process>(one.command);
     REQUIRE_MESSAGE(one.process->says("event=serving"), one.process->last_words());
   }
 
-  /// Starts the nodes again that have ended by themselves, as a supervisor does: one that lost its
-  /// place may have found no room for its new files.
+  /// Restarts the nodes that have exited, as a supervisor does. A node that lost its membership may
+  /// have found no space for its new files.
   void supervise() {
     for (std::size_t i = 0; i < nodes.size(); ++i)
       if (!nodes[i].process->is_running())
         restart(i);
   }
 
-  /// Whether all know all, and every seat is taken by one that lives: another one may go.
+  /// Returns true if all nodes know each other and live nodes hold all seats, so a node may fail.
   [[nodiscard]] bool is_whole() const {
     std::set<std::string> living;
     for (const auto& n : nodes)
@@ -227,7 +227,7 @@ public:
     return all;
   }
 
-  /// Between each of some and each of the others; `what` is as seen from the first.
+  /// Applies `what` between each of `some` and each of `others`, as seen from `some`.
   void between(const std::set<std::size_t>& some, const std::set<std::size_t>& others,
                const wire_fault& what) {
     for (const auto i : some)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The troubles that nodes, disks and operators make for a group.
+/// Injects node faults, disk losses and admin requests into a group.
 
 #include "processes/support/supervised_group.hpp"
 
@@ -22,8 +22,7 @@ public:
   troubles(supervised_group& group, life_report& report, random_stream random)
       : group_{&group}, report_{&report}, random_{random} {}
 
-  /// Makes one to three troubles, which may overlap. A group loses directories only while it is
-  /// whole before.
+  /// Injects one to three faults, which may overlap. Only a whole group loses directories.
   void make_some() {
     if (group_->is_whole() && random_.chance(0.15))
       lose_directories();
@@ -45,7 +44,7 @@ private:
     return static_cast<std::size_t>(random_.below(group_->size()));
   }
 
-  /// All nodes in any order.
+  /// Returns all nodes in random order.
   [[nodiscard]] std::vector<std::size_t> draw_order() {
     std::vector<std::size_t> all;
     for (std::size_t i = 0; i < group_->size(); ++i)
@@ -53,14 +52,14 @@ private:
     return all;
   }
 
-  /// One node, or some of them.
+  /// Returns one or more random nodes.
   [[nodiscard]] std::vector<std::size_t> draw_some() {
     auto all = draw_order();
     all.resize(random_.chance(0.5) ? 1 : random_.between<std::size_t>(1, all.size()));
     return all;
   }
 
-  /// Mostly a moment. Sometimes so long that the cluster gives the node up.
+  /// Returns a downtime that is usually short, but sometimes long enough for an eviction.
   [[nodiscard]] ms draw_absence() {
     const auto patience = group_->draft().evict_after;
     if (patience < 5s && random_.chance(0.25)) {
@@ -92,7 +91,7 @@ private:
       stop(i, draw_absence());
   }
 
-  /// All are down at the same time, and start again in another order.
+  /// Stops all nodes together, and restarts them in another order.
   void stop_all() {
     report_->count("all down at once");
     const auto how = random_.below(3);
@@ -107,7 +106,7 @@ private:
       group_->start(i, ms{random_.below(spread + 1)});
   }
 
-  /// One after the other, each as soon as the one before runs, or is ready.
+  /// Restarts the nodes in turn, each as soon as the previous node runs or is ready.
   void stop_each() {
     report_->count("each in turn");
     const bool until_ready = random_.chance(0.5);
@@ -133,7 +132,7 @@ private:
       group_->leave(i);
   }
 
-  /// An operator evicts a node that runs, or one that is away.
+  /// Evicts a running or stopped node by an admin request.
   void evict_one() {
     const auto one = draw_node();
     const auto other = (one + 1 + random_.below(group_->size() - 1)) % group_->size();

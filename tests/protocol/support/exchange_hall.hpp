@@ -21,7 +21,7 @@ namespace test_support {
 
 namespace protocol = understudy::protocol;
 
-/// Switchboards, and the wires between them, in virtual time: what a transport does with sockets.
+/// Simulates a transport: switchboards and their connections, in virtual time.
 class exchange_hall {
 public:
   /// A node, listening at the port that is its id.
@@ -82,7 +82,7 @@ public:
     settle(from);
   }
 
-  /// Carries out what there is to do, until `limit` has passed.
+  /// Runs the simulation for `limit`.
   void run_for(understudy::interval limit) {
     const auto end = now_ + limit;
     while (step(end)) {
@@ -90,20 +90,20 @@ public:
     now_ = std::max(now_, end);
   }
 
-  /// Cuts every wire at `id`; both ends are told.
+  /// Closes every connection of `id`, and notifies both peers.
   void cut(std::uint64_t id) {
     for (auto& w : wires_)
       if (w.open && (w.ends[0].owner == id || w.ends[1].owner == id))
         hang_up(w);
   }
 
-  /// Its process ends: nobody listens there any more.
+  /// Ends the process and closes its port.
   void kill(std::uint64_t id) {
     at(id).lives = at(id).listens = false;
     cut(id);
   }
 
-  /// A stranger connects to `id`, and says `data`.
+  /// Connects an unknown peer to `id`, and sends `data`.
   void intrude(std::uint64_t id, std::vector<std::byte> data) {
     wires_.push_back(wire{.ends = {plug{0, ++lines_}, plug{id, ++lines_}}});
     accept(wires_.back());
@@ -111,7 +111,7 @@ public:
   }
 
   [[nodiscard]] understudy::instant now() const { return now_; }
-  /// How many wires are up between two nodes.
+  /// Returns the number of open connections between two nodes.
   [[nodiscard]] std::size_t wires_between(std::uint64_t a, std::uint64_t b) const {
     return static_cast<std::size_t>(std::ranges::count_if(wires_, [&](const wire& w) {
       return w.open
@@ -127,7 +127,7 @@ public:
     return numbers;
   }
 
-  bool deaf = false; ///< nothing that is sent arrives, and nobody is told
+  bool deaf = false; ///< all sent data is silently lost
 
 private:
   struct plug {
@@ -196,7 +196,7 @@ private:
         }
   }
 
-  /// One thing that can happen, drawn at random; else the next alarm. False: nothing until `end`.
+  /// Runs one random pending event, or else the next alarm. Returns false if none is due by `end`.
   bool step(understudy::instant end) {
     now_ += std::chrono::microseconds{20};
     if (now_ >= end)

@@ -41,7 +41,7 @@ inline configuration_ptr some_configuration() {
   return made;
 }
 
-/// One of each content.
+/// Returns one entry of each kind.
 inline std::vector<entry> some_entries() {
   const auto e = [](std::uint64_t index, auto what) {
     return entry{{index}, {4}, {interval{static_cast<std::int64_t>(index) * 100}}, share(what)};
@@ -145,14 +145,14 @@ inline std::vector<peer_message> of_the_others() {
   };
 }
 
-/// In which a later version of the machine is used.
+/// Returns a configuration that uses version 2 of the state machine.
 inline configuration_ptr configuration_of_version_2() {
   auto made = *some_configuration();
   made.machine_version = 2;
   return std::make_shared<const configuration>(std::move(made));
 }
 
-/// What later changes have made possible.
+/// Returns samples with values that were added later.
 inline std::vector<peer_message> of_later() {
   return {
       order_request{.id = {21}, .what = set_rules{{.lease_ms = 100}}},
@@ -171,7 +171,7 @@ inline std::vector<peer_message> of_version_1() {
   return some;
 }
 
-/// What version 2 has added.
+/// Returns samples of the messages that version 2 has added.
 inline std::vector<peer_message> of_version_2() {
   return {
       members_request{.cluster = {77}, .known = {52}},

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Entries and configurations in few words.
+/// Shorthands for entries and configurations.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>

@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// A handful of raft cores on a table, and a hand that passes their messages.
+/// Runs a few raft cores under the control of a test.
 ///
-/// Nothing happens by itself: time stands still until a test lets it pass, messages travel when the
-/// test says `exchange`, and a disk may be stalled. What a scenario needs to say about the network
-/// is a sentence: part, hold, release, drop.
+/// Time passes only when the test advances it, and messages travel only in `exchange`. A test can
+/// stall disks, and controls the network with `part`, `hold`, `release` and `drop`.
 
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
@@ -47,7 +46,7 @@ struct mail {
 /// The cores, the mail between them, and the clock.
 class group {
 public:
-  /// Everybody in `first` knows of `first` as the committed entry 1 of term 1, and of nothing else.
+  /// Every member of `first` starts with only `first`, as the committed entry 1 of term 1.
   explicit group(const configuration& first, const core_options& options = {}) : options_{options} {
     for (const auto& m : first.members) {
       add(m.id.value);
@@ -55,7 +54,7 @@ public:
     }
   }
 
-  /// A node that knows nothing yet.
+  /// Adds a node with an empty log.
   void add(std::uint64_t id) {
     nodes_.emplace(member_id{id}, std::make_unique<node>(node{{{id}, options_, id}}));
     act(id, [&](raft_core& core, outbox& out) { core.wake(now, out); });
@@ -65,7 +64,7 @@ public:
 
   raft_core& operator[](std::uint64_t id) { return at({id}).core; }
 
-  /// Calls a core by hand, and takes what it has to say.
+  /// Calls a core, and processes its outbox.
   void act(std::uint64_t id, const std::function<void(raft_core&, outbox&)>& call) {
     auto& n = at({id});
     outbox out;
@@ -91,19 +90,19 @@ public:
     tell(id, understudy::propose{.what = {entry_of(0, 0, body).what}});
   }
 
-  /// Has a leader bring others up to date, as far as they answer.
+  /// Has leader `id` catch up those of `others` that reply.
   void catch_up(std::uint64_t id, std::initializer_list<std::uint64_t> others) {
     tell(id, track_members{ids(others)});
     pass_time(std::chrono::milliseconds{60});
   }
 
-  /// Asks a leader for other voters, on top of what is newest there. Returns what it said.
+  /// Requests a voter change on top of the leader's newest configuration. Returns its reply.
   change_taken change_voters(std::uint64_t id, std::initializer_list<std::uint64_t> voters) {
     tell(id, understudy::change_voters{.base = (*this)[id].newest().index, .voters = ids(voters)});
     return told<change_taken>(id).back();
   }
 
-  /// What a node told its siblings, newest last, of one kind.
+  /// Returns a node's notices of type `N`, newest last.
   template <class N> std::vector<N> told(std::uint64_t id) {
     std::vector<N> all;
     for (const auto& n : at({id}).told)
@@ -123,10 +122,10 @@ public:
 
   void stall_disk(std::uint64_t id) { at({id}).disk_stalled = true; }
 
-  /// From now on there is room for ballots alone.
+  /// From now on the disk has space only for ballots.
   void fill_disk(std::uint64_t id) { at({id}).disk_full = true; }
 
-  /// All that waits is written now.
+  /// Completes all pending writes.
   void finish_disk(std::uint64_t id) {
     at({id}).disk_stalled = at({id}).disk_full = false;
     if (const auto newest = std::exchange(at({id}).unwritten, {}); newest != generation{}) {
@@ -137,7 +136,7 @@ public:
 
   // -- the network --------------------------------------------------------------------------
 
-  /// Passes messages until nobody has anything to say.
+  /// Delivers messages until none is left.
   void exchange() {
     for (int spent = 0; !mail_.empty(); ++spent) {
       REQUIRE_MESSAGE(spent < 100'000, "the nodes never stop talking");
@@ -153,7 +152,7 @@ public:
     }
   }
 
-  /// Hands over one message, here and now.
+  /// Delivers one message immediately.
   void pass(mail m) {
     act(m.to.value, [&](raft_core& core, outbox& out) { deliver(core, m.from, m.what, now, out); });
   }
@@ -169,7 +168,7 @@ public:
   }
   void heal() { cut_.clear(); }
 
-  /// From now on messages like these are kept in `held`.
+  /// From now on keeps messages that match `like` in `held`.
   void hold(std::function<bool(const mail&)> like) { holds_ = std::move(like); }
   template <class M> void hold(std::uint64_t from, std::uint64_t to) {
     hold([=](const mail& m) { return m.as<M>() && m.from.value == from && m.to.value == to; });
@@ -187,7 +186,7 @@ public:
 
   // -- time ---------------------------------------------------------------------------------
 
-  /// Lets time pass; everybody is woken who wishes so, and messages travel.
+  /// Advances time, wakes the cores that are due, and delivers messages.
   void pass_time(interval length) {
     for (const auto end = now + length; now < end;) {
       now += 1ms;
@@ -205,7 +204,7 @@ public:
 
   // -- leaders ------------------------------------------------------------------------------
 
-  /// Nobody has been heard for long, and `id` alone notices: it asks for votes.
+  /// Lets only `id` time out, so that it campaigns.
   void stand(std::uint64_t id) {
     auto& core = (*this)[id];
     const auto term = core.vote().term;
@@ -222,7 +221,7 @@ public:
     REQUIRE((*this)[id].leads());
   }
 
-  /// Who leads in the highest term; 0: nobody.
+  /// Returns the leader of the highest term, or 0 without a leader.
   std::uint64_t leader() {
     std::uint64_t who = 0;
     term_number newest;
@@ -234,7 +233,7 @@ public:
     return who;
   }
 
-  /// Whether all of `some` have the same log, all of it committed.
+  /// Returns true if all of `some` have the same, fully committed log.
   bool agree(std::initializer_list<std::uint64_t> some) {
     const auto& first = (*this)[*some.begin()];
     for (auto id : some) {
@@ -273,7 +272,7 @@ private:
       notices_.push_back({id, std::move(notice)});
     }
     if (std::exchange(attending_, true))
-      return; // further up this stack, in order
+      return; // an outer call handles the notices in order
     for (; !notices_.empty(); notices_.pop_front()) {
       const auto who = notices_.front().first;
       std::visit([&](auto& one) { attend(who, at(who), one); }, notices_.front().second);
@@ -281,8 +280,8 @@ private:
     attending_ = false;
   }
 
-  /// What the siblings do: a disk that writes at once unless it is stalled, and a machine that
-  /// strings commands together.
+  /// Simulates the node's other components. The disk writes at once unless it is stalled. The state
+  /// machine concatenates commands.
   template <class N> void attend(member_id, node&, const N&) {}
   void attend(member_id id, node& n, const store_write& w) {
     if (n.disk_stalled || n.disk_full)
@@ -317,7 +316,7 @@ private:
   core_options options_;
   std::map<member_id, std::unique_ptr<node>> nodes_;
   std::deque<mail> mail_;
-  std::deque<std::pair<member_id, sibling_message>> notices_; ///< not attended to yet
+  std::deque<std::pair<member_id, sibling_message>> notices_; ///< pending
   bool attending_ = false;
   std::set<std::pair<member_id, member_id>> cut_;
   std::function<bool(const mail&)> holds_;

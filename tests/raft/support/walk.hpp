@@ -2,9 +2,9 @@
 #pragma once
 
 /// \file
-/// Raft cores on a random walk: messages are lost, doubled and reordered, nodes are cut off, disks
-/// are slow, nodes end and come back, nodes pull, and somebody always wants something. After each
-/// step the rules that matter are checked.
+/// Runs raft cores on a random walk, and checks the invariants after each step. Messages are lost,
+/// duplicated and reordered, and disks are slow. Nodes are cut off, restart, pull and take
+/// requests.
 
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>
@@ -53,11 +53,11 @@ public:
     }
   }
 
-  /// Anything may happen.
+  /// Performs one random action.
   void step() {
     now_ += interval{static_cast<std::int64_t>(random_.below(6'000'000))};
     auto& n = any_node();
-    if (random_.below(250) == 0) // leaders above all: that makes elections
+    if (random_.below(250) == 0) // mostly hits leaders, to cause elections
       away_ = n.core.leads() || random_.below(3) == 0 ? id_of(n) : member_id{};
     if (!options_.volatile_log && random_.below(300) == 0)
       return come_back(n);
@@ -79,7 +79,7 @@ public:
     }
   }
 
-  /// From now on all is well: no loss, fast disks. True once all voters have agreed.
+  /// Ends message loss and disk delays. Returns true once all voters agree.
   bool settle_down() {
     loss_ = doubling_ = 0;
     away_ = {};
@@ -138,7 +138,7 @@ private:
   }
   member_id id_of(const node& n) const { return id_of(n, nodes_); }
 
-  // -- what happens -------------------------------------------------------------------------
+  // -- actions ------------------------------------------------------------------------------
 
   template <class F> void call(node& n, F f) {
     outbox out;
@@ -154,7 +154,7 @@ private:
     for (auto& notice : out.notices)
       notices_.push_back({&n, std::move(notice)});
     if (std::exchange(attending_, true))
-      return; // further up this stack, in order
+      return; // an outer call handles the notices in order
     for (; !notices_.empty(); notices_.pop_front())
       std::visit([&](auto& one) { attend(*notices_.front().first, one); }, notices_.front().second);
     attending_ = false;
@@ -202,8 +202,7 @@ private:
     }
   }
 
-  /// The process ends, and another one takes up what is on the disk: all that was confirmed, and
-  /// perhaps some more.
+  /// Restarts the node from its disk, which has all confirmed writes and possibly more.
   void come_back(node& n) {
     for (; !n.unwritten.empty() && random_.below(2) == 0; n.unwritten.pop_front())
       (void)n.disk.write(n.unwritten.front());
@@ -229,7 +228,7 @@ private:
   }
 
   void take_pulled(node& n, const pull_reply& r) {
-    if (r.leader) // from now on its loss may make this node stand, though it does not vote (S5)
+    if (r.leader) // losing this leader may make the node campaign without a vote (S5)
       tell(n, leader_hint{r.leader, r.term, now_ - r.leader_silent});
     if (r.verdict == pull_verdict::entries)
       tell(n, pulled_entries{r.previous, r.entries, r.commit, r.term});
@@ -283,7 +282,7 @@ private:
     tell(n, applied_through{n.applied.index});
   }
 
-  // -- what must hold -----------------------------------------------------------------------
+  // -- invariants ---------------------------------------------------------------------------
 
   void check(node& n) {
     const auto& core = n.core;
@@ -335,7 +334,7 @@ private:
     n.commit = n.core.commit();
   }
 
-  /// Nothing is asserted that the disk does not hold (I14).
+  /// Checks that a letter asserts only state that is on the disk (I14).
   void check_gate(node& n, const letter& l) {
     if (options_.volatile_log)
       return;
@@ -372,7 +371,7 @@ private:
   core_options options_;
   std::vector<node> nodes_;
   std::deque<mail> mail_;
-  std::deque<std::pair<node*, sibling_message>> notices_; ///< not attended to yet
+  std::deque<std::pair<node*, sibling_message>> notices_; ///< pending
   bool attending_ = false;
   instant now_ = instant{} + 1h;
   member_id away_; ///< cut off from all others

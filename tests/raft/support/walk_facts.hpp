@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a random walk of raft cores has shown to be so, and how far it has come.
+/// The facts and the coverage that a random walk of raft cores collects.
 
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
@@ -23,7 +23,7 @@ class violation : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// What all nodes together have shown to be so.
+/// Facts observed across all nodes.
 struct known_facts {
   std::map<term_number, member_id> leaders;
   std::set<term_number> led_from_outside; ///< by a node without a vote (S5)

@@ -35,13 +35,13 @@ inline expected<durable_store> open_store(const std::shared_ptr<faulty_disk>& di
   return durable_store::open(std::make_unique<faulty_directory>(disk), store_owner, layout);
 }
 
-/// A point of a recorded run: what is certain then, and what may be.
+/// A point of a recorded run, with the data that must and may survive a crash there.
 struct run_point {
   store_extent certain = {};
   store_extent told = {};
 };
 
-/// A run of a store on a recorded disk: after each operation on the disk, what may be found on it.
+/// Runs a store on a recorded disk, and notes the allowed content after each disk operation.
 struct recorded_run {
   explicit recorded_run(std::uint64_t seed, int rounds, std::size_t body_bytes_max = 300)
       : work{seed, store_owner.node, body_bytes_max} {
@@ -59,7 +59,7 @@ struct recorded_run {
           REQUIRE(store->stager()(*what.base));
           reach(now);
         }
-        if (overtaken && random.chance(0.1)) { // perhaps in place of the one that is meant
+        if (overtaken && random.chance(0.1)) { // may replace the intended snapshot
           REQUIRE(store->stager()(*overtaken));
           reach(now);
         }
@@ -76,7 +76,7 @@ struct recorded_run {
     reach(now);
   }
 
-  /// Every operation up to now happened with no more than this being certain.
+  /// Assigns `now` to all disk operations since the last call.
   void reach(const run_point& now) { points.resize(disk->recording().size() + 1, now); }
 
   store_workload work;

@@ -19,12 +19,12 @@
 
 namespace wired {
 
-/// A rule is broken that holds whatever the members know.
+/// A violation of a rule that must hold regardless of the members' knowledge.
 struct rule_broken : std::runtime_error {
   using runtime_error::runtime_error;
 };
 
-/// A guarantee of Raft is broken. A copy can cause that if no reachable member knows better.
+/// A violation of a Raft guarantee. A copy can cause it if no reachable member can detect the copy.
 struct raft_broken : rule_broken {
   using rule_broken::rule_broken;
 };
