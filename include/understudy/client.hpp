@@ -2,8 +2,9 @@
 #pragma once
 
 /// \file
-/// A caller that is no node: it asks some nodes in turn, and carries its session from one to the
-/// next. It begins with the nodes that it is given, and learns from them who else there is.
+/// Provides a client, which sends requests to a cluster without being a member. It tries nodes in
+/// turn, and keeps its session when it switches. It learns the other members from its initial
+/// nodes.
 ///
 /// \code
 /// auto shop = spawn_client<inventory>(system, {a, b, c});
@@ -28,25 +29,28 @@
 
 namespace understudy {
 
-/// What a client has done so far.
+/// The current state of a client.
 struct client_status {
-  member_id node = {};        ///< whom it asks now
-  std::size_t open_calls = 0; ///< not answered yet
-  std::uint64_t retries = 0;  ///< how often a request had to be sent again
+  member_id node = {};        ///< the node that it currently sends to
+  std::size_t open_calls = 0; ///< calls without a result yet
+  std::uint64_t retries = 0;  ///< number of times that a request was sent again
   bool stopped = false;
 };
 
-/// Commands and queries for a cluster (see `caller`), exactly once whichever node takes them.
+/// Sends commands and queries to a cluster (see `caller`). A command is applied only once,
+/// whichever nodes take it.
 template <state_machine M> class cluster_client : public caller<M> {
 public:
   /// Made by `spawn_client`.
   using caller<M>::caller;
 
-  /// The nodes to call from now on, the preferred one first. The one called now stays if it is
-  /// among them; sessions and open calls are kept. They are of the same cluster, or of the one that
-  /// goes on with its data (`node_options::recover`): for any other make another client. There is
-  /// no need to tell of nodes that have entered or left, as from its first call on the client
-  /// learns of them (`client_options::follow_members`).
+  /// Sets the nodes to call, the preferred node first. The client stays with its current node if
+  /// that is listed, and keeps its sessions and open calls. The nodes must belong to the same
+  /// cluster, or to a cluster recovered from it (`node_options::recover`). Any other cluster needs
+  /// a new client.
+  ///
+  /// From its first call on, the client learns by itself which nodes enter and leave
+  /// (`client_options::follow_members`).
   void update_nodes(const std::vector<contact>& nodes) const { this->body().update_nodes(nodes); }
 
   [[nodiscard]] client_status status() const {
@@ -58,9 +62,9 @@ public:
   }
 };
 
-/// Starts a client of `nodes`, which it prefers in this order; those of other processes are reached
-/// over `network` (none: there are only those of this actor system). Fails with `invalid_option`
-/// and all that is wrong with the options.
+/// Starts a client of `nodes`, which it prefers in this order. It reaches other processes over
+/// `network`. Without that, it reaches only this actor system. Fails with `invalid_option` and all
+/// errors in the options.
 template <state_machine M>
 [[nodiscard]] expected<cluster_client<M>>
 spawn_client(caf::actor_system& system, std::vector<contact> nodes,
@@ -73,7 +77,7 @@ spawn_client(caf::actor_system& system, std::vector<contact> nodes,
   return cluster_client<M>{std::move(*body)};
 }
 
-/// For types that are no machines: says what they lack.
+/// Explains at compile time why `M` is not a state machine.
 template <class M>
   requires(!state_machine<M>)
 auto spawn_client(caf::actor_system&, const std::vector<contact>&, const client_options& = {},

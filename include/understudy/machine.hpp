@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// What an application brings to the cluster: one deterministic type.
+/// Defines the interface of a state machine: the deterministic type that an application replicates.
 ///
-/// Every node keeps a copy of it, voters and listeners alike, and feeds it the same commands in the
-/// same order. Nothing else is replicated.
+/// Every node, voter or listener, keeps a copy of it and applies the same commands in the same
+/// order. Nothing else is replicated.
 ///
 /// \code
 /// struct inventory {
@@ -33,20 +33,20 @@
 ///
 /// The contract, which no compiler can check:
 ///
-/// - `apply` depends on the machine, the command and `applied_at` alone: not on a clock, a random
-///   source, an address or the order of an unordered container. Two machines that have applied the
-///   same prefix of the log are equal.
+/// - `apply` depends only on the state, the command and `applied_at`. It must not depend on a
+///   clock, a random source, an address or the order of an unordered container. Two state machines
+///   that have applied the same prefix of the log are equal.
 /// - `apply` refuses a command with `refuse("reason")`, before it changes anything: see
-///   core/refusal.hpp. Any other exception stops the machine on every node, before that command,
-///   until a build that can apply it is started.
-/// - `serialize` covers all that `apply` and `query` look at. A snapshot is read into a copy of the
-///   machine as it was handed to the node, so what `serialize` leaves out keeps its first value.
-///   Ordered containers make equal machines equal bytes, and so comparable by digest.
-/// - A command or query is known by its place in its list: append, and never reorder or remove.
-/// - Nodes and clients talk only to those of the same service. It has the name of the machine's
-///   type, or the one that the machine declares: see core/service_name.hpp.
+///   core/refusal.hpp. Any other exception stops the state machine on every node, before that
+///   command, until a build that can apply it is started.
+/// - `serialize` covers all state that `apply` and `query` read. The node loads a snapshot into a
+///   copy of the initial state machine, so omitted members keep their initial values. With ordered
+///   containers, equal states have equal bytes and can be compared by digest.
+/// - The position in its list identifies a command or query. Append, and never reorder or remove.
+/// - Nodes and clients accept only peers of the same service. The service is named after the state
+///   machine's type, unless that declares a name: see core/service_name.hpp.
 /// - A state machine can have deadlines, and follow sessions: see core/machine_time.hpp.
-/// - What a new build may do that an old one beside it can not: see core/machine_version.hpp.
+/// - Old and new builds can run in one cluster: see core/machine_version.hpp for the rules.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -77,21 +77,21 @@
 
 namespace understudy {
 
-/// The commands of a machine, in the order in which they were invented.
+/// The commands of a state machine, in the order in which they were added.
 template <class... Cs> struct commands {};
 
-/// The queries of a machine, likewise.
+/// The queries of a state machine, in the order in which they were added.
 template <class... Qs> struct queries {};
 
-// -- what a machine must offer, piece by piece ---------------------------------------------------
+// -- requirements on a state machine --------------------------------------------------------------
 
-/// Something that is asked and answered: both can be sent.
+/// The request `R` and its reply can both be default-constructed and encoded.
 template <class R>
 concept asked_and_answered
     = std::default_initializable<R> && wire::codable<R> && wire::codable<typename R::reply>
       && std::default_initializable<typename R::reply>;
 
-/// `apply(c)` or `apply(c, applied_at)` gives the command's reply.
+/// `apply(c)` or `apply(c, applied_at)` returns the command's reply.
 template <class M, class C>
 concept applies_command = requires(M machine, const C& c, applied_at at) {
   { machine.apply(c, at) } -> std::convertible_to<typename C::reply>;
@@ -111,21 +111,21 @@ concept answers_query = answers_with_time<M, Q> || requires(const M machine, con
   { machine.query(q) } -> std::convertible_to<typename Q::reply>;
 };
 
-/// There is no `check(c)`, or it is static and gives a reason to refuse the command, or none.
+/// `check(c)`, if it exists, is static and returns an optional reason to refuse the command.
 ///
-/// It sees the command alone, because it is called where the command enters the cluster, on
-/// whichever node that is: for malformed input, not for what depends on the state.
+/// It receives only the command, because it runs on whichever node takes the command. Use it for
+/// malformed input, not for conditions that depend on the state.
 template <class M, class C>
 concept checks_command
     = !requires(M machine, const C& c) { machine.check(c); } || requires(const C& c) {
         { M::check(c) } -> std::convertible_to<std::optional<std::string>>;
       };
 
-/// Whether commands may be taken while nobody leads, to be applied when somebody does.
+/// True if nodes may accept commands without a leader, to be applied once there is a leader.
 ///
-/// A machine says so with `static constexpr bool accept_offline = true;`. It fits commands whose
-/// meaning does not depend on when they are applied ("add three"), and none that were decided by
-/// looking at data which may have changed since.
+/// A state machine enables this with `static constexpr bool accept_offline = true;`. It suits
+/// commands whose meaning is independent of when they are applied ("add three"). It does not suit
+/// commands based on data that may have changed since.
 template <class M>
 inline constexpr bool allows_offline = [] {
   if constexpr (requires { M::accept_offline; })
@@ -145,14 +145,13 @@ struct queries_of<M> {
   using type = typename M::queries;
 };
 
-/// What is to be known of a list: whether its items can be sent and are all different, and whether
-/// `M` handles each.
+/// The properties of a list of commands or queries.
 template <class... Rs> struct listed {
-  /// How often `R` is listed.
+  /// The number of times that `R` is listed.
   template <class R>
   static constexpr std::size_t count = (std::size_t{0} + ... + std::size_t{std::same_as<R, Rs>});
 
-  /// The place of `R`; the size of the list if it is not there.
+  /// The position of `R`, or the size of the list if `R` is missing.
   template <class R>
   static constexpr std::size_t place = [] {
     std::size_t at = 0;
@@ -167,7 +166,7 @@ template <class... Rs> struct listed {
   template <class M> static constexpr bool timed_by = (answers_with_time<M, Rs> || ...);
   template <class M> static constexpr bool checked_by = (checks_command<M, Rs> && ...);
 
-  /// Whether the versions that brought them are from 1 to `newest`, and never go down.
+  /// Returns true if the versions that added the items are from 1 to `newest`, and never decrease.
   static constexpr bool grows_up_to(std::uint32_t newest) {
     std::uint32_t last = 1;
     return ((since_of<Rs> >= std::exchange(last, since_of<Rs>)) && ...) && last <= newest;
@@ -205,11 +204,11 @@ concept lists_commands
 template <class M>
 concept applies_commands = detail::commands_traits<M>::template applied_by<M>;
 
-/// `check`, where it takes a command, is static and says why the command is refused.
+/// Each `check` for a command is static and returns an optional reason to refuse it.
 template <class M>
 concept checks_commands = detail::commands_traits<M>::template checked_by<M>;
 
-/// `M::queries`, if there is such a thing, lists different types that can be sent.
+/// `M::queries`, if it exists, lists different types that can be sent.
 template <class M>
 concept lists_queries
     = detail::queries_traits<M>::sendable && (detail::queries_traits<M>::size <= detail::tags_max);
@@ -218,13 +217,13 @@ concept lists_queries
 template <class M>
 concept answers_queries = detail::queries_traits<M>::template answered_by<M>;
 
-/// `machine_version` is at least 1, and no command is of a later version or stands behind a newer
-/// one.
+/// `machine_version` is at least 1. The commands are listed in the order of their versions, and
+/// none is newer than `machine_version`.
 template <class M>
 concept counts_versions
     = version_of<M> > 0 && detail::commands_traits<M>::grows_up_to(version_of<M>);
 
-/// The machine can be copied, written down and read back.
+/// The state machine can be copied, encoded and decoded.
 template <class M>
 concept writes_snapshots = std::copyable<M> && wire::codable<M>;
 
@@ -234,39 +233,38 @@ concept state_machine
     = lists_commands<M> && applies_commands<M> && checks_commands<M> && counts_versions<M>
       && lists_queries<M> && answers_queries<M> && writes_snapshots<M> && names_service<M>;
 
-/// A machine that can be frozen: `freeze() const` gives, at little cost, what is written as the
-/// same bytes as the machine is now, whatever becomes of the machine meanwhile. A snapshot is then
-/// written down on another thread, while the machine goes on; one that can not be frozen stands
-/// still for so long. For a machine of large persistent or shared parts, whose copy is cheap, it is
-/// enough to return `*this`.
+/// A state machine with a cheap `freeze() const`. The result encodes to the same bytes as the state
+/// machine at that moment, regardless of later changes. Another thread then writes the snapshot
+/// while the state machine continues. Without `freeze`, the state machine pauses during the
+/// encoding. If copies are cheap, as with persistent or shared data structures, return `*this`.
 template <class M>
 concept freezable = state_machine<M> && requires(const M& m) {
   m.freeze();
 } && wire::codable<std::remove_cvref_t<decltype(std::declval<const M&>().freeze())>>;
 
-/// A command of this machine.
+/// `C` is a command of the state machine `M`.
 template <class C, class M>
 concept command_of = detail::commands_traits<M>::template count<C> == 1;
 
-/// A query of this machine.
+/// `Q` is a query of the state machine `M`.
 template <class Q, class M>
 concept query_of = detail::queries_traits<M>::template count<Q> == 1;
 
 // -- encoding ------------------------------------------------------------------------------------
 
-/// What goes into the log: the command's place in the list, and its bytes.
+/// Encodes a command for the log, as its position in the list and its bytes.
 template <state_machine M, command_of<M> C> [[nodiscard]] bytes encode_command(const C& what) {
   constexpr std::size_t tag = detail::commands_traits<M>::template place<C>;
   return wire::encode_request(tag, what, version_of<M>);
 }
 
-/// What a query is on its way.
+/// Encodes a query, as its position in the list and its bytes.
 template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const Q& what) {
   constexpr std::size_t tag = detail::queries_traits<M>::template place<Q>;
   return wire::encode_request(tag, what, version_of<M>);
 }
 
-/// The reply to a command or query `R`.
+/// Decodes the reply to a command or query `R`.
 template <asked_and_answered R>
 [[nodiscard]] expected<typename R::reply> decode_reply(const bytes& encoded) {
   return wire::decode_layered<typename R::reply>(encoded.view(), "reply");
@@ -283,8 +281,8 @@ template <class Result, class R, class Use>
   return use(std::as_const(asked));
 }
 
-/// Reads whichever of `Rs` is in `encoded`, and hands it to `use`, which gives the result.
-/// Refuses a request with fields that are newer than `version`.
+/// Decodes `encoded` as one of `Rs`, and returns the result of `use` for it. Refuses a request with
+/// fields that are newer than `version`.
 template <class Result, template <class...> class List, class... Rs, class Use>
 [[nodiscard]] expected<Result> dispatch(List<Rs...>, std::span<const std::byte> encoded,
                                         std::string_view what, std::uint32_t version, Use use) {
@@ -340,15 +338,14 @@ template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& enc
   constexpr auto all = detail::commands_traits<M>::versions();
   const auto parts = wire::split_request(encoded.view());
   if (!parts)
-    return 1; // and no command
+    return 1; // not a command
   return parts->tag < all.size() ? std::max(all[parts->tag], parts->version)
                                  : std::numeric_limits<std::uint32_t>::max();
 }
 
-/// Whether a command may be proposed as far as this build can tell: it can be read, and the
-/// machine's `check` has nothing against it. Asked before the command enters the log, where an
-/// unreadable one would stop every machine. One of a kind that only newer builds know is
-/// `version_not_in_use`.
+/// Succeeds if this build can decode the command and the state machine's `check` accepts it. Nodes
+/// call this before they propose a command, because an undecodable entry would stop every state
+/// machine. Fails with `version_not_in_use` for a command that only newer builds know.
 template <state_machine M> [[nodiscard]] expected<void> check_command(const bytes& encoded) {
   if (since_in<M>(encoded) > version_of<M>)
     return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
@@ -372,14 +369,14 @@ template <state_machine M> [[nodiscard]] expected<void> check_command(const byte
   return {};
 }
 
-/// Returns the name of an encoded command's type, for people.
+/// Returns the human-readable name of an encoded command's type.
 template <state_machine M> [[nodiscard]] std::string command_name(const bytes& encoded) {
   const auto parts = wire::split_request(encoded.view());
   return detail::commands_traits<M>::name_at(parts ? parts->tag : detail::tags_max);
 }
 
-/// Applies an encoded command and returns its encoded reply, or `rejected` if the machine refuses
-/// it. Throws what the machine throws. A command that cannot be read leaves the machine as it is.
+/// Applies an encoded command and returns its encoded reply, or `rejected` if the state machine
+/// refuses it. Other exceptions propagate. An undecodable command leaves the state unchanged.
 /// Sessions store the reply, so it has only the fields of `version`, which the cluster uses.
 template <state_machine M>
 [[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded, const applied_at& at,
@@ -395,8 +392,8 @@ template <state_machine M>
   return detail::dispatch<bytes>(list, encoded.view(), "command", version, apply);
 }
 
-/// Answers an encoded query, or returns `rejected` if the machine refuses it. Throws what the
-/// machine throws.
+/// Returns the reply to an encoded query, or `rejected` if the state machine refuses it. Other
+/// exceptions propagate.
 template <state_machine M>
 [[nodiscard]] expected<bytes> answer_query(const M& machine, const bytes& encoded,
                                            const read_at& at = {},

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// One member of a cluster, as an application embeds it.
+/// Provides the cluster member that an application embeds.
 ///
 /// \code
 /// auto first = spawn_node<inventory>(system, {.name = "a", .found = true});
@@ -40,12 +40,12 @@
 
 namespace understudy {
 
-/// A running node: an application asks it (see `caller`), looks at it, and gives it orders.
+/// The handle of a running node, for calls (see `caller`), status and admin requests.
 ///
-/// Nothing blocks but `wait_until`, which therefore has no place in an actor: an actor sends to
-/// `actor()` instead, and asks for events with `subscribe`. Nothing throws; what can fail says so
-/// in its result. `leave()` says good-bye; a node that is just stopped does not, and its cluster
-/// finds out. A handle must not outlive its actor system.
+/// Only `wait_until` blocks, so an actor must not call it. An actor sends to `actor()` instead, and
+/// receives events through `subscribe`. Functions return their failures and never throw. `leave()`
+/// notifies the cluster, whereas after `stop()` the cluster has to detect the loss. A handle must
+/// not outlive its actor system.
 template <state_machine M> class node : public caller<M> {
 public:
   /// Made by `spawn_node`.
@@ -56,11 +56,11 @@ public:
     return async_node<M>{caller<M>::async(std::move(on))};
   }
 
-  /// For the seeds of other nodes.
+  /// Returns this node as a seed for other nodes.
   [[nodiscard]] operator contact() const { return this->body().address(); }
 
-  /// The actor around the machine. It answers what an application's own keeper answers, and nothing
-  /// if there is none: see `basic_machine_keeper`.
+  /// Returns the actor around the state machine. It serves only the requests that the application's
+  /// own keeper handles: see `basic_machine_keeper`.
   [[nodiscard]] caf::actor keeper() const {
     return caf::actor_cast<caf::actor>(this->body().doors.keeper);
   }
@@ -73,34 +73,34 @@ public:
   /// Completes when the raft core and the membership monitor have both replied: for a watchdog.
   [[nodiscard]] std::future<expected<void>> ping() const { return this->body().ping(); }
 
-  /// Whether it can serve: has entered, knows a leader, and is not stopped.
+  /// Returns true if the node can serve: see `node_status::ready`.
   [[nodiscard]] bool ready() const { return status().ready; }
 
-  // -- for operators: any node takes an order, the leader carries it out --------------------------
+  // -- for operators: any node takes an admin request, and the leader executes it -----------------
 
-  /// Leaves the cluster, and stops. The successor is seated first; until then the node goes on
-  /// serving, though `ready()` is false. Then new calls are answered `stopped`, open ones are
-  /// answered, and the roster forgets the node. After `limit` (none given: `monitor.leave_limit`)
-  /// it stops all the same and says what was left undone. Asking twice is asking once.
+  /// Leaves the cluster, and stops. The node serves until its successor has the seat, though
+  /// `ready()` is false. Then it refuses new calls with `stopped`, completes open calls, and leaves
+  /// the roster. After `limit` (default: `monitor.leave_limit`) it stops anyway and reports the
+  /// unfinished step. A second call during the leave gets the same result.
   std::future<expected<leave_result>> leave(interval limit = {}) const {
     return this->body().leave(limit, false);
   }
 
-  /// Stops, and keeps its seat: for a node with a directory that starts again later. Leadership
-  /// goes to another voter, open calls are answered, and new ones are refused with `stopped`. After
-  /// `limit` (none given: `monitor.leave_limit`) it stops with calls open. The result is
-  /// `kept_seat`. The cluster treats a node without a directory as failed: have it leave instead.
+  /// Stops the node and keeps its seat, for a durable node that restarts later. The node transfers
+  /// leadership, completes open calls, and refuses new calls with `stopped`. After `limit`
+  /// (default: `monitor.leave_limit`) it stops with calls open. The result is `kept_seat`. For a
+  /// node without a directory use `leave`, because the cluster would treat it as failed.
   std::future<expected<leave_result>> shut_down(interval limit = {}) const {
     return this->body().leave(limit, true);
   }
 
-  /// Sends a member away, for good: it loses its rank, and its seat to the next in line. Only a new
-  /// start of it can come back.
+  /// Evicts a member permanently. It loses its rank, and its seat goes to the next member by rank.
+  /// To rejoin, it must restart.
   std::future<expected<log_index>> evict(member_id who) const {
     return this->body().give_order(mark_member{who, standing::evicted});
   }
 
-  /// Keeps a member a listener, whatever its place in line.
+  /// Keeps a member a listener, regardless of its place in the join order.
   std::future<expected<log_index>> pin(member_id who) const {
     return this->body().give_order(pin_member{who, true});
   }
@@ -108,7 +108,7 @@ public:
     return this->body().give_order(pin_member{who, false});
   }
 
-  /// Hands leadership to another voter; to the one that has most if none is named.
+  /// Transfers leadership to the voter `to`, by default to the voter with the newest log.
   std::future<expected<log_index>> transfer_leadership(member_id to = {}) const {
     return this->body().give_order(understudy::transfer_leadership{to});
   }
@@ -128,42 +128,44 @@ public:
     return this->body().give_order(set_rules{rules});
   }
 
-  /// Has the cluster use the commands of a newer version of the machine (core/machine_version.hpp):
-  /// the last step of an update. There is no way back from it. Fails with `version_unsupported` as
-  /// long as a member knows less, and says which.
+  /// Switches the cluster to a newer version of the state machine (core/machine_version.hpp). This
+  /// is the last step of an update, and cannot be undone. Fails with `version_unsupported` while a
+  /// member lacks that version, and names the member.
   std::future<expected<log_index>> use_machine_version(std::uint32_t version) const {
     return this->body().give_order(understudy::use_machine_version{version});
   }
 
-  /// What would become of the voters if all of `what` happened, as things stand. To be asked at the
-  /// leader; fails with `not_leader` elsewhere, and names it.
+  /// Returns a forecast of the voters if all of `what` happened now. Call it on the leader. Other
+  /// nodes fail with `not_leader` and name the leader.
   std::future<expected<forecast>> plan_if(std::vector<supposed> what = {}) const {
     return this->body().plan_if(std::move(what));
   }
 
-  /// Whether `who` can leave and the rest be no worse off than it must be: with a majority that
-  /// answers, and every seat taken. To be asked at the leader.
+  /// Returns true if a majority still replies and every seat is taken after `who` has left. Call it
+  /// on the leader.
   std::future<expected<bool>> safe_to_stop(member_id who) const {
     return this->body().safe_to_stop(who);
   }
 
-  /// Writes down the machine as this node has it now, and lets go of the log behind that, but for
-  /// what is kept for those who are a little behind; done when it is stored. Nodes do this by
-  /// themselves, by the log's size; so this is for before a backup, or before a node is stopped
-  /// that is to start again quickly. The result is the index of the last entry in it. Fails with
-  /// `machine_stopped` if the machine has broken, and with `storage_full` where there is no room.
+  /// Takes a snapshot of this node's state machine, and compacts the log, except for the entries
+  /// kept for lagging members. Completes with the snapshot's last index once it is stored. Fails
+  /// with `machine_stopped` if the state machine has failed, and with `storage_full` if the disk is
+  /// full.
+  ///
+  /// Nodes take snapshots automatically as the log grows. Use this before a backup, or before
+  /// stopping a node that should restart quickly.
   std::future<expected<log_index>> snapshot_now() const { return this->body().snapshot_now(); }
 
-  /// What this node has of the cluster's data, to go on from when the others are lost.
+  /// Returns this node's copy of the cluster's data, for recovery after the majority is lost.
   std::future<expected<remains>> look_at_remains() const { return this->body().look_at_remains(); }
 
-  /// The newest decisions about seats that this node made, with their reasons, oldest first.
+  /// Returns this node's newest decisions about seats, with their reasons, oldest first.
   std::future<expected<std::vector<journal_line>>> journal() const {
     return this->body().journal();
   }
 
-  /// The member of that name, as far as this node knows: the youngest, if a node was started anew
-  /// under it. Fails with `removed` if there is none.
+  /// Returns the member of that name in this node's roster. If a node has restarted under the name,
+  /// returns the newest member. Fails with `removed` if there is none.
   [[nodiscard]] expected<member_id> member_named(std::string_view name) const {
     const auto now = status();
     for (auto m = now.members.rbegin(); m != now.members.rend(); ++m)
@@ -172,7 +174,7 @@ public:
     return fail(errc::removed, std::string{name} + " is not in the roster");
   }
 
-  // -- looking ------------------------------------------------------------------------------------
+  // -- observing ----------------------------------------------------------------------------------
 
   /// Asks all members for their state, and waits up to half a second for them. If `without` is set,
   /// the leader's report has a forecast for the failure of that member.
@@ -181,7 +183,7 @@ public:
   }
 
   /// Waits until `condition(const node_status&)` holds. Fails with `timed_out` after `limit`, and
-  /// with `stopped` as soon as the node stops; the text is the last status.
+  /// with `stopped` as soon as the node stops. The error text is the last status.
   template <std::predicate<const node_status&> Condition>
   [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
     return this->body().wait_until(condition, limit);
@@ -202,13 +204,14 @@ template <state_machine M>
   return prometheus_text(of.status(), own);
 }
 
-/// Starts a node, and lets it found or enter its cluster; `wait_until` tells when it has.
+/// Starts a node, which then founds or enters its cluster. Use `wait_until` to wait for that.
 ///
-/// Fails with `invalid_option` and all that is wrong with the options, with what
-/// `durable_store::open` says of a `directory`, whose whole log is read here, and with
-/// `version_unsupported` where that shows a newer version of the machine in use than `M` is of.
-/// `machine` is how the machine begins; every node of a cluster begins with an equal one. `Keeper`
-/// is the actor around it: an application's own, or the one that does no more than it must.
+/// `machine` is the initial state, which must be equal on every node of a cluster. `Keeper` is the
+/// actor around it. With a `directory`, this call reads the whole log.
+///
+/// Fails with `invalid_option` and all errors in the options, or with the error of
+/// `durable_store::open`. Fails with `version_unsupported` if the log shows that the cluster uses a
+/// newer state machine version than that of `M`.
 template <state_machine M, class Keeper = machine_keeper<M>>
 [[nodiscard]] expected<node<M>> spawn_node(caf::actor_system& system, node_options options,
                                            M machine = {}) {
@@ -221,7 +224,7 @@ template <state_machine M, class Keeper = machine_keeper<M>>
   return node<M>{std::move(*body)};
 }
 
-/// For types that are no machines: says what they lack.
+/// Explains at compile time why `M` is not a state machine.
 template <class M, class Keeper = void>
   requires(!state_machine<M>)
 auto spawn_node(caf::actor_system&, const node_options&, const M& = {}) {

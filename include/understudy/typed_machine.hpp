@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Fits a machine of any type into `machine_port`.
+/// Adapts a state machine of any type to `machine_port`.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -178,7 +178,7 @@ template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port
   return std::make_unique<typed_machine<M>>(std::move(machine));
 }
 
-/// Returns the machine behind a port that was made for an `M`.
+/// Returns the state machine in a port that was made for an `M`.
 template <state_machine M> [[nodiscard]] const M& machine_in(const machine_port& port) {
   return static_cast<const typed_machine<M>&>(port).get();
 }

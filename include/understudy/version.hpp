@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// The version of the framework, stated here and nowhere else: the build and
-/// the installed package read these three lines.
+/// The only definition of the framework's version. The build and the installed package read these
+/// three lines.
 
 #define UNDERSTUDY_VERSION_MAJOR 0
 #define UNDERSTUDY_VERSION_MINOR 1

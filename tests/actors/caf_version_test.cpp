@@ -15,7 +15,7 @@ namespace {
 
 #define LIST_OF_PAIRS(fixed, x) fixed #x
 
-/// As many as one block of messages may have, and more.
+/// More items than one block of messages may have.
 constexpr std::string_view many = UNDERSTUDY_FOR_EACH(
     LIST_OF_PAIRS, ",", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21,
     22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45,
@@ -60,7 +60,7 @@ TEST_CASE("an actor hears of another one's end, also of one that lies in the pas
       return caf::behavior{[](int) {}};
     });
   };
-  caf::actor listener; // an actor that nobody has a handle of ends
+  caf::actor listener; // CAF ends an actor that has no handle
   SUBCASE("it ends later") {
     listener = listen(true);
   }

@@ -37,7 +37,7 @@ struct fixture {
 
   any_actor spawn() { return owned.emplace_back(forget_type(system.spawn(idle))); }
 
-  /// A node's worth of actors, published. Returns its address.
+  /// Spawns and publishes the actors of one node. Returns its address.
   std::string publish(std::uint64_t number) {
     const auto address = local_links::new_address(number);
     local_links::publish(system, address, {spawn(), spawn(), spawn(), spawn()});
@@ -70,7 +70,7 @@ TEST_CASE_FIXTURE(fixture, "members of the roster are found at each desk") {
   CHECK(peers.find({2}, desk::front) == owned[7]);
   CHECK(peers.find({3}, desk::core) == nullptr);
 
-  // In the committed one still: known still.
+  // A member stays known while the committed configuration lists it.
   news = peers.learn(roster({member_at(1, a), member_at(2, b)}), roster({member_at(1, a)}));
   CHECK(news.to_watch.empty());
   CHECK(peers.find({2}, desk::core) != nullptr);
@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(peers.learn(both, both).to_watch.size() == 2);
   CHECK(peers.learn(one, one).to_watch.empty());
   CHECK(peers.find({2}, desk::monitor) == owned[6]);
-  CHECK(peers.learn(both, both).to_watch.empty()); // an uncommitted entry came back
+  CHECK(peers.learn(both, both).to_watch.empty()); // an uncommitted entry is restored
   CHECK(peers.learn(one, one).to_watch.empty());
   CHECK(peers.size() == 2);
   CHECK(peers.lose({2}));
@@ -132,7 +132,7 @@ TEST_CASE_FIXTURE(fixture, "of whom a client has heard is looked up again when i
   const auto b = publish(4'000'004);
   CHECK(peers.learn(std::vector<member_place>{{{1}, a}, {{2}, b}}).to_watch.size() == 2);
   CHECK(peers.lose({2}));
-  publish(4'000'004); // it is back before anybody has said anything
+  publish(4'000'004); // it restarts without notifying the client
   CHECK(peers.find({2}, desk::front) != nullptr);
   CHECK(peers.learn(std::vector<member_place>{{{2}, b}}).gone.empty());
   CHECK(peers.find({2}, desk::front) != nullptr);
@@ -214,7 +214,7 @@ TEST_CASE_FIXTURE(fixture, "an actor that has ended is found at no address") {
   local_links links{system};
   REQUIRE(links.reach(a));
   local_links::withdraw(system, a, {});
-  CHECK(links.reach(a)); // another's
+  CHECK(links.reach(a)); // only the owner of the actors can withdraw them
   local_links::withdraw(system, a, owned);
   CHECK_FALSE(links.reach(a));
 }

@@ -20,7 +20,7 @@ diary new_diary() {
   return std::make_shared<std::vector<std::string>>();
 }
 
-/// Tells a writer to store for each vote request, and answers once that is done.
+/// Sends a `store_write` for each vote request, and replies once the write is done.
 struct asker {
   using peer_messages = type_list<request_vote>;
   using notices = type_list<store_written, peer_lost>;
@@ -69,7 +69,7 @@ struct writer {
   }
 };
 
-/// Asks for the next round as long as it goes round.
+/// Causes another round each time it settles.
 struct restless {
   using peer_messages = type_list<>;
   using notices = type_list<take_snapshot>;

@@ -23,7 +23,7 @@ using test_support::inventory;
 
 namespace {
 
-/// Answers how much there is of a thing, and writes down what was applied when.
+/// Replies with the stock of an article, and records the last index of each batch.
 class shopkeeper final : public basic_machine_keeper<shopkeeper, inventory> {
 public:
   using basic_machine_keeper::basic_machine_keeper;
@@ -39,7 +39,7 @@ private:
   std::vector<log_index> batches_;
 };
 
-/// A node that is nothing but its keeper.
+/// A node that consists only of its keeper.
 struct shop {
   test_support::deterministic_system world;
   std::shared_ptr<std::vector<std::string>> log = std::make_shared<std::vector<std::string>>();
@@ -67,7 +67,8 @@ struct shop {
     world.run();
   }
 
-  /// Hands the keeper the next entries: the first opens a session, each other brings an apple.
+  /// Sends the keeper the next entries. Entry 1 opens a session, and each later entry adds an
+  /// apple.
   void stock_up(int count) {
     apply_entries what;
     for (; count > 0; --count) {
@@ -84,7 +85,7 @@ struct shop {
     post_from_outside(keeper, from_sibling{std::move(what)});
   }
 
-  /// What the keeper answers to `question`, as a text.
+  /// Returns the keeper's reply to `question` as a text.
   template <class Answer, class Question> std::string ask_keeper(Question question) {
     caf::scoped_actor self{world.system};
     auto asked = ask(self, caf::actor_cast<caf::actor>(keeper), caf::infinite, std::move(question));

@@ -17,7 +17,7 @@ struct place {
   template <class Archive> void serialize(Archive& archive) { archive(shelf); }
 };
 
-/// CAF can send none of its replies, and few of its questions.
+/// CAF can serialize none of this state machine's replies, and few of its requests.
 struct archive_room {
   struct put {
     using reply = std::variant<int, std::string>;
@@ -56,12 +56,12 @@ struct archive_room {
   std::map<std::string, std::optional<place>> places;
 };
 
-/// Nobody can write it down, so it has to be listed.
+/// A type that cannot be encoded, so it has to be listed.
 struct pointer {
   const int* to = nullptr;
 };
 
-/// Nobody can, and it is not.
+/// A type that cannot be encoded and is not listed.
 struct other_pointer {
   const int* to = nullptr;
 };

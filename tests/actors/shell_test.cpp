@@ -30,7 +30,7 @@ std::size_t count(const diary& notes, const std::string& line) {
   return static_cast<std::size_t>(std::ranges::count(*notes, line));
 }
 
-/// Stands at the core's desk: answers vote requests, passes `propose` on to whoever stores.
+/// Replaces the raft core. It replies to vote requests, and turns `propose` into `store_write`.
 struct toy_core {
   using peer_messages = type_list<request_vote, vote_reply>;
   using notices = type_list<propose, store_written, peer_lost, take_snapshot>;
@@ -65,7 +65,7 @@ struct toy_core {
   void on(peer_lost& m, instant, outbox&) {
     notes->push_back("lost " + std::to_string(m.who.value));
   }
-  /// Asks all peers of the note for their vote.
+  /// Sends a vote request to each of `peers`.
   void on(take_snapshot&, instant, outbox& out) {
     for (const auto to : peers)
       out.send(to, request_vote{.term = {5}});
@@ -98,7 +98,7 @@ struct toy_writer {
   void settle(instant, outbox&) {}
 };
 
-/// Nothing but a desk.
+/// A component that only fills a `desk`.
 struct toy_desk {
   using peer_messages = type_list<>;
   using notices = type_list<>;
@@ -106,7 +106,7 @@ struct toy_desk {
   void settle(instant, outbox&) {}
 };
 
-/// A node of toys: two actors, or one that hosts both components.
+/// A node of toy components. Its core and its writer have an actor each, or share one actor.
 struct toy_node {
   toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false)
       : stage{std::make_shared<backstage>(member_id{id}, local_links::new_address(id * 4),
@@ -145,7 +145,7 @@ private:
 };
 
 struct fixture : test_support::deterministic_system {
-  /// Ends a node and sees that nothing of it is left.
+  /// Stops a node and checks that all its actors have ended.
   void end(const toy_node& node) {
     node.body().stop(false);
     run();
@@ -197,7 +197,7 @@ TEST_CASE_FIXTURE(fixture, "a letter is answered at the desk it came from, roste
   CHECK(count(heard, "vote of 1 in 1") == 1);
   CHECK(one.stage->peers.find({2}, desk::core) == two.core());
   end(two);
-  // Nobody else had told node 1 of its guest, and it has heard of the end all the same.
+  // Node 1 knows its guest only from the letter, and still detects that the guest has ended.
   CHECK(count(notes, "lost 2") == 1);
   CHECK(one.stage->peers.find({2}, desk::core) == nullptr);
   end(one);
@@ -231,7 +231,7 @@ TEST_CASE_FIXTURE(fixture,
   pass(200ms);
   CHECK(count(notes, "woke") == 12);
 
-  // An earlier wish counts, and the timer that was set before then means nothing.
+  // An earlier wake time replaces the later time, whose timer then has no effect.
   post_from_outside(node.core(), from_sibling{propose{.batch = {}, .what = {nullptr}}});
   pass(1ms);
   CHECK(count(notes, "woke") == 13);

@@ -27,7 +27,7 @@ configuration_ptr four() {
 core_view view_of(configuration_ptr content) {
   return {.term = {3},
           .leader = {1},
-          .fresh_at = instant{} + 1h, // later than a board begins
+          .fresh_at = instant{} + 1h, // after the board's default start time
           .committed = {{4}, content},
           .newest = {{4}, content}};
 }
@@ -108,7 +108,7 @@ TEST_CASE("ready is a node that has entered, knows a leader, and has applied its
   write(board, view_of(four()), 4);
   CHECK(board.read().ready);
   board.update([](status_notes& notes) { notes.obstacle = {errc::removed, "it was sent away"}; });
-  CHECK_FALSE(board.read().ready); // though the own log does not show it
+  CHECK_FALSE(board.read().ready); // though its own log does not show the eviction
   board.update([](status_notes& notes) { notes.obstacle = {}; });
   CHECK(board.read().ready);
   board.update([](status_notes& notes) { notes.trouble = {errc::machine_stopped, "why"}; });
@@ -121,10 +121,10 @@ TEST_CASE("a node that comes back is ready when it has what was committed then")
   auto behind = view_of(four());
   behind.fresh_at = {};
   write(board, behind);
-  CHECK_FALSE(board.read().ready); // its own entry is applied, and no leader has been heard
+  CHECK_FALSE(board.read().ready); // its own entry is applied, but it had no leader contact
   behind.fresh_at = begun - 1h;
   write(board, behind);
-  CHECK_FALSE(board.read().ready); // that was before it started
+  CHECK_FALSE(board.read().ready); // the contact was before its start
   behind.fresh_at = begun + 1ms;
   write(board, behind);
   CHECK(board.read().ready);
@@ -143,7 +143,7 @@ TEST_CASE("a leader is ready when it has applied an entry of its own term") {
   CHECK_FALSE(board.read().ready);
   write(board, leading, 11);
   CHECK(board.read().ready);
-  leading.commit = {500}; // much to apply later on is no reason to send callers elsewhere
+  leading.commit = {500}; // a later backlog of entries leaves the node ready
   write(board, leading, 12);
   CHECK(board.read().ready);
   leading.term = {4};

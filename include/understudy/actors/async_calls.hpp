@@ -28,8 +28,8 @@ namespace understudy {
 /// const auto left = co_await calls.submit(inventory::restock{"pear", 1});
 /// \endcode
 ///
-/// No thread waits for a reply. Every call gets one result: at the deadline at the latest, and when
-/// the node or client stops. This object may end before.
+/// No thread waits for a reply. Every call gets one result, at the latest at its deadline or when
+/// the node or client stops. A call may outlive this object.
 template <state_machine M> class async_calls {
 public:
   async_calls(std::shared_ptr<const node_body> body, executor on)

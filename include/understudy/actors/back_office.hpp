@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Where an operator meets a node: orders, and leaving.
+/// Handles an operator's requests to a node: admin requests, surveys and leaving.
 
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/own_report.hpp>
@@ -21,8 +21,8 @@
 
 namespace understudy {
 
-/// The shell around a node's membership monitor, which takes orders from outside of any actor too.
-/// When the node has left it has the supervisor stop it.
+/// The shell around a node's membership monitor. It also takes requests from the node's handles.
+/// When the leave has ended, it makes the supervisor stop the node.
 template <std::derived_from<monitor> Monitor>
 class back_office : public basic_shell<back_office<Monitor>, Monitor, surveyor> {
   using super = basic_shell<back_office<Monitor>, Monitor, surveyor>;
@@ -58,7 +58,7 @@ private:
     this->tell(local_order{.id = id, .what = std::move(given.what), .deadline = given.deadline});
   }
 
-  /// Whoever asks while the node is leaving gets the same answer as the first.
+  /// A request that arrives while the node is leaving gets the result of the first request.
   void take_leave(leave_from_outside& wish) {
     if (closed_)
       return;

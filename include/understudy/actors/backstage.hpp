@@ -15,20 +15,20 @@
 
 namespace understudy {
 
-/// What the actors of one node and its handles share. Safe from any thread.
+/// The state that the actors and handles of one node share. Thread-safe.
 struct backstage {
   backstage(member_id id, std::string own_address, std::shared_ptr<links> links, instant begun = {})
       : self{id}, address{std::move(own_address)}, peers{id, std::move(links)}, board{id, begun} {}
 
   const member_id self;
-  const std::string address; ///< how the roster says that this node is reached
+  const std::string address; ///< this node's address in the roster
   directory peers;
   status_board board;
   call_intake calls;
-  exit_latch exits;                     ///< of the node's actors
-  std::atomic<std::size_t> watchers{0}; ///< made from the handles
-  std::atomic<bool> frozen{false};      ///< a fault: everything that arrives is dropped in silence
-  std::atomic<bool> closed{false};      ///< no call is taken any more
+  exit_latch exits;                     ///< counts the node's running actors
+  std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles
+  std::atomic<bool> frozen{false};      ///< injected fault: the components ignore all input
+  std::atomic<bool> closed{false};      ///< the node refuses new calls
 };
 
 } // namespace understudy

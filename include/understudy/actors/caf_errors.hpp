@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Our errors as CAF's, for callers that are actors.
+/// Converts between `failure` and `caf::error`, for callers that are actors.
 ///
 /// \code
 /// [](const caf::error& e) {
@@ -29,17 +29,17 @@ namespace detail {
 inline constexpr caf::atom_value error_category = caf::atom("understudy");
 } // namespace detail
 
-/// Found by CAF: lets an `errc` stand where a `caf::error` is wanted.
+/// Lets an `errc` convert to a `caf::error`. CAF finds this by argument-dependent lookup.
 inline caf::error make_error(errc code) {
   return {static_cast<std::uint8_t>(code), detail::error_category};
 }
 #endif
 
-/// The failure as CAF carries it, with its text and the leader's id.
+/// Returns the failure as a `caf::error`, with its text and the leader's id.
 [[nodiscard]] UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why);
 
-/// What a caller got, as one of ours. CAF's own errors mean that no answer came: whether the
-/// request had an effect is not known then.
+/// Returns the error as a `failure`. CAF's own errors become `outcome_unknown`, because no reply
+/// arrived and the request may have had an effect.
 [[nodiscard]] UNDERSTUDY_SEAM failure as_failure(const caf::error& why);
 
 } // namespace understudy

@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// The only header that knows that there is more than one CAF.
+/// Hides the differences between CAF 0.17 and CAF 1.x.
 ///
-/// Debian and Ubuntu ship CAF 0.17; upstream is at 1.x. Everything whose spelling differs between
-/// them, and that this project needs, has one name here. No message is ever serialized by CAF:
-/// within a process they are passed by reference, and links between processes carry bytes of our
-/// own format. So every message type is declared unsafe to serialize, on both versions.
+/// Debian and Ubuntu ship CAF 0.17, and upstream is at 1.x. This header gives one name to features
+/// that they spell differently. CAF never serializes a message. It passes messages by reference
+/// within a process, and links between processes carry understudy's own format. So every message
+/// type is declared unsafe to serialize, on both versions.
 
 #include <understudy/core/time.hpp>
 #include <understudy/wire/codec.hpp>
@@ -22,7 +22,7 @@
 #include <type_traits>
 #include <utility>
 
-/// Whether this is CAF 1.x rather than 0.17. CAF_VERSION does not tell: 1.1.0 says 0100, in octal.
+/// True on CAF 1.x. CAF_VERSION is unusable for this, because 1.1.0 defines it as octal 0100.
 #ifdef CAF_VERSION_MAJOR
 #define UNDERSTUDY_CAF_1 (CAF_VERSION_MAJOR >= 1)
 #else
@@ -31,15 +31,15 @@
 
 // -- declaring message types ----------------------------------------------------------------------
 
-/// Declares types that actors send each other: the commands, queries and replies of a machine.
+/// Declares types that actors send each other: a state machine's commands, queries and replies.
 ///
 /// \code
 /// UNDERSTUDY_MESSAGES(inventory, inventory::restock, inventory::in_stock)
 /// \endcode
 ///
-/// Stands in a program's headers, in the global namespace, after the types and before the first use
-/// of them in an actor. `name` is an identifier of its own. Types that CAF knows (int, std::string)
-/// are left out. At most 64 types; a second machine has a second line.
+/// Put it in a header, in the global namespace, after the types and before an actor uses them.
+/// `name` must be a unique identifier. Leave out types that CAF knows (int, std::string). One list
+/// takes at most 64 types. Give a second state machine its own list.
 ///
 /// On CAF 0.17 only types that understudy cannot encode (see `wire::codable`) have to be listed,
 /// and a type may be listed twice.
@@ -75,15 +75,15 @@
 #define UNDERSTUDY_ADD_MESSAGE(name, type) , UNDERSTUDY_BARE(type)
 #endif
 
-// The type in `type`, which may stand in parentheses.
+// Expands to `type` without its optional parentheses.
 #define UNDERSTUDY_BARE(type) UNDERSTUDY_BARE1(UNDERSTUDY_OPEN type)
 #define UNDERSTUDY_BARE1(...) UNDERSTUDY_BARE2(__VA_ARGS__)
 #define UNDERSTUDY_BARE2(...) UNDERSTUDY_NO_##__VA_ARGS__
 #define UNDERSTUDY_OPEN(...) UNDERSTUDY_OPEN __VA_ARGS__
 #define UNDERSTUDY_NO_UNDERSTUDY_OPEN
 
-// macro(fixed, x) for each x. A macro does not expand itself, so the rest of the list is put off
-// by a pair of parentheses, and the whole is scanned 4^4 times.
+// Expands to macro(fixed, x) for each x. A macro cannot expand itself. So a pair of parentheses
+// defers the rest of the list, and the result is scanned 3^4 times.
 #define UNDERSTUDY_FOR_EACH(macro, fixed, ...)                                                     \
   __VA_OPT__(UNDERSTUDY_SCAN(UNDERSTUDY_FOR_EACH_STEP(macro, fixed, __VA_ARGS__)))
 #define UNDERSTUDY_FOR_EACH_STEP(macro, fixed, first, ...)                                         \
@@ -130,8 +130,8 @@ namespace understudy {
 
 namespace detail {
 
-/// Where the type ids of the block `name` begin on CAF 1.x: one of 512 places, above those that an
-/// application hands out by hand and above our own.
+/// Returns the first type id of the block `name` on CAF 1.x. The 512 possible positions lie above
+/// the ids that an application assigns by hand, and above understudy's own ids.
 constexpr std::uint16_t first_message_id(std::string_view name) {
   std::uint32_t mixed = 2166136261u;
   for (const char c : name)
@@ -154,15 +154,15 @@ template <class... In> struct signature<void, In...> {
 
 } // namespace detail
 
-/// One line of a typed actor's interface: takes `In...`, answers with `Out`, or never if void.
+/// One signature of a typed actor, which takes `In...` and replies with `Out` unless that is void.
 template <class Out, class... In> using handles = typename detail::signature<Out, In...>::type;
 
 // -- sending --------------------------------------------------------------------------------------
 
-/// Any actor's handle, with its type forgotten; what is sent through it is not checked.
+/// A type-erased actor handle. Messages sent through it are not type-checked.
 using any_actor = caf::strong_actor_ptr;
 
-/// Forgets an actor's type.
+/// Erases the type of an actor handle.
 template <class Handle> [[nodiscard]] any_actor forget_type(const Handle& handle) {
   return caf::actor_cast<any_actor>(handle);
 }
@@ -191,19 +191,19 @@ using actor_runner = caf::execution_unit;
 using enqueue_result = decltype(std::declval<caf::abstract_actor&>().enqueue(
     caf::mailbox_element_ptr{}, static_cast<actor_runner*>(nullptr)));
 
-/// In whose name, and where, an actor sends. Not a template, so that sending is compiled once for
-/// all actors.
+/// The sender of a message and its execution context. It is not a template, so that sending is
+/// compiled once for all actors.
 struct origin {
   any_actor sender = nullptr;
   actor_runner* context = nullptr;
 };
 
-/// The actor `self` as an origin, for the message that it handles now.
+/// Returns `self` as an origin, which is valid while `self` handles its current message.
 template <class Self> [[nodiscard]] origin origin_of(Self& self) {
   return {any_actor{self.ctrl()}, self.context()};
 }
 
-/// Sends a one-way message. Sending to nobody does nothing.
+/// Sends a one-way message. Does nothing if `to` is null.
 template <class... Ts> void post(const origin& from, const any_actor& to, Ts&&... what) {
   if (to)
     to->enqueue(detail::envelope({}, from.sender, std::forward<Ts>(what)...), from.context);
@@ -214,8 +214,8 @@ template <class... Ts> void post_from_outside(const any_actor& to, Ts&&... what)
   post(origin{}, to, std::forward<Ts>(what)...);
 }
 
-/// Sends a request from `self`, an actor; `.then(...)` or `.receive(...)` take the answer. For
-/// programs that are to compile on both versions: each has a spelling of its own.
+/// Sends a request from the actor `self`, on either version of CAF. Take the reply with
+/// `.then(...)` or `.receive(...)`.
 template <class Self, class Handle, class Timeout, class... Ts>
 [[nodiscard]] auto ask(const Self& self, const Handle& to, Timeout limit, Ts&&... what) {
 #if UNDERSTUDY_CAF_1
@@ -237,23 +237,25 @@ inline void refuse_request(const caf::mailbox_element& request, caf::error why) 
   return !self.mailbox().empty();
 }
 
-/// The handlers of an actor, one after the other. CAF compiles a long list in one piece at a cost
-/// that grows with its square; this chain does the same, message by message.
+/// Combines handlers, which are tried in order. CAF's compile time for a single list grows with the
+/// square of its length. The chain avoids this by compiling each handler separately.
 template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers... handlers) {
   caf::message_handler all;
   ((all = all.or_else(caf::message_handler{std::move(handlers)})), ...);
   return all;
 }
 
-/// Sends `self` a message at `when`. It can not be taken back, and keeps the actor's memory until
-/// then, though it does not keep the actor running. It names no sender: CAF 0.17 leaves the mailbox
-/// of a broker open when that has ended, and a message in it by the broker would keep it for ever.
+/// Sends `self` a message at `when`. The message cannot be canceled. It holds the actor's memory
+/// until then, but does not keep the actor running.
+///
+/// The message has no sender, because CAF 0.17 leaves the mailbox of an ended broker open. A
+/// message from that broker in its own mailbox would leak the broker.
 template <class Self, class... Ts> void post_to_self_at(Self& self, instant when, Ts&&... what) {
   self.clock().schedule_message(when, any_actor{self.ctrl()},
                                 detail::envelope({}, nullptr, std::forward<Ts>(what)...));
 }
 
-// -- life and death -------------------------------------------------------------------------------
+// -- lifetime of actors ---------------------------------------------------------------------------
 
 /// Returns the name for entry number `key` of the `actor_registry`.
 ///
@@ -267,8 +269,8 @@ template <class Self, class... Ts> void post_to_self_at(Self& self, instant when
 #endif
 }
 
-/// Calls `on_down(caf::actor_id)` in `self` when `whom` has ended, at once if it has already. An
-/// actor gives the same `on_down` each time: on CAF 0.17 there is one for all.
+/// Calls `on_down(caf::actor_id)` in `self` when `whom` ends, or at once if it has already ended.
+/// An actor must pass the same `on_down` each time, because CAF 0.17 has one handler per actor.
 template <class Self, class OnDown>
 void watch_actor(Self& self, const any_actor& whom, OnDown on_down) {
 #if UNDERSTUDY_CAF_1
@@ -285,8 +287,8 @@ template <class Handle> void kill(const Handle& whom) {
     caf::anon_send_exit(caf::actor_cast<caf::actor>(whom), caf::exit_reason::kill);
 }
 
-/// Calls `what` for each message that `self` has no handler for, in place of CAF's own complaint
-/// on the console. The sender of a request is told that nobody knows it.
+/// Calls `what` for each message that `self` has no handler for, in place of CAF's warning on the
+/// console. The sender of a request receives `unexpected_message`.
 template <class Self, class What> void on_unexpected(Self& self, What what) {
 #if UNDERSTUDY_CAF_1
 #pragma GCC diagnostic push

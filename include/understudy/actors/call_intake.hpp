@@ -17,7 +17,7 @@ namespace understudy {
 /// call needs a message to that actor, which then takes all of them. Thread-safe.
 class call_intake {
 public:
-  /// Lets at least so many calls wait.
+  /// Raises the maximum number of waiting calls to at least `calls`.
   void allow(std::size_t calls) {
     const std::lock_guard lock{mutex_};
     waiting_max_ = std::max(waiting_max_, calls);

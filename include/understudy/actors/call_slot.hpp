@@ -15,8 +15,8 @@
 
 namespace understudy {
 
-/// Passes the result of one call to a function, exactly once. A slot that is destroyed before
-/// reports that the node has stopped, so no caller waits for ever.
+/// Passes the result of one call to a function, exactly once. A slot that is destroyed without a
+/// result reports that the node has stopped, so no caller waits forever.
 ///
 /// A function of up to `inline_bytes` needs no allocation. `std::function` has less space, and
 /// cannot hold a promise.

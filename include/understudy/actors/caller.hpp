@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a node and a client have in common for an application: one can ask them.
+/// Provides the calls that nodes and clients both offer to an application.
 
 #include <understudy/actors/async_calls.hpp>
 #include <understudy/actors/calls.hpp>
@@ -21,31 +21,32 @@
 
 namespace understudy {
 
-/// Commands and queries of `M`, as futures and as messages. Copies are handles of the same thing;
-/// when the last one goes, it stops.
+/// Sends commands and queries of `M`, with futures or as actor messages. Copies are handles of the
+/// same node or client, which stops when its last handle is destroyed.
 ///
-/// Every call is safe from any thread, and none blocks. A future is always set: at the deadline
-/// (none given: the one of the options) at the latest, and when the node or client stops.
+/// Every call is thread-safe and non-blocking. A future is always set, at the latest at its
+/// deadline or when the node or client stops. The default deadline comes from the options.
 template <state_machine M> class caller {
 public:
   explicit caller(std::shared_ptr<const node_body> body) : body_{std::move(body)} {}
 
   [[nodiscard]] member_id id() const { return body_->id(); }
 
-  /// The same as an actor: takes the commands and queries of `M` as requests, and `subscribe`.
+  /// Returns the actor that takes the commands and queries of `M` as requests, and `subscribe`.
   [[nodiscard]] machine_actor<M> actor() const {
     return caf::actor_cast<machine_actor<M>>(body_->doors.front);
   }
 
-  /// Replicates `what` and gives the machine's reply. It is applied once, or certainly not at all;
-  /// which of the two is unknown after `outcome_unknown` alone.
+  /// Replicates `what` and returns the state machine's reply. The command is applied at most once.
+  /// Only `outcome_unknown` leaves open whether it was applied.
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<typename C::reply>> submit(const C& what,
                                                                 interval deadline = {}) const {
     return call<C, typename C::reply>(detail::command_request<M>(what), true, deadline);
   }
 
-  /// The same, and the reply comes with the commit token and the number of copies.
+  /// Replicates `what` as `submit` does. The reply includes the commit token and the number of
+  /// copies.
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<answered<typename C::reply>>>
   submit_with_receipt(const C& what, interval deadline = {}) const {
@@ -66,17 +67,17 @@ public:
     return results;
   }
 
-  /// The same calls for callbacks and coroutines, which run on `on`.
+  /// Returns the calls for callbacks and coroutines, which run on `on`.
   [[nodiscard]] async_calls<M> async(executor on) const { return {body_, std::move(on)}; }
 
-  /// Asks the machine, as fresh as `how` says: linearizable unless told otherwise.
+  /// Queries the state machine with the consistency in `how`. The default is linearizable.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
   query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
     return call<Q, typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
   }
 
-  /// The same, and the reply comes with the index that it reflects and the age of the data.
+  /// Queries as `query` does. The reply includes the index that it reflects and the data's age.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<answered<typename Q::reply>>>
   query_with_receipt(const Q& what, const read_options& how = {}, interval deadline = {}) const {
@@ -88,15 +89,14 @@ public:
   /// `receipt.index.next()`.
   [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from}; }
 
-  /// Begins to stop: whoever waits for an answer gets one, and from now on every call is answered
-  /// with `stopped`. The future is set when the last actor behind this has ended; it need not be
-  /// waited for.
+  /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
+  /// when the last actor of the node or client has ended. Waiting for it is optional.
   std::shared_future<void> stop() const {
     body_->stop(false);
     return body_->over;
   }
 
-  /// For those who know what it is made of.
+  /// Returns the internal state that all handles share.
   [[nodiscard]] const node_body& body() const { return *body_; }
 
 private:

@@ -14,18 +14,18 @@
 
 namespace understudy {
 
-/// How fresh a query's answer has to be.
+/// The freshness that a query requires.
 struct read_options {
   enum consistency consistency = consistency::linearizable;
   log_index at_least
       = {};            ///< for `consistency::session`: the newest `receipt::index` of the caller
-  interval age_max{0}; ///< for `consistency::local`: refuse older data; 0: any age will do
+  interval age_max{0}; ///< for `consistency::local`: maximum age of the data; 0: no limit
 };
 
-/// What an answer says beside its value.
+/// The metadata of a reply.
 struct receipt {
-  log_index index = {};     ///< of the entry applied, or what the query saw: the commit token
-  std::uint32_t copies = 0; ///< on how many nodes a write was when it was acknowledged
+  log_index index = {};     ///< commit token: the entry applied, or the last that a query saw
+  std::uint32_t copies = 0; ///< number of nodes that held the write when it was acknowledged
   interval age{0};          ///< of a local query's data
 };
 

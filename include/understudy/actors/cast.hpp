@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// All actors of one node together, from their first message to their last.
+/// Connects the actors of one node with each other and starts them.
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/contact.hpp>
@@ -25,7 +25,7 @@ namespace understudy {
 
 namespace detail {
 
-/// A seed from the operating system, unless one is given.
+/// Returns `wanted`, or a random seed from the operating system if it is 0.
 [[nodiscard]] inline std::uint64_t draw_seed(std::uint64_t wanted) {
   if (wanted != 0)
     return wanted;
@@ -40,7 +40,7 @@ namespace detail {
 
 } // namespace detail
 
-/// The actors of one node, before they know each other.
+/// Collects the actors of one node before they start.
 class cast {
 public:
   cast(caf::actor_system& system, std::shared_ptr<backstage> stage, node_hooks hooks)
@@ -49,7 +49,7 @@ public:
     sheet_->notices[detail::place_of_notice<node_event>].push_back(sheet_->supervisor);
   }
 
-  /// Adds an actor that takes what `Components` take: one of ours, or one that stands in for it.
+  /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.
   template <class... Components> void enlist(const any_actor& actor) {
     sheet_->actors.push_back(actor);
     (subscribe_to(actor, typename Components::notices{}), ...);
@@ -69,8 +69,7 @@ public:
     sheet_->exchange = actor;
   }
 
-  /// Introduces all to each other and to the seeds, and lets them begin. Nobody begins before all
-  /// are introduced.
+  /// Connects all actors with each other and with the seeds, and only then starts them.
   void raise_curtain(const std::vector<contact>& seeds) {
     post_from_outside(sheet_->supervisor, node_control{connect_siblings{sheet_}});
     for (const auto& actor : sheet_->actors)

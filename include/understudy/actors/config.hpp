@@ -13,8 +13,8 @@ namespace understudy {
 
 namespace detail {
 
-/// CAF 1.x wants to know all message types before anything of it is made. Our own, and those of
-/// `UNDERSTUDY_MESSAGES`, make themselves known before main; CAF's own do it here.
+/// Registers CAF's message types, which CAF 1.x requires before any of its objects is constructed.
+/// The types of understudy and of `UNDERSTUDY_MESSAGES` are registered before `main`.
 struct caf_prepared {
   caf_prepared() {
 #if UNDERSTUDY_CAF_1
@@ -27,12 +27,12 @@ struct caf_prepared {
 } // namespace detail
 
 /// A `caf::actor_system_config` that is ready for nodes, on every version of CAF. An application
-/// that has a configuration of its own derives it from this one.
+/// derives its own configuration from this class.
 class config : private detail::caf_prepared, public caf::actor_system_config {
 protected:
-  /// The threads for actors take their work from one queue, and sleep while there is none. By CAF's
-  /// default each has a queue of its own and looks at the others' now and then: an actor that gets
-  /// a message may wait for milliseconds until its thread looks, and an idle process never sleeps.
+  /// Makes CAF's threads share one work queue, and sleep while it is empty. By default each thread
+  /// has its own queue and polls the other queues. Then a message may wait for milliseconds, and an
+  /// idle process never sleeps.
   void share_work() {
 #if UNDERSTUDY_CAF_1
     set("caf.scheduler.policy", "sharing");

@@ -16,8 +16,8 @@ struct contact {
 
 /// The threads of a node's actors. `actors/workplace.hpp` has the details.
 enum class placement : std::uint8_t {
-  /// The raft core has a thread of its own: elections do not wait for busy user actors, and an idle
-  /// node answers in a fraction of a millisecond.
+  /// The raft core has its own thread. Elections do not wait for the application's busy actors, and
+  /// an idle node replies in a fraction of a millisecond.
   detached_core = 0,
   /// Everything shares the actor system's threads. For many nodes in a process, and for tests on
   /// CAF's deterministic scheduler.

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What the actors of one node tell each other about the node itself, not about the data.
+/// Defines the control messages between the actors and handles of one node.
 
 #include <understudy/actors/leave_result.hpp>
 #include <understudy/actors/public_messages.hpp>
@@ -29,37 +29,36 @@ class monitor;
 class raft_core;
 struct backstage;
 
-/// Who takes which notices in a node, who they all are, and who watches over them. Made once, when
-/// all its actors are there, and let go of by each actor when it ends.
+/// Lists a node's actors, their supervisor and the receivers of each notice. It is fixed once all
+/// actors exist. Each actor releases it when it ends.
 struct call_sheet {
   std::array<std::vector<any_actor>, std::variant_size_v<sibling_message>> notices = {};
   std::vector<any_actor> actors = {};
   any_actor supervisor = nullptr;
-  any_actor exchange = nullptr; ///< has the connections, and ends last: what the others say at
-                                ///< their end goes over them
+  any_actor exchange = nullptr; ///< owns the connections; ends last, to send the final messages
 };
 
-/// To each actor of a node: these are the others. Comes before anything else.
+/// To each actor of a node, as its first message: the list of the node's actors.
 struct connect_siblings {
   std::shared_ptr<const call_sheet> sheet;
 };
 
-/// To each actor of a node, when all know each other: wake up. A part's `nudge` repeats it.
+/// To each actor of a node, once all are connected: wake up. A part's `nudge` repeats it.
 struct begin_work {};
 
-/// An actor to itself: all that was waiting when this was sent is done.
+/// An actor to itself: it has handled all messages that were waiting when it sent this.
 struct batch_over {};
 
 /// An actor to itself: its earliest timer has expired.
 struct timer_due {};
 
-/// To an actor of a node: end when all that came before is done.
+/// To an actor of a node: end after handling all earlier messages.
 struct finish_work {};
 
-/// To an actor of a node: answer everybody who waits; from now on answer `stopped`.
+/// To an actor of a node: complete all open requests, and refuse new requests with `stopped`.
 struct close_front {};
 
-/// To the supervisor: tell when these end.
+/// To the supervisor: report when these actors end.
 struct watch_peers {
   std::vector<std::pair<member_id, any_actor>> who = {};
 };
@@ -79,7 +78,7 @@ struct node_disowned {
   failure why = {};
 };
 
-/// To the supervisor: an actor got something that it has no handler for.
+/// To the supervisor: an actor received a message that it has no handler for.
 struct message_unexpected {};
 
 /// To the supervisor: write a line to a log of the application.
@@ -88,7 +87,7 @@ struct log_line {
   std::string text = {};
 };
 
-/// To the supervisor: stop the node; abruptly, without answering what is in its mailboxes.
+/// To the supervisor: stop the node. With `abrupt`, its actors drop their waiting messages.
 struct stop_node {
   bool abrupt = false;
 };
@@ -101,49 +100,48 @@ struct release_calls {
   std::size_t count = 0;
 };
 
-/// To a node's back office: an operator's order.
+/// To the membership monitor's actor: an admin request.
 struct order_from_outside {
   order what = {};
   instant deadline = {};
   std::shared_ptr<result_slot<log_index>> slot = nullptr;
 };
 
-/// To a node's back office: leave the cluster and stop, or only stop.
+/// To the membership monitor's actor: leave the cluster and stop, or only stop with `keep_seat`.
 struct leave_from_outside {
   interval limit{0};
   bool keep_seat = false;
   std::shared_ptr<result_slot<leave_result>> slot = nullptr;
 };
 
-/// To the actor of a node's raft core: write down the state as it is.
+/// To the raft core's actor: take a snapshot of the current state.
 struct snapshot_from_outside {
   std::shared_ptr<result_slot<log_index>> slot = nullptr;
 };
 
-/// To the actor of a node's raft core: let this look at the core.
+/// To the raft core's actor: call `look` with the core.
 struct core_look_from_outside {
   std::function<void(const raft_core&)> look = {};
 };
 
-/// To a node's back office: let this look at the membership monitor.
+/// To the membership monitor's actor: call `look` with the monitor.
 struct look_from_outside {
   std::function<void(const monitor&)> look = {};
 };
 
-/// To a node's back office: ask all members for their reports.
+/// To the membership monitor's actor: ask all members for their reports.
 struct survey_from_outside {
   member_id without = {};
   std::shared_ptr<result_slot<cluster_survey>> slot = nullptr;
 };
 
-/// To the actor with a node's connections: from now on, what arrives goes to these actors, of which
-/// there is one for each `desk`.
+/// To the actor with a node's connections: pass incoming messages to these actors, one per `desk`.
 struct open_doors {
   std::shared_ptr<backstage> stage = nullptr;
   std::vector<any_actor> desks = {};
 };
 
-/// Carries any of the messages above, so that CAF compiles code for one type only.
+/// Carries any control message, so that CAF compiles code for one type only.
 struct node_control {
   std::variant<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
                watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,

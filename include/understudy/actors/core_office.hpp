@@ -12,7 +12,7 @@
 
 namespace understudy {
 
-/// The shell around a node's raft core, where an operator can have a snapshot taken, and look.
+/// The shell around a node's raft core. It also lets handles request a snapshot and read the core.
 class core_office : public basic_shell<core_office, raft_core> {
   using super = basic_shell<core_office, raft_core>;
   friend typename super::work;

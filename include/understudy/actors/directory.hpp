@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Who is behind a member_id: the one place where ids become actors.
+/// Maps member ids to actors.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/interface.hpp>
@@ -26,27 +26,28 @@
 
 namespace understudy {
 
-/// What one node knows of the others. All its actors share it; every call is safe from any thread.
+/// The peers that one node knows. All actors of the node share it. Thread-safe.
 ///
-/// A member comes in through the roster, as a seed, or as a guest: somebody who wrote to this node
-/// before the roster had it (a joiner, a client), and who is answered at the desk it wrote from.
-/// Who has left the roster is a guest again: the answer to its farewell may be on its way.
+/// A peer comes from a roster, is a seed, or is a guest. A guest has sent this node a message
+/// without being in the roster, as joining nodes and clients do. Replies go to the actor that sent
+/// the message. A member that leaves the roster becomes a guest, because it may still await a
+/// reply.
 class directory {
 public:
-  /// `self` is the node whose directory this is; it is not in it.
+  /// `self` is the node that owns the directory. It has no entry.
   directory(member_id self, std::shared_ptr<links> links) : self_{self}, links_{std::move(links)} {}
 
-  /// Guests beyond this push the oldest out; it is taken in again with its next message.
+  /// Maximum number of guests. Beyond it, the oldest guest is dropped until its next message.
   static constexpr std::size_t guests_max = 4'096;
 
-  /// What a lesson changed: actors to watch, and members that nobody answers for.
+  /// The result of an update: actors to watch, and members without a reachable actor.
   struct changes {
     std::vector<std::pair<member_id, any_actor>> to_watch = {};
     std::vector<member_id> gone = {};
   };
 
-  /// Takes in the members of both configurations. Those of neither are forgotten, or are guests
-  /// while they live.
+  /// Adds the members of both configurations. A former member becomes a guest, or is removed if its
+  /// actors have ended.
   [[nodiscard]] changes learn(const configuration_ptr& committed, const configuration_ptr& newest) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -63,7 +64,7 @@ public:
     return result;
   }
 
-  /// Likewise for a client, which has no configuration: those that it has heard of.
+  /// Replaces the member list of a client, which has no configuration.
   [[nodiscard]] changes learn(const std::vector<member_place>& members) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -76,8 +77,8 @@ public:
     return result;
   }
 
-  /// Takes in the members of a roster that is not this node's own yet, and forgets what was heard
-  /// before. Its own may pass through old configurations first, which do not have them.
+  /// Adds the members of another node's roster, in place of earlier second-hand reports. This
+  /// node's log may first pass through old configurations that lack these members.
   [[nodiscard]] changes learn_from_afar(const configuration& roster) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -92,7 +93,7 @@ public:
     return result;
   }
 
-  /// Takes in one member by what another one told of it.
+  /// Adds one member from a second-hand report.
   [[nodiscard]] changes learn_address(member_id id, const std::string& address) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -102,7 +103,7 @@ public:
     return result;
   }
 
-  /// A seed stays known whatever the roster says.
+  /// Adds a seed, which stays regardless of the roster.
   [[nodiscard]] changes add_seed(member_id id, const std::string& address) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -112,7 +113,7 @@ public:
     return result;
   }
 
-  /// Takes in the addresses that the names of seeds stand for, in place of those known before.
+  /// Replaces the addresses that the names of seeds resolve to.
   [[nodiscard]] changes learn_places(const std::vector<member_place>& places) {
     const std::lock_guard lock{mutex_};
     changes result;
@@ -127,8 +128,8 @@ public:
     return result;
   }
 
-  /// Takes note that `id` has written from `sender`. Returns whether that is news, and `sender` is
-  /// to be watched: somebody new, or back with its log.
+  /// Records that `id` has sent a message from `sender`. Returns true if `sender` needs watching,
+  /// because it is new or its node has restarted with its log.
   [[nodiscard]] bool meet(member_id id, desk from, const any_actor& sender) {
     if (!sender || id == self_)
       return false;
@@ -150,8 +151,8 @@ public:
     return true;
   }
 
-  /// The actor of `id` at a desk; null if it is not known, or gone. Somebody who is gone may be
-  /// back and not know that it should say so here: its address is looked up again.
+  /// Returns the actor of `id` for `at`, or null if it is unknown or gone. Looks up the address of
+  /// a lost member again, because the member may have restarted without contacting this node.
   [[nodiscard]] any_actor find(member_id id, desk at) {
     const std::lock_guard lock{mutex_};
     const auto found = members_.find(id);
@@ -165,7 +166,7 @@ public:
     return who.at(at);
   }
 
-  /// Whom `find` has found to be back since this was asked last.
+  /// Returns the restarted members that `find` has detected since the previous call.
   [[nodiscard]] changes take_news() {
     if (!has_news_.exchange(false))
       return {};
@@ -173,7 +174,7 @@ public:
     return {.to_watch = std::exchange(news_, {})};
   }
 
-  /// The actors of `id` have ended. Returns whether that is news.
+  /// Records that the actors of `id` have ended. Returns true if `id` was known and not yet lost.
   bool lose(member_id id) {
     const std::lock_guard lock{mutex_};
     const auto found = members_.find(id);
@@ -190,9 +191,9 @@ public:
     return true;
   }
 
-  /// Lets go of everybody, for good.
+  /// Releases all peers permanently.
   void close() {
-    std::map<member_id, acquaintance> released; // whose actors may end with it, out of the lock
+    std::map<member_id, acquaintance> released; // outlives the lock, as actors may end with it
     const std::lock_guard lock{mutex_};
     closed_ = true;
     links_->close();
@@ -210,13 +211,13 @@ private:
   struct acquaintance {
     member_desks desks = {};
     bool listed = false;  ///< in this node's own roster
-    bool hearsay = false; ///< in another node's, as far as this one knows
+    bool hearsay = false; ///< known from a second-hand report
     bool seed = false;
     bool place = false; ///< one of the addresses of a seed's name
     bool guest = false;
     bool resolved = false;       ///< its address was looked up, with or without success
     bool gone = false;           ///< its actors have ended
-    std::string address = {};    ///< as it was learned last
+    std::string address = {};    ///< the most recently learned address
     caf::actor_id lost_core = 0; ///< its raft core that has ended
 
     [[nodiscard]] bool wanted() const { return listed || hearsay || seed || place || guest; }
@@ -225,7 +226,7 @@ private:
     const any_actor& at(desk d) const { return desks[static_cast<std::size_t>(d)]; }
   };
 
-  /// Whoever was in the roster.
+  /// Clears all `listed` flags, and returns the members that had the flag.
   std::vector<member_id> unlist() {
     std::vector<member_id> before;
     for (auto& [id, who] : members_)
@@ -242,7 +243,8 @@ private:
       }
   }
 
-  /// The entry of `id`, resolved if it was not yet; null for the node itself.
+  /// Adds or updates the entry of `id`, and returns it. Resolves the address if the member is new
+  /// or gone. Returns null for the node itself.
   acquaintance* take_in(member_id id, const std::string& address, changes& result) {
     if (id == self_)
       return nullptr;
@@ -263,8 +265,8 @@ private:
     return &who;
   }
 
-  /// A durable node has come back under its id: `sender` is what its address stands for now. A late
-  /// word of an actor that has ended is not.
+  /// Returns true if a durable node has restarted under its id, and its address now resolves to
+  /// `sender`. Returns false for a late message from an actor that has ended.
   bool welcome_back(acquaintance& who, desk from, const any_actor& sender) {
     if (!come_back(who))
       return false;
@@ -287,7 +289,7 @@ private:
     return true;
   }
 
-  /// `id` was in the roster. If it is no more, and lives, it may still wait for an answer.
+  /// Keeps a running member that has left the roster as a guest, because it may await a reply.
   void see_off(member_id id) {
     auto& who = members_.at(id);
     if (who.wanted())
@@ -315,7 +317,7 @@ private:
   std::deque<member_id> guests_; ///< oldest first
   configuration_ptr committed_;
   configuration_ptr newest_;
-  std::vector<std::pair<member_id, any_actor>> news_; ///< who is back, and is to be watched
+  std::vector<std::pair<member_id, any_actor>> news_; ///< restarted members to watch
   std::atomic<bool> has_news_{false};
   bool closed_ = false;
 };

@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// The components that share one actor.
+/// Drives the components that share one actor.
 ///
-/// Between components in one actor a notice costs a function call instead of a message. The raft
-/// core and its log writer live together, say, where a write takes no time. Nothing here knows
-/// CAF: the actor around it hands over what arrives and carries out what is left in `outside()`.
+/// Between components in one actor a notice costs a function call instead of a message. This header
+/// is independent of CAF. The actor passes in its messages, and sends the content of `outside()`.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
@@ -30,7 +29,8 @@ template <component... Components> class ensemble {
 public:
   explicit ensemble(Components... parts) : parts_{std::move(parts)...} {}
 
-  /// Which notices somebody outside takes as well; the rest of what is handled inside stays inside.
+  /// Sets the notices that other actors take too. Other notices stay here if a component takes
+  /// them.
   void share(notice_set taken_outside) { taken_outside_ = taken_outside; }
 
   /// Hands over a message from another node. Returns false if no component takes it.
@@ -60,7 +60,7 @@ public:
     go_round(now);
   }
 
-  /// Wakes the components whose time has come.
+  /// Wakes the components whose wake time is reached.
   void wake(instant now) {
     each([&](auto i) {
       if (wishes_[i] && *wishes_[i] <= now)
@@ -85,7 +85,7 @@ public:
     }
   }
 
-  /// Calls `step(component, now, outbox)` for what is neither message nor notice.
+  /// Calls `step(component, now, outbox)`, for input other than messages and notices.
   template <class C, class Step> void use(Step step, instant now) {
     each([&](auto i) {
       if constexpr (std::is_same_v<part<i>, C>) {
@@ -96,7 +96,7 @@ public:
     go_round(now);
   }
 
-  /// When the first component wants to be woken.
+  /// Returns the earliest wake time of all components.
   [[nodiscard]] std::optional<instant> next_wake() const {
     std::optional<instant> first;
     for (const auto& wish : wishes_)
@@ -105,7 +105,7 @@ public:
     return first;
   }
 
-  /// What has to be carried out; the actor clears it when that is done. Its `wake_at` is not used.
+  /// Returns the output, which the actor sends and then clears. Its `wake_at` is unused.
   [[nodiscard]] outbox& outside() { return outside_; }
 
   template <class C> [[nodiscard]] const C& get() const { return std::get<C>(parts_); }
@@ -116,7 +116,7 @@ private:
   template <std::size_t I> using part = std::tuple_element_t<I, std::tuple<Components...>>;
   template <std::size_t I> static constexpr std::uint32_t bit = std::uint32_t{1} << I;
 
-  /// What one batch can set off is far below this.
+  /// Maximum rounds of `settle`. A real batch needs far fewer.
   static constexpr int rounds_max = 10'000;
 
   template <class F> static void each(F&& f) {
@@ -131,7 +131,7 @@ private:
     absorb<I>();
   }
 
-  /// Sorts what component I has written into its outbox.
+  /// Routes the output of component I.
   template <std::size_t I> void absorb() {
     touched_ |= bit<I>;
     if (out_.wake_at && (!wishes_[I] || *out_.wake_at < *wishes_[I]))
@@ -156,8 +156,8 @@ private:
     inside_.push_back(std::move(what));
   }
 
-  /// Delivers what the components have told each other, in that order, until there is no more. Who
-  /// takes a notice may move from it: all but the last get a copy.
+  /// Delivers the notices between the components in order, until none is left. A receiver may move
+  /// from a notice, so all receivers but the last get a copy.
   void go_round(instant now) {
     for (std::size_t next = 0; next < inside_.size(); ++next) {
       auto notice = std::move(inside_[next]);

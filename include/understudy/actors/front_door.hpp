@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Where an application meets a node or a client: its own commands and queries as messages.
+/// Takes an application's commands and queries for a node or client, and returns the results.
 
 #include <understudy/actors/answer_aside.hpp>
 #include <understudy/actors/caf_errors.hpp>
@@ -23,8 +23,8 @@
 
 namespace understudy {
 
-/// The shell around `Component`, which takes `local_call` and answers each with `local_answer`: the
-/// request forwarder of a node, or the caller's side of a client.
+/// The shell around the request forwarder of a node, or around a `client`. `Component` replies to
+/// each `local_call` with a `local_answer`.
 template <component Component>
 class front_door : public basic_shell<front_door<Component>, Component>, private request_taker {
   using super = basic_shell<front_door<Component>, Component>;
@@ -109,7 +109,7 @@ private:
     arrived_.clear();
   }
 
-  /// Sets the newest future first. A thread waits for its oldest one, so it wakes once for all.
+  /// Sets the newest future first. A thread waits for its oldest future, so it wakes only once.
   void set_futures() {
     for (; !futures_.empty(); futures_.pop_back())
       futures_.back().first.answer(std::move(futures_.back().second));
@@ -125,8 +125,8 @@ private:
     });
   }
 
-  /// A command that can not be read would stop every machine once it is in the log. It can come
-  /// from a node or a client of another version.
+  /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
+  /// every state machine. A node or client of another version can send such a command.
   void screen(member_id from, peer_message& letter) {
     auto* what = std::get_if<requests>(&letter);
     if (!what)
@@ -161,7 +161,7 @@ private:
     return true;
   }
 
-  /// The component knows best which calls have had no effect for certain.
+  /// Lets the component end the open calls, because it knows which certainly had no effect.
   void closing() {
     reservations_.abandon_all();
     this->template use<Component>(

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Which actor of a node takes which messages of other nodes.
+/// Maps each peer message to the actors that send and receive it.
 
 #include <understudy/actors/message_types.hpp>
 #include <understudy/core/messages.hpp>
@@ -15,8 +15,7 @@
 
 namespace understudy {
 
-/// Which of a node's actors takes letters of a kind, and which sends them. Clients have a front
-/// only.
+/// The actors of a node that exchange letters with peers. A client has only `front`.
 enum class desk : std::uint8_t { core = 0, puller = 1, monitor = 2, front = 3 };
 inline constexpr std::size_t desk_count = 4;
 
@@ -58,12 +57,12 @@ inline constexpr auto senders = senders_of(static_cast<const peer_message*>(null
 
 } // namespace detail
 
-/// Returns the desk that a message is for.
+/// Returns the actor that receives `what`.
 [[nodiscard]] constexpr desk receiving_desk(const peer_message& what) {
   return detail::receivers[what.index()];
 }
 
-/// Returns the desk that a message comes from, which takes the reply.
+/// Returns the actor that sends `what`, and takes the reply.
 [[nodiscard]] constexpr desk sending_desk(const peer_message& what) {
   return detail::senders[what.index()];
 }

@@ -14,8 +14,8 @@ class keeper_work;
 
 struct keeper_task; // actors/keeper_task.hpp
 
-/// Applies the log to the machine of a node, whatever type the machine has. Applications derive
-/// from `basic_machine_keeper` instead.
+/// Applies the log to a node's state machine of any type. Applications derive from
+/// `basic_machine_keeper` instead.
 class keeper_actor : public caf::event_based_actor {
 public:
   keeper_actor(caf::actor_config& config, std::shared_ptr<keeper_task> task);

@@ -48,7 +48,7 @@ UNDERSTUDY_SEAM caf::behavior keeper_actor::make_behavior() {
   return work_->handlers();
 }
 
-/// The actor's memory may stay for as long as some message refers to it.
+/// Releases the resources now, because the actor's memory stays while a message refers to it.
 UNDERSTUDY_SEAM void keeper_actor::on_exit() {
   work_->release();
 }

@@ -10,7 +10,7 @@ namespace understudy {
 /// The result of `node::leave` and `node::shut_down`.
 struct leave_result {
   leave_outcome how = leave_outcome::left;
-  std::string detail = {}; ///< what was left undone when the time was up
+  std::string detail = {}; ///< the unfinished step, if leaving timed out
 };
 
 } // namespace understudy

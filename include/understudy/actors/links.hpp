@@ -21,13 +21,13 @@
 
 namespace understudy {
 
-/// One member's actors, by desk. A desk may be empty: a client has a front only.
+/// One member's actors, indexed by `desk`. Entries may be null, as a client has only `front`.
 using member_desks = std::array<any_actor, desk_count>;
 
-/// How members are reached: what turns an address of the roster into actors to send to.
+/// Turns an address of the roster into actors to send to.
 ///
-/// `local_links` is the model for nodes of one process. For others the actors are links, which take
-/// the same messages, encode them and send the bytes. The directory does not see a difference.
+/// `local_links` serves the nodes of one process. For other nodes the actors are links, which
+/// encode each message and send the bytes. The directory treats both kinds alike.
 class links {
 public:
   links() = default;
@@ -35,10 +35,10 @@ public:
   links& operator=(const links&) = delete;
   virtual ~links() = default;
 
-  /// The actors behind `address`, or nothing if there is nobody. Called from any thread.
+  /// Returns the actors at `address`, if there are any. Called from any thread.
   [[nodiscard]] virtual std::optional<member_desks> reach(const std::string& address) = 0;
 
-  /// The node is over: nobody is reached any more.
+  /// Called when the node has ended and reaches no more peers.
   virtual void close() {}
 };
 

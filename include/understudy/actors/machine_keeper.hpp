@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The actor around a node's machine, and how an application puts one of its own there.
+/// Provides the actor around a node's state machine, which an application can replace.
 ///
 /// \code
 /// struct stock_keeper : understudy::basic_machine_keeper<stock_keeper, inventory> {
@@ -36,8 +36,8 @@ namespace understudy {
 /// The state machine is destroyed when the actor ends, right after `ending()`. A keeper releases
 /// its other resources in `ending()`, because CAF may free the actor's memory much later.
 ///
-/// What a handler sees is what this node has applied, which may trail the leader; a query with
-/// `consistency::linearizable` is what does not. The machine is changed through the log only.
+/// A handler sees the state that this node has applied, which may trail the leader. For current
+/// data, query with `consistency::linearizable`. Only the log changes the state machine.
 template <class Keeper, state_machine M> class basic_machine_keeper : public keeper_actor {
 public:
   using keeper_actor::keeper_actor;
@@ -45,13 +45,13 @@ public:
 protected:
   [[nodiscard]] const M& machine() const { return machine_in<M>(port()); }
 
-  /// More handlers.
+  /// Returns additional message handlers.
   caf::message_handler extra_handlers() { return {}; }
-  /// Everything that had arrived together is applied now.
+  /// Called after a batch of entries is applied.
   void after_batch(log_index) {}
-  /// The node begins to stop.
+  /// Called when the node begins to stop.
   void closing() {}
-  /// The actor ends, however that comes. Called once.
+  /// Called once when the actor ends, for any reason.
   void ending() {}
 
 private:
@@ -63,7 +63,7 @@ private:
   void actor_ends() final { derived().ending(); }
 };
 
-/// The keeper of a machine that nobody talks to but the node.
+/// The default keeper, which has no additional handlers.
 template <state_machine M>
 class machine_keeper final : public basic_machine_keeper<machine_keeper<M>, M> {
   friend basic_machine_keeper<machine_keeper<M>, M>;
@@ -72,7 +72,7 @@ public:
   using basic_machine_keeper<machine_keeper<M>, M>::basic_machine_keeper;
 };
 
-/// Starts a `Keeper` with the machine of a node.
+/// Starts a `Keeper` with the state machine of a node.
 template <class Keeper>
 [[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task,
                                      bool detached = false) {

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Converts the commands and queries of a machine from actor messages to requests.
+/// Converts the commands and queries of a state machine from actor messages to requests.
 
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/caf_version.hpp>
@@ -21,7 +21,7 @@ namespace understudy {
 /// Receives the requests that the handlers of commands and queries make.
 class request_taker {
 public:
-  /// Decodes an answer and sends the reply to the caller.
+  /// Decodes a reply and sends it to the caller.
   using deliverer = void (*)(caf::response_promise& to, expected<reply>&& answer);
 
   virtual caf::response_promise take_request(expected<request_body> what, bool changes_data,
@@ -45,7 +45,7 @@ template <class Encode> [[nodiscard]] expected<bytes> encode_safely(Encode encod
   }
 }
 
-/// A command as a request, if the machine's own `check` has nothing against it.
+/// Returns a command as a request, if it passes the state machine's `check`.
 template <class M, class C> [[nodiscard]] expected<request_body> command_request(const C& what) {
   auto body = encode_safely([&] { return encode_command<M>(what); });
   if (!body)
@@ -116,8 +116,8 @@ auto machine_signatures(commands<Cs...>, queries<Qs...>)
 
 /// The actor of a node or of a client, as an application sees it.
 ///
-/// It takes each command and query of `M` as a request, and answers with its reply or with an
-/// error of `errc`. A query may come with `read_options`. `subscribe` asks for the node's events.
+/// It takes each command and query of `M` as a request, and sends back the reply or an `errc`
+/// error. A query may come with `read_options`. `subscribe` requests the node's events.
 template <class M>
 using machine_actor = typename decltype(detail::machine_signatures(
     typename M::commands{}, typename detail::queries_of<M>::type{}))::actor;
@@ -128,7 +128,7 @@ template <state_machine M> [[nodiscard]] caf::message_handler machine_handlers(r
       .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
 }
 
-/// Checks and CAF handlers for the commands and queries of one machine type.
+/// Checks and CAF handlers for the commands and queries of one state machine type.
 struct machine_interface {
   const machine_kind* kind = nullptr;
   caf::message_handler (*handlers)(request_taker&) = nullptr;

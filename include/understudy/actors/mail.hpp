@@ -4,8 +4,8 @@
 /// \file
 /// The messages by which components in different actors reach each other.
 ///
-/// Both contain one typed message of a component. `core/routing.hpp` has the lists of who takes
-/// which. CAF compares a message with each handler of an actor, one after the other, and compiles
+/// `from_peer` and `from_sibling` each contain one typed message of a component. `core/routing.hpp`
+/// lists the receivers. CAF compares a message with each handler of an actor in turn, and compiles
 /// code for each type. So the actors have two handlers for all messages of their components.
 
 #include <understudy/core/ids.hpp>

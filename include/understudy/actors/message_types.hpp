@@ -2,9 +2,9 @@
 #pragma once
 
 /// \file
-/// Declares to CAF what the actors of nodes send each other.
+/// Declares to CAF the messages between the actors of nodes.
 ///
-/// On CAF 1.x the order decides the type ids; they stay within the process, so it may change.
+/// On CAF 1.x the order decides the type ids. It may change, because the ids stay in the process.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/control.hpp>

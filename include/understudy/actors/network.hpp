@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// How a node gets beyond its process: what `node_options::network` has to provide.
+/// Provides the network that a node uses if `node_options::network` is empty.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/links.hpp>
@@ -17,7 +17,7 @@
 
 namespace understudy {
 
-/// For nodes of one process: all that `local_links` finds.
+/// Opens a network that reaches the nodes of the same actor system through `local_links`.
 [[nodiscard]] inline expected<opened_network> open_local_network(caf::actor_system& system,
                                                                  const network_wish& wish) {
   return opened_network{.address = local_links::new_address(random_source{wish.seed}.next()),

@@ -25,25 +25,26 @@ struct network_wish {
   std::uint64_t start = 0;
   std::string name = {};
   std::uint32_t machine_version = 1;
-  std::string service = {};  ///< that all who talk to it have to run; empty: any
-  bool is_client = false;    ///< it calls, and is never called
+  std::string service = {};  ///< the service that all peers must run; empty: any
+  bool is_client = false;    ///< opens connections, but accepts none
   bool resumes = false;      ///< its id and name are those of an earlier start
   std::string new_name = {}; ///< in the options of a node that resumes
   std::uint64_t seed = 0;    ///< for jitter
-  log_sink log = {};         ///< takes what has to be told to people
-  start_list starts = {};    ///< of the node's directory, with this one; empty: it has none
-  bytes records = {};        ///< what the node has stored about other members' starts
+  log_sink log = {};         ///< receives human-readable messages
+  start_list starts = {};    ///< all starts in the node's directory, including this; empty: none
+  bytes records = {};        ///< the node's stored records of other members' starts
   std::function<void(const bytes&)> store_records = {}; ///< may block
-  std::vector<member_place> voters = {};                ///< the other ones, if the node resumes
+  std::vector<member_place> voters = {};                ///< the other voters, if the node resumes
 };
 
 /// The open network of one node or client.
 struct opened_network {
-  std::string address = {}; ///< its own, for the roster
+  std::string address = {}; ///< the node's own address, for the roster
   std::shared_ptr<understudy::links> links = nullptr;
-  any_actor exchange = nullptr; ///< lives as long as the node, and is told to `open_doors`; none:
-                                ///< nothing needs to run
-  std::uint32_t protocol_version = 1; ///< the newest that it speaks
+  /// The actor with the connections, or null if the network needs none. It receives `open_doors`,
+  /// and runs as long as the node.
+  any_actor exchange = nullptr;
+  std::uint32_t protocol_version = 1; ///< the newest supported version
   actor_runner* loop = nullptr;       ///< the event loop that serves its sockets, if any
 };
 

@@ -37,9 +37,9 @@ class cast;
 /// The actors that handles send to. A client has only `front`.
 struct node_doors {
   any_actor front = nullptr;  ///< takes calls
-  any_actor back = nullptr;   ///< takes orders
+  any_actor back = nullptr;   ///< takes admin requests
   any_actor core = nullptr;   ///< has the log
-  any_actor keeper = nullptr; ///< has the machine
+  any_actor keeper = nullptr; ///< has the state machine
 };
 
 /// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
@@ -57,7 +57,7 @@ struct node_body {
   [[nodiscard]] expected<node_status>
   wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
 
-  /// Begins `calls` together. Each ends at the deadline at the latest; 0: that of the options.
+  /// Begins `calls` together. Each ends by `deadline`, where 0 selects the options' default.
   void call(std::span<outside_call> calls, interval deadline) const;
   /// Begins one call, or passes the error to `slot`.
   void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
@@ -66,7 +66,7 @@ struct node_body {
   void subscribe(caf::actor who) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
-  /// Begins to stop; `over` tells when that is done.
+  /// Begins to stop. `over` completes when all actors have ended.
   void stop(bool abrupt) const;
 
   /// If `then` is set, it receives the result in place of the future.

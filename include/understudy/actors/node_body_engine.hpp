@@ -24,7 +24,7 @@ namespace understudy {
 
 namespace detail {
 
-/// Sends `question(slot)` to an actor of the node, and returns where its answer will be.
+/// Sends `question(slot)` to an actor of the node, and returns the future for its reply.
 template <class Result, class Question>
 [[nodiscard]] std::future<expected<Result>> ask_inside(const node_body& body, const any_actor& whom,
                                                        failure otherwise, Question question,
@@ -36,7 +36,7 @@ template <class Result, class Question>
   return result;
 }
 
-/// Has `look(const monitor&)` called where the monitor is.
+/// Calls `look(const monitor&)` in the monitor's actor.
 template <class Result, class Look>
 [[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look) {
   return ask_inside<Result>(
@@ -76,7 +76,7 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 }
 
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
-  if (stage->closed) // the slots answer by themselves
+  if (stage->closed) // the slots report `stopped` when they are destroyed
     return stage->board.count_refused(errc::stopped, calls.size());
   const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
   for (auto& one : calls)

@@ -2,21 +2,21 @@
 #pragma once
 
 /// \file
-/// Faults for tests and demos: what a node in its own process would suffer, for one among many.
+/// Simulates process faults for one of many nodes in a process, for tests and demos.
 
 #include <understudy/actors/node_body.hpp>
 
 namespace understudy::testing {
 
-/// Ends a node as `kill -9` would: no word to anybody, what is in its mailboxes is lost. Its peers
-/// see that its actors are gone. Callers in this process still get an answer: `outcome_unknown`
-/// where the request was on its way.
+/// Ends a node as `kill -9` would. It sends no goodbye, and its waiting messages are lost. Its
+/// peers detect that its actors have ended. Callers in this process still get a result, which is
+/// `outcome_unknown` for a command in flight.
 template <class Node> void crash(const Node& node) {
   node.body().crash();
 }
 
-/// Stops a node as `kill -STOP` would, for good: it is there, but neither hears nor says anything.
-/// Calls to it wait until it is stopped or crashed.
+/// Pauses a node permanently, as `kill -STOP` would. It neither handles nor sends messages. Calls
+/// to it wait until it is stopped or crashed.
 template <class Node> void freeze(const Node& node) {
   node.body().freeze();
 }

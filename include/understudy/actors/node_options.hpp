@@ -25,41 +25,43 @@
 
 namespace understudy {
 
-/// How a node is started. Every field can stay as it is but one: a node either founds a cluster or
-/// has a seed. With `expect` it does both.
+/// The options for starting a node. A new node needs `found` or `seeds`, and all other fields can
+/// keep their defaults. With `expect`, it founds a cluster together with its seeds.
 struct node_options {
-  std::string name = {}; ///< for people; at most 255 bytes
+  std::string name = {}; ///< human-readable; at most 255 bytes
   bool found = false;    ///< makes a new cluster, unless a seed belongs to one
   /// Number of nodes that found a cluster together, at most 64. All have the same number, different
-  /// names, and all their addresses as seeds. They wait until exactly so many of them run. If there
-  /// is a cluster already, the node enters it. 0: it waits for a cluster.
+  /// names, and all their addresses as seeds. They wait until exactly that many run. If there is a
+  /// cluster already, the node enters it. 0: it waits for a cluster.
   std::uint32_t expect = 0;
   std::vector<contact> seeds = {}; ///< nodes to ask for the cluster
-  settings rules = {}; ///< of the cluster that it founds; others are told of differences
-  /// Makes a new cluster that begins with this data, of one that has lost its majority for good:
-  /// see `inherit`. Neither `found` nor a seed goes with it; the settings are those of the old
-  /// cluster. What is in `directory` is put aside.
+  settings rules = {};             ///< used by a founder; other nodes report differences
+  /// Founds a new cluster with the data of a cluster that has permanently lost its majority: see
+  /// `inherit`. Use it without `found`, `expect` and `seeds`. The new cluster keeps the old
+  /// settings. The node moves existing data in `directory` aside.
   std::optional<remains> recover = {};
 
-  /// Keeps the node's data here: it comes back under its id with all that it has confirmed. The
-  /// directory has to be there, and is the node's alone. None: the data ends with the process.
+  /// The directory for the node's data. The node restarts from it under its id, with all that it
+  /// has confirmed. It must exist and belong to this node alone. Empty: the data ends with the
+  /// process.
   std::string directory = {};
-  /// Another kind of store in the place of the one in `directory`.
+  /// Opens another kind of store. Use it instead of `directory`.
   store_opener store = {};
   /// Receives the progress while `spawn_node` reads the node's data, in the same thread.
   load_hook on_loading = {};
 
-  /// Connects it with nodes of other processes: see `over_tcp`. None: its cluster is within this
-  /// actor system.
+  /// Connects the node with nodes of other processes: see `over_tcp`. Empty: its cluster is within
+  /// this actor system.
   network_opener network = {};
 
   /// The URLs of this node's `page`. The pages of other nodes continue there when their node ends.
   page_urls pages = {};
 
-  core_options core = {}; ///< of these `volatile_log` is filled in from the rest
+  core_options core = {}; ///< the node overwrites `volatile_log` and `asks_to_lead_alone`
   puller_options puller = {};
   forwarder_options forwarder = {};
-  /// Of these `self`, `found`, `rules` and `contacts` are filled in from the rest.
+  /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules` and
+  /// `contacts`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
@@ -68,7 +70,7 @@ struct node_options {
 
   /// Receives every change of the state machine: see `applied_hook`, and `on_change` for types.
   applied_hook on_applied = {};
-  /// Called for every event of this node, one at a time: be brief, and do not throw.
+  /// Called for every event of this node, one at a time. It must return quickly, and not throw.
   std::function<void(const node_event&)> on_event = {};
   log_sink log = log_to_stderr;  ///< takes warnings; may be empty
   std::uint64_t random_seed = 0; ///< for ids and jitter; 0: from the operating system

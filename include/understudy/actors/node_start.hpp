@@ -88,7 +88,7 @@ struct node_start {
   std::optional<any_store> store = {};      ///< none: its log ends with the process
   recovered_state found = {};               ///< state of the previous incarnation
   std::optional<own_record> returning = {}; ///< its entry in the roster, if it resumes
-  start_list starts = {};                   ///< of its directory, with this one
+  start_list starts = {};                   ///< all starts in its directory, including this
   opened_network network = {};
 
   [[nodiscard]] node_identity identity() const { return {self.id, self.start}; }
@@ -126,8 +126,9 @@ struct node_start {
   return all;
 }
 
-/// Opens the node's network and publishes its address. A node that resumes may be at another
-/// address than in the roster, if it shows its starts. Otherwise only the address stops a copy.
+/// Opens the node's network and sets its address. A node that resumes may change its address only
+/// if it reports its starts to its peers. Otherwise only the fixed address keeps a copy from
+/// running.
 [[nodiscard]] inline expected<void> connect(const node_options& o, random_source& random,
                                             caf::actor_system& system, node_start& start) {
   network_wish wish{.id = start.self.id,
@@ -266,7 +267,7 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   start.store = std::move(before->store);
   start.found = std::move(before->found);
   start.returning = std::move(before->returning);
-  if (start.returning) // the host may have another name by now; the other nodes know this one
+  if (start.returning) // the host's name may have changed, but peers know the old name
     start.self.name = start.returning->self.name;
   if (auto done = take_head_start(o, start); !done)
     return tl::unexpected<failure>{std::move(done.error())};
@@ -287,7 +288,7 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 }
 
 /// Opens a store for the founder of a recovered cluster. Moves old data of the recovered cluster
-/// aside. Fails if the data is of another cluster, because an earlier recovery may have founded it.
+/// aside. Fails if the data belongs to another cluster, which an earlier recovery may have founded.
 [[nodiscard]] inline expected<any_store> open_for_heir(const node_options& o, store_wish wish) {
   const auto opener = opener_of(o);
   auto store = opener(wish);

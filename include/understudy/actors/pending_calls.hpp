@@ -14,7 +14,7 @@
 
 namespace understudy {
 
-/// A table of tickets. Each ticket is answered once; a ticket that comes again means nothing.
+/// Maps tickets to waiting calls. Each ticket is valid once.
 class pending_calls {
 public:
   [[nodiscard]] ticket add(call_slot&& slot) {
@@ -28,7 +28,7 @@ public:
     return entries_[place].id = {++count_ << place_bits | place};
   }
 
-  /// Removes and returns the slot of a ticket; an empty one if no caller waits.
+  /// Removes and returns the slot of a ticket. Returns an empty slot if no caller waits.
   [[nodiscard]] call_slot take(ticket id) {
     const auto place = static_cast<std::size_t>(id.value & place_mask);
     if (place >= entries_.size() || entries_[place].id != id || !id)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// From an outbox to mailboxes.
+/// Sends the content of an outbox to the mailboxes of actors.
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
@@ -15,8 +15,8 @@
 
 namespace understudy {
 
-/// Tells everybody in the node who takes this kind of notice, but for the actor that says it: what
-/// concerns its own components they have heard already.
+/// Sends a notice to all actors of the node that take it. Skips the sender, whose components have
+/// already received it.
 inline void post_notice(const origin& from, const call_sheet& sheet, sibling_message&& notice) {
   const auto& receivers = sheet.notices[notice.index()];
   const auto is_sender = [&](const any_actor& who) { return who == from.sender; };
@@ -29,7 +29,7 @@ inline void post_notice(const origin& from, const call_sheet& sheet, sibling_mes
     post(from, receivers.back(), from_sibling{std::move(notice)});
 }
 
-/// Sends a letter to another node, or to nobody if nobody is known behind its address.
+/// Sends a letter to another node. Drops it if the directory has no actor for the receiver.
 inline void post_letter(const origin& from, backstage& stage, letter&& what) {
   post(from, stage.peers.find(what.to, receiving_desk(what.what)),
        from_peer{stage.self, std::move(what.what)});
@@ -42,7 +42,7 @@ inline void post_log(const origin& from, const any_actor& supervisor, const log_
     post(from, supervisor, node_control{log_line{log, std::move(line)}});
 }
 
-/// Has the supervisor look after what is new in the directory.
+/// Reports new and lost peers of the directory to the supervisor.
 inline void post_changes(const origin& from, const any_actor& supervisor,
                          directory::changes&& news) {
   if (!news.to_watch.empty())

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Declares to CAF what applications and nodes send each other besides commands and queries.
+/// Declares to CAF the messages between applications and nodes, other than commands and queries.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/call_slot.hpp>
@@ -14,14 +14,15 @@
 
 namespace understudy {
 
-/// To a node's front: send `to` each `node_event` from now on.
+/// To `node.actor()`: send `to` each `node_event` from now on.
 struct subscribe {
   caf::actor to = {};
 };
 
 namespace detail {
 
-/// Our blocks lie above what an application hands out by hand, and below `first_message_id`.
+/// The library's type ids lie above those that an application assigns by hand, and below
+/// `first_message_id`.
 inline constexpr std::uint16_t public_message_ids = 19'000;
 
 } // namespace detail

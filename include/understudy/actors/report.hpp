@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What each kind of component has to say for its node's status, after each batch.
+/// Copies the state of each kind of component to its node's status, after each batch.
 
 #include <understudy/actors/status_board.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -19,7 +19,7 @@
 
 namespace understudy {
 
-/// Most components say nothing.
+/// By default, a component reports nothing.
 template <class Component> void report(const Component&, status_board&) {}
 
 inline void report(const puller& from, status_board& board) {
@@ -38,7 +38,7 @@ inline void report(const replica& from, status_board& board) {
   });
 }
 
-/// A `core_view` may trail by a heartbeat; where the log stands is told at once.
+/// Reports the log indexes directly, because a `core_view` may trail by a heartbeat.
 inline void report(const raft_core& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.last = from.log().last().index;

@@ -32,7 +32,7 @@ public:
       wish.slot->answer(fail(errc::overloaded, "too many reservations wait for space"));
   }
 
-  /// A reservation for `count` calls has ended.
+  /// Frees the space of a reservation for `count` calls.
   void release(std::size_t count) { reserved_ -= count; }
 
   /// Answers the requests that fit into `space` with `make(count)`, and refuses those that never

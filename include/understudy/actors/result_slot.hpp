@@ -13,10 +13,9 @@ namespace understudy {
 /// Receives a result in place of a future.
 template <class Result> using result_taker = std::function<void(expected<Result>)>;
 
-/// Where the one answer to a question goes that is no call to the machine.
+/// Receives the single result of a request other than a command or query.
 ///
-/// A slot that is let go of without an answer answers `otherwise`, so no future is ever left broken
-/// or waiting.
+/// A slot that is destroyed without a result reports `otherwise`, so its future is always set.
 template <class Result> class result_slot {
 public:
   explicit result_slot(failure otherwise, result_taker<Result> then = {})

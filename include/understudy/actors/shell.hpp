@@ -2,14 +2,15 @@
 #pragma once
 
 /// \file
-/// The actor around pure components: the only place that knows both CAF and how components work.
+/// Runs pure components in a CAF actor.
 ///
-/// There is no rule of Raft in here. A shell takes what arrives, hands it to the components it
-/// hosts, and carries out what they ask for. What arrives together is handled together: the first
-/// message of a batch makes the shell send itself a note, and when that note is read everything
-/// that was waiting before it has been handled. Then the components settle, so that a thousand
-/// requests make one proposal, one disk write and one message per peer. A message that arrives
-/// alone needs no note.
+/// A shell contains no Raft logic. It passes incoming messages to its components, and sends their
+/// output.
+///
+/// Messages that arrive together form a batch. After the first message, the shell sends itself
+/// `batch_over`, which arrives after all messages that were waiting. Then the components settle, so
+/// that a thousand requests make one proposal, one disk write and one message per peer. A message
+/// that arrives alone needs no `batch_over`.
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
@@ -30,7 +31,7 @@
 
 namespace understudy {
 
-/// Runs components in an actor: passes messages to them, and carries out what they ask for.
+/// Runs components in an actor: passes messages to them, and sends their output.
 ///
 /// `Derived` may hide any of the hooks at the end of the protected part.
 template <class Derived, component... Components> class shell_work {
@@ -65,7 +66,6 @@ protected:
   [[nodiscard]] backstage& shared() const { return *stage_; }
   [[nodiscard]] any_actor supervisor() const { return sheet_ ? sheet_->supervisor : nullptr; }
 
-  /// A component as it is now.
   template <class Component> [[nodiscard]] const Component& part() const {
     return parts_->template get<Component>();
   }
@@ -74,7 +74,7 @@ protected:
     return parts_->template get<Component>();
   }
 
-  /// Whether the node suffers a fault in which nothing that arrives has an effect.
+  /// Returns true if an injected fault makes the node ignore all input.
   [[nodiscard]] bool frozen() const { return stage_->frozen.load(std::memory_order_relaxed); }
 
   /// Hands a notice to the components.
@@ -85,7 +85,7 @@ protected:
     });
   }
 
-  /// Calls `step(component, now, outbox)`, and carries out at once what comes of it.
+  /// Calls `step(component, now, outbox)`, and sends its output immediately.
   template <class Component, class Step> void use(Step step) {
     use_in_batch<Component>(step);
     if (in_batch_)
@@ -97,32 +97,32 @@ protected:
     work([&] { parts_->template use<Component>(step, now()); });
   }
 
-  /// Sends a letter past the components.
+  /// Sends a letter directly, bypassing the components.
   void send(member_id to, peer_message what) {
     post_letter(origin_of(self_), *stage_, {to, std::move(what)});
   }
 
-  /// More handlers.
+  /// Returns additional message handlers.
   caf::message_handler extra_handlers() { return {}; }
-  /// Looks at a letter before the components do, and may take something out of it.
+  /// Inspects a letter before the components receive it, and may remove some of its content.
   void screen(member_id, peer_message&) {}
-  /// Looks at a notice before the components do. Returns whether none of them takes it.
+  /// Inspects a notice before the components. Returns true to withhold it from them.
   bool overhear(const sibling_message&) { return false; }
-  /// Takes a notice that leaves the components. Returns whether that is all there is to do with it.
+  /// Receives an outgoing notice. Returns true to withhold it from the other actors.
   bool take(sibling_message&) { return false; }
-  /// Takes a message about the node that is for this actor only. Returns whether it was.
+  /// Receives a control message that is specific to this actor. Returns true if it handled it.
   bool obeys(node_control&) { return false; }
-  /// A batch is carried out.
+  /// Called after the output of a batch is sent.
   void settled() {}
-  /// The node begins to stop.
+  /// Called when the node begins to stop.
   void closing() {}
-  /// The actor ends, however that comes. Called once.
+  /// Called once when the actor ends, for any reason.
   void ending() {}
 
 private:
   Derived& derived() { return static_cast<Derived&>(*this); }
 
-  // -- what arrives -------------------------------------------------------------------------------
+  // -- incoming messages --------------------------------------------------------------------------
 
   void receive(member_id from, peer_message& what) {
     work([&] {
@@ -154,7 +154,7 @@ private:
       report_unexpected();
   }
 
-  /// Runs `step` on the components as part of the current batch. What it throws ends the node.
+  /// Runs `step` on the components as part of the current batch. An exception stops the node.
   template <std::invocable Step> void work(Step step) {
     if (frozen())
       return;
@@ -199,7 +199,8 @@ private:
       });
   }
 
-  /// Notices go first: they may tell who the receivers of the letters are.
+  /// Sends the output. Notices go first, because they may add the letters' receivers to the
+  /// directory.
   void carry_out() {
     const auto from = origin_of(self_);
     auto& out = parts_->outside();
@@ -216,7 +217,7 @@ private:
     (report(parts_->template get<Components>(), stage_->board), ...);
   }
 
-  /// What the components say of members concerns the directory too, and of the core the status.
+  /// Updates the directory and the status from an outgoing notice.
   void look_at(const sibling_message& notice, const origin& from) {
     if (const auto* view = std::get_if<core_view>(&notice)) {
       post_changes(from, supervisor(),
@@ -230,7 +231,7 @@ private:
     }
   }
 
-  /// A wish for an earlier time needs a new timer; one for a later time finds the old one.
+  /// Sets a timer for the next wake time, unless a pending timer expires by then.
   void set_timer() {
     const auto next = parts_->next_wake();
     if (!next || (!timers_.empty() && timers_.back() <= *next))
@@ -241,7 +242,7 @@ private:
 
   // -- everything else ----------------------------------------------------------------------------
 
-  /// Remembers who writes from where, and who is said to lead.
+  /// Records the sender of a message in the directory, and the leader that the message names.
   void meet(member_id from, const peer_message& what) {
     any_actor writer = self_.current_sender();
     if (stage_->peers.meet(from, sending_desk(what), writer))
@@ -281,8 +282,8 @@ private:
   bool working_ = false;                         ///< a step is running
 };
 
-/// The common part of `shell` and of shells that take more than their components do. `Derived` may
-/// hide the hooks of `shell_work`.
+/// The base of `shell`, and of shells that handle more messages than their components. `Derived`
+/// may hide the hooks of `shell_work`.
 template <class Derived, component... Components>
 class basic_shell : public caf::event_based_actor, public shell_work<Derived, Components...> {
 public:
@@ -293,7 +294,7 @@ public:
 
   caf::behavior make_behavior() override { return work::handlers(); }
 
-  /// The actor's memory may stay for as long as some message refers to it.
+  /// Releases the resources now, because the actor's memory stays while a message refers to it.
   void on_exit() override { work::release(); }
 
   [[nodiscard]] const char* name() const override { return "understudy.shell"; }
@@ -302,7 +303,7 @@ protected:
   using work::send; // not CAF's
 };
 
-/// An actor that hosts one component or several, and takes what they take.
+/// An actor that runs one or several components, and takes only their messages.
 template <component... Components>
 class shell : public basic_shell<shell<Components...>, Components...> {
   friend typename basic_shell<shell<Components...>, Components...>::work;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Starts nodes and clients, whatever type their machine has.
+/// Starts nodes and clients with a state machine of any type.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/contact.hpp>
@@ -23,7 +23,7 @@ namespace understudy {
 
 struct keeper_task;
 
-/// Everything about a node that depends on the type of its machine.
+/// Everything about a node that depends on the type of its state machine.
 struct hosted_machine {
   std::unique_ptr<machine_port> machine = nullptr;
   caf::message_handler (*handlers)(request_taker&) = nullptr;

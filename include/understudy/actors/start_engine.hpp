@@ -37,13 +37,13 @@ namespace understudy {
 
 namespace detail {
 
-/// Adds an actor that takes what `Components` take.
+/// Adds an actor that takes the notices of `Components`.
 template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor actor) {
   all.enlist<Components...>(actor);
   return actor;
 }
 
-/// Starts the actors that talk to other nodes, and the application's parts.
+/// Starts the actors that exchange messages with other nodes, and the application's parts.
 [[nodiscard]] inline member_desks start_desks(caf::actor_system& system, cast& all,
                                               const std::shared_ptr<backstage>& stage,
                                               const node_options& options, node_start& start,
@@ -91,7 +91,7 @@ template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor
   return desks;
 }
 
-/// Starts the actors of a node that keep its data: the machine's, and those with a disk.
+/// Starts the state machine's actor and returns it. Also starts the writers that the node needs.
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, cast& all,
                                              const std::shared_ptr<backstage>& stage,
                                              const node_options& options, node_start& start,

@@ -4,7 +4,7 @@
 /// \file
 /// Keeps the notes in a node's directory by which members detect copied and outdated directories.
 ///
-/// `core/starts.hpp` explains them. A node with another store than a directory has no such notes.
+/// `core/starts.hpp` explains the notes. Only a node with a `directory` has them.
 
 #include <understudy/actors/network_opener.hpp>
 #include <understudy/core/bytes.hpp>
@@ -24,8 +24,8 @@ namespace understudy::detail {
 /// The first protocol version in which nodes compare their starts.
 inline constexpr std::uint32_t starts_shown_since = 4;
 
-/// Adds this start of the node `who`, and everything that the directory has noted, to `wish`. The
-/// number of the start must be random even if all other random numbers of the node are not.
+/// Adds this start of the node `who`, and the notes in its directory, to `wish`. `number` must be
+/// random even if the node has a fixed random seed.
 inline void read_notes(const std::string& directory, const node_identity& who,
                        const recovered_state& found, std::uint64_t number, network_wish& wish) {
   if (directory.empty())

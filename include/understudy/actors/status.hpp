@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// How a node sees itself and its cluster, for people and for programs that wait for something.
+/// Defines the status that a node reports about itself and its cluster.
 
 #include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
@@ -56,15 +56,15 @@ inline std::ostream& operator<<(std::ostream& out, role r) {
 struct member_status {
   member_id id = {};
   std::string name = {};
-  std::string address = {};        ///< where other nodes look for it
-  std::size_t rank = 0;            ///< from 1 on; 0: not in line
-  enum role role = role::listener; ///< by the newest configuration; nobody's candidacy is known
+  std::string address = {};        ///< the address at which other nodes reach it
+  std::size_t rank = 0;            ///< from 1; 0: it has no rank
+  enum role role = role::listener; ///< by the newest configuration; a peer is never `candidate`
   standing status = standing::present;
   bool pinned = false;
-  std::uint32_t protocol_version = 1; ///< the newest that it speaks over a network
-  std::uint32_t machine_version = 1;  ///< the newest version of the machine that its build knows
-  log_index match = {};               ///< seen from the leader: stored there for certain
-  bool in_contact = false;            ///< seen from the leader: answered lately
+  std::uint32_t protocol_version = 1; ///< the newest protocol version that it supports
+  std::uint32_t machine_version = 1;  ///< the newest state machine version that it supports
+  log_index match = {};               ///< on the leader: the last index that it has confirmed
+  bool in_contact = false;            ///< on the leader: it has replied recently
   /// Entries of the leader's log that the member has not confirmed. Set only on the leader, for the
   /// members that it replicates to.
   std::optional<std::uint64_t> lag = {};
@@ -81,43 +81,43 @@ struct node_measures {
   std::size_t watchers = 0;   ///< waiting for a change
 };
 
-/// Everything about one node at one moment.
+/// The state of one node at one moment.
 struct node_status {
   member_id id = {};
   std::string name = {};
-  cluster_id cluster = {}; ///< none: has not entered one
+  cluster_id cluster = {}; ///< none: the node has not entered a cluster
   enum role role = role::joining;
   std::size_t rank = 0;           ///< in the committed roster; 0: none
-  std::string why_not_voter = {}; ///< one line for people; empty for a voter
-  failure obstacle = {}; ///< what kept it out when it last said so, or that it was sent away
+  std::string why_not_voter = {}; ///< one human-readable line; empty for a voter
+  failure obstacle = {};          ///< the node's last failure to enter, or its eviction
   term_number term = {};
-  member_id leader = {}; ///< none: nobody is known to lead
+  member_id leader = {}; ///< none: the leader is unknown
   log_index last = {};   ///< the end of the log
   log_index commit = {};
   log_index applied = {};
   std::uint64_t lag = 0;    ///< entries known to be committed somewhere and not applied here
-  std::uint32_t copies = 0; ///< leading: on how many nodes a write is when it is answered
+  std::uint32_t copies = 0; ///< on the leader: nodes that hold a write when it is acknowledged
   std::vector<member_status> members = {}; ///< in join order
   std::vector<member_id> voters = {};      ///< by the newest configuration
   settings rules = {};                     ///< of the cluster
-  std::uint32_t machine_version = 1;       ///< whose commands the cluster uses
+  std::uint32_t machine_version = 1;       ///< the state machine version that the cluster uses
   std::size_t sessions = 0;                ///< open in the whole cluster, as applied here
-  member_id source = {};                   ///< whom this node pulls from, or did last
+  member_id source = {};                   ///< the current or last pull source
   puller_counters pulls = {};
-  std::size_t open_calls = 0;         ///< requests at this node's front that are not answered yet
-  std::uint64_t retries = 0;          ///< how often one of them had to be sent again
-  reconcile_counters reconciled = {}; ///< what became of calls that were open when it took a seat
+  std::size_t open_calls = 0;         ///< calls that this node has taken and not completed
+  std::uint64_t retries = 0;          ///< number of times that a call was sent again
+  reconcile_counters reconciled = {}; ///< outcomes of open calls settled through the log
   bool changing = false;              ///< the newest configuration is joint, or not committed yet
-  std::string plan = {};     ///< leading: what the voters should be, and what that waits for
-  bool plan_settled = false; ///< leading: the plan has nothing left to do
-  std::uint64_t unexpected_messages = 0; ///< arrived at an actor that has no use for them
-  connection_counters connections = {};  ///< to other processes, where the network has any
-  leave_step leaving = {};               ///< how far it is on its way out
-  /// The node can serve: it has entered and stays, knows a leader, and has applied all that was
-  /// committed when it started. A leader has also applied an entry of its own term.
+  std::string plan = {};     ///< on the leader: the planned voters, and what delays the change
+  bool plan_settled = false; ///< on the leader: the plan is complete
+  std::uint64_t unexpected_messages = 0; ///< messages that an actor could not handle
+  connection_counters connections = {};  ///< connections to other processes
+  leave_step leaving = {};               ///< the current step of leaving
+  /// The node can serve. It is a member that is not leaving, knows a leader, and has applied all
+  /// entries committed before its start. A leader has also applied an entry of its own term.
   bool ready = false;
-  bool stopped = false; ///< takes no calls any more
-  failure trouble = {}; ///< why the node or its machine has stopped; `none` if all is well
+  bool stopped = false; ///< the node refuses new calls
+  failure trouble = {}; ///< the reason why the node or its state machine has stopped, if any
   node_measures measures = {};
   std::vector<certificate_dates> certificates = {}; ///< for each use, the first to expire
   page_urls pages = {};

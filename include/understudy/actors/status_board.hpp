@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Collects what the actors of a node report, and makes a `node_status` of it.
+/// Collects the reports of a node's actors, and builds a `node_status` from them.
 
 #include <understudy/actors/status.hpp>
 #include <understudy/core/certificate_dates.hpp>
@@ -39,12 +39,13 @@
 
 namespace understudy {
 
-/// What the actors of a node note down, each its own part.
+/// The reports of a node's actors. Each actor writes its own fields.
 struct status_notes {
-  instant begun = {}; ///< when the node started
+  instant begun = {}; ///< the node's start time
   std::string name = {};
   core_view core = {};
-  /// Leading: an entry of this term is committed, and all up to the index was committed then.
+  /// The last term in which this node, as leader, committed an entry of its own term. `led_through`
+  /// is the commit index when it first did so.
   term_number led = {};
   log_index led_through = {};
   log_index last = {};
@@ -95,7 +96,7 @@ inline void add_members(node_status& s, const core_view& core) {
   }
 }
 
-/// Remembers how far the log was committed when the first entry of a leader's own term was.
+/// Records the commit index at the time when a leader first commits an entry of its own term.
 inline void note_leadership(status_notes& notes) {
   if (!notes.core.term_committed || notes.led == notes.core.term)
     return;
@@ -103,14 +104,14 @@ inline void note_leadership(status_notes& notes) {
   notes.led_through = notes.core.commit;
 }
 
-/// Returns true if all is applied that was committed when the node started or began to lead.
+/// Returns true if the node has applied all entries committed before it started or began to lead.
 [[nodiscard]] inline bool has_caught_up(const status_notes& notes) {
   const auto& core = notes.core;
   return core.leads ? notes.led == core.term && notes.applied >= notes.led_through
                     : core.fresh_at > notes.begun;
 }
 
-/// Notes read as a status: all that follows from the roster is worked out here, not kept.
+/// Builds a status from the notes. Values that follow from the roster are computed on each call.
 [[nodiscard]] inline node_status as_status(member_id self, const status_notes& notes) {
   const auto& core = notes.core;
   node_status s{.id = self, .name = notes.name};
@@ -171,13 +172,13 @@ inline void note_leadership(status_notes& notes) {
 
 } // namespace detail
 
-/// Where a node's actors write and everybody reads. Safe from any thread.
+/// Holds the status that a node's actors write and its handles read. Thread-safe.
 class status_board {
 public:
   /// `begun` is when the node started, by the clock of its actors.
   explicit status_board(member_id self, instant begun = {}) : self_{self} { notes_.begun = begun; }
 
-  /// Lets `change(status_notes&)` write, and wakes whoever waits for something.
+  /// Calls `change(status_notes&)` under the lock, and wakes all waiting threads.
   template <std::invocable<status_notes&> Change> void update(Change change) {
     {
       const std::lock_guard lock{mutex_};
@@ -193,7 +194,7 @@ public:
   /// Counts calls that were refused before they reached the request forwarder. Takes no lock.
   void count_refused(errc why, std::uint64_t calls = 1) { refused_early_.add(why, calls); }
 
-  /// Returns what the node has confirmed to other members, and `core_view::led_from`.
+  /// Returns the state that the node has confirmed to other members, and `core_view::led_from`.
   [[nodiscard]] std::pair<confirmed_state, log_index> confirmed() const {
     const std::lock_guard lock{mutex_};
     return {notes_.core.confirmed, notes_.core.led_from};
@@ -204,8 +205,8 @@ public:
     return detail::as_status(self_, copy(version));
   }
 
-  /// Waits until `condition` holds, at most `limit` of real time. Fails with `timed_out` and the
-  /// last status in the text, or with `stopped` when the node stopped and it does not hold.
+  /// Waits until `condition` holds. Fails with `timed_out` after `limit` of real time, or with
+  /// `stopped` if the node stops first. The error text is the last status.
   template <std::predicate<const node_status&> Condition>
   [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
     const auto end = std::chrono::steady_clock::now() + limit;
@@ -232,7 +233,7 @@ private:
     return notes;
   }
 
-  /// Waits for a version other than `seen`. Returns whether there is one before `end`.
+  /// Waits for a version other than `seen`. Returns true if it appears before `end`.
   [[nodiscard]] bool news_after(std::uint64_t seen, instant end) const {
     std::unique_lock lock{mutex_};
     ++waiting_;

@@ -22,7 +22,7 @@ class storekeeper final : public basic_shell<storekeeper, log_writer<any_store>>
 public:
   using super::super;
 
-  /// What it takes beyond the log writer's own.
+  /// The notices that this actor takes in addition to those of the log writer.
   struct farewells {
     using notices = type_list<sent_away, leave_ended>;
   };
@@ -46,7 +46,7 @@ private:
       static_cast<void>(store().close());
   }
 
-  /// Where this fails, the next start is told once more that it is no member.
+  /// Retires the store. If that fails, the next start learns again that it is not a member.
   void retire() {
     if (!frozen())
       static_cast<void>(store().retire());

@@ -191,9 +191,9 @@ private:
       complain("unexpected messages so far: " + std::to_string(count));
   }
 
-  // -- the end ------------------------------------------------------------------------------------
+  // -- stopping -----------------------------------------------------------------------------------
 
-  /// Ends the identity of this node, so that the next start in its directory draws a new one.
+  /// Ends the identity of this node, so that the next start in its directory draws a new id.
   void disown(failure why) {
     if (sheet_ && !stopping_)
       for (const auto& actor : sheet_->notices[detail::place_of_notice<sent_away>])

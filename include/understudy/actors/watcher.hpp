@@ -16,8 +16,8 @@ namespace understudy {
 
 /// Hands out the changes of a state machine in log order, each once. Made by `caller::watch`.
 ///
-/// A watcher fetches changes only during `next`, so a slow one delays no node and no other watcher.
-/// It is a handle of its node or client. Copies share the position.
+/// A watcher fetches changes only during `next`, so a slow watcher delays neither nodes nor other
+/// watchers. It is a handle of its node or client. Copies share the position.
 template <state_machine M> class watcher {
 public:
   using batch = expected<std::vector<change<M>>>;
