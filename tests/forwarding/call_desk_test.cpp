@@ -22,7 +22,7 @@ struct desk {
     it.take({.caller = {caller}, .body = command{}, .deadline = now + patience, .own = true});
   }
 
-  /// Sends all that can be sent to `to`.
+  /// Sends all ready calls to `to`.
   std::vector<request> send(member_id to, std::uint32_t window = 1'024) {
     it.number_waiting(window);
     std::vector<request> sent;

@@ -18,7 +18,7 @@ namespace {
 
 constexpr member_id a{1}, b{2}, c{3};
 
-/// A client whose nodes are played by hand.
+/// A client for which the test plays the nodes.
 struct scene {
   client_options options = {};
   std::vector<member_id> nodes = {a, b, c};
@@ -50,7 +50,7 @@ struct scene {
     it.settle(now, out);
   }
 
-  /// What was sent since the last time: to whom, and the requests of one message.
+  /// Returns the receiver and the requests of the only message since the last call.
   std::pair<member_id, std::vector<request>> sent() {
     static_cast<void>(asked());
     auto letters = std::exchange(out.letters, {});
@@ -60,7 +60,7 @@ struct scene {
     return {letters[0].to, std::move(m.batch)};
   }
 
-  /// Who was asked for the members since the last time, and what the question said.
+  /// Returns each `members_request` since the last call, with its receiver.
   std::vector<std::pair<member_id, members_request>> asked() {
     std::vector<std::pair<member_id, members_request>> found;
     std::erase_if(out.letters, [&](const letter& l) {
@@ -300,20 +300,20 @@ TEST_CASE(
   s.answer(a, s.sent().second.at(0).id, reply{});
   s.pass(9s);
   CHECK(s.asked().empty());
-  s.pass(1s); // the question may have been lost, or a may be cut off
+  s.pass(1s); // the request may have been lost, or node a may be cut off
   CHECK(s.asked().at(0).first == b);
   s.pass(10s);
   CHECK(s.asked().at(0).first == c);
   s.pass(10s);
   CHECK(s.asked().at(0).first == a);
   s.tell_members(a, 5, {{a, "at a"}, {b, "at b"}});
-  asked = s.asked(); // for what comes next
+  asked = s.asked(); // the poll for the next change
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].first == a);
   CHECK(asked[0].second.cluster == cluster_id{7});
   CHECK(asked[0].second.known == log_index{5});
   s.tell_members(a, 5, {{a, "at a"}, {b, "at b"}}); // nothing new
-  s.tell_members(a, 2, {{a, "at a"}}, {8});         // of a node that has changed sides
+  s.tell_members(a, 2, {{a, "at a"}}, {8});         // node a now belongs to another cluster
   CHECK(s.asked().empty());
   s.pass(1s);
   CHECK(s.asked().size() == 1);
@@ -337,7 +337,7 @@ TEST_CASE("news that another node has is news") {
   s.tell_ids(a, 5, {a, b, c});
   static_cast<void>(s.asked());
   s.pass(10s);
-  CHECK(s.asked().at(0).first == b); // two know that it wants to hear of news, and no more
+  CHECK(s.asked().at(0).first == b); // the client polls only two nodes
   s.pass(10s);
   CHECK(s.asked().at(0).first == a);
   s.tell_members(b, 9, {{b, ""}, {{8}, "at 8"}}); // a is cut off
@@ -348,7 +348,7 @@ TEST_CASE("where the node that is called knows no such question another one answ
   scene s{.nodes = {a, b}};
   s.call(1, query{});
   s.answer(a, s.sent().second.at(0).id, reply{});
-  s.tell_ids(b, 5, {a, b, {8}}); // it was not asked
+  s.tell_ids(b, 5, {a, b, {8}}); // the client has not polled node b
   s.lose(b);
   CHECK(s.it.node() == a);
   s.pass(10s);
@@ -378,7 +378,7 @@ TEST_CASE("what is left of the cluster of before does not call a client back") {
   s.it.update_nodes({{8}});
   s.pass(0ms);
   REQUIRE(s.it.node() == member_id{8});
-  s.tell_ids(a, 6, {a, b}); // the answer to a question of before
+  s.tell_ids(a, 6, {a, b}); // the reply to an earlier poll
   CHECK(s.it.node() == member_id{8});
 }
 
@@ -388,7 +388,7 @@ TEST_CASE("a node that is of another cluster takes nobody away for good") {
   s.tell_ids(a, 5, {a, {8}});
   s.lose(a);
   s.lose({8});
-  REQUIRE(s.it.node() == member_id{9}); // is left of a cluster of before
+  REQUIRE(s.it.node() == member_id{9}); // a leftover node of an earlier cluster
   s.tell_ids({9}, 3, {{9}, a}, {6});
   s.lose({9});
   s.lose(a);
@@ -447,7 +447,7 @@ TEST_CASE("a client leaves a node that is no member any more, and takes no older
   CHECK(s.it.node() == b);
   s.tell_ids(a, 4, {a});
   CHECK(s.it.node() == b);
-  s.tell_ids(a, 9, {a}, {8}); // of another cluster, and it is not asked any more
+  s.tell_ids(a, 9, {a}, {8}); // another cluster, and node a is no longer the current node
   CHECK(s.it.node() == b);
   s.tell_ids(b, 2, {c}, {8});
   CHECK(s.it.node() == c);
@@ -467,7 +467,7 @@ TEST_CASE("what is in flight at a member is answered under the name that it has 
   s.call(1, query{});
   s.answer({100}, s.sent().second.at(0).id, reply{});
   s.told();
-  s.tell_members({100}, 5, {{a, "at a"}, {b, "at b"}}); // nobody has met a under 100 yet
+  s.tell_members({100}, 5, {{a, "at a"}, {b, "at b"}}); // 100 is not yet known to be node a
   s.lose({100});
   s.call(2, query{});
   const auto [to, batch] = s.sent();
@@ -537,7 +537,7 @@ TEST_CASE("a client that every node refuses tells its callers why") {
     CHECK(one.result.error() == why);
   s.out = {};
   s.pass(1s);
-  s.call(3); // nothing is for good
+  s.call(3); // a refusal is not permanent
   CHECK(s.sent().first == a);
 }
 

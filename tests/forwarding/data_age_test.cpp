@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 TEST_CASE("data is as old as the last moment at which it was the newest") {
   data_age age;
-  CHECK(age.at(instant{5s}) == interval::max()); // it never was
+  CHECK(age.at(instant{5s}) == interval::max()); // the data was never up to date
   age.update({.fresh_at = instant{3s}});
   CHECK(age.at(instant{5s}) == 2s);
   CHECK(age.at(instant{1s}) == 0s);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// What forwarders and clients promise together, whatever the cluster and the network do to them.
+// Tests the joint guarantees of forwarders and clients under cluster and network faults.
 
 #include <doctest/doctest.h>
 
@@ -23,7 +23,7 @@ struct made_call {
   std::optional<local_answer> answer = {};
 };
 
-/// Makes calls, and keeps book of what became of them.
+/// Makes calls and records their results.
 class callers {
 public:
   explicit callers(fake_cluster& cluster) : cluster_{cluster} {
@@ -50,7 +50,7 @@ public:
     cluster_.call(at, {id, std::move(body), made.deadline});
   }
 
-  /// Checks all calls; returns how many were answered with each code.
+  /// Checks all calls, and returns the number of results with each code.
   std::map<errc, int> check() const {
     std::map<errc, int> count;
     for (const auto& made : calls_) {
@@ -103,7 +103,7 @@ std::uint64_t base_seed() {
   return named ? std::strtoull(named, nullptr, 10) : 20'250'418;
 }
 
-/// Ten rough seconds, then calm; half way through a node may be evicted.
+/// Runs ten seconds with faults, and then without faults. Optionally evicts a node halfway.
 std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counters& reconciled) {
   constexpr std::uint64_t clients = 2;
   fake_cluster cluster{seed, clients};
@@ -118,7 +118,7 @@ std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counte
                                         : member_id{100 + i - fake_cluster::node_count};
   };
 
-  // The timeline carries itself on: each event plans its next.
+  // Each event schedules its next occurrence.
   const std::function<void(interval, std::function<void()>)> every
       = [&](interval mean, const std::function<void()>& what) {
           cluster.later(cluster.random().between(0ms, 2 * mean), [&, mean, what] {
@@ -158,7 +158,7 @@ std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counte
   rough = false;
   cluster.calm();
   cluster.elect(any_node());
-  cluster.run_for(5s); // the last stragglers have arrived
+  cluster.run_for(5s); // all delayed messages arrive
 
   const auto before = all.check();
   for (int i = 0; i < 50; ++i)

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// A cluster that does to its front doors what a cluster can do, without any Raft in it.
+/// Runs real forwarders and clients in a fake cluster without Raft.
 ///
-/// There is one true log. Leaders change, seats are taken and lost, a node is evicted, uncommitted
-/// entries are lost or kept, an old leader goes on for a while and takes proposals that lead
-/// nowhere; messages are lost, doubled and late. What is real are the forwarders and the clients.
+/// All nodes share one log. Leaders change, seats are taken and lost, and a node is evicted.
+/// Uncommitted entries are lost or kept. An old leader briefly accepts proposals that never commit.
+/// Messages are lost, duplicated and delayed.
 
 #include <understudy/core/routing.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -29,7 +29,7 @@ namespace test_support {
 using namespace understudy;
 using namespace std::chrono_literals;
 
-/// What the session table promises, in the plainest form, and how often each command was applied.
+/// A minimal model of the session table, which counts how often each command was applied.
 class applied_once {
 public:
   expected<bytes> apply(log_index index, const payload& what) {
@@ -65,7 +65,7 @@ private:
     bool open = true;
     bool portable = false;
     request_number below = {};
-    std::map<request_number, std::optional<std::string>> replies = {}; ///< nothing: burnt
+    std::map<request_number, std::optional<std::string>> replies = {}; ///< none: used up
   };
 
   expected<bytes> apply_command(const command& c) {
@@ -109,7 +109,7 @@ private:
   std::map<std::string, int> times_;
 };
 
-/// Three nodes and as many clients as asked for, on one timeline.
+/// Three nodes and any number of clients, on one timeline.
 class fake_cluster {
 public:
   static constexpr std::uint64_t node_count = 3;
@@ -131,7 +131,7 @@ public:
                                               random_source{random_.next()}));
   }
 
-  // -- what a test does --------------------------------------------------------------------------
+  // -- actions of a test -------------------------------------------------------------------------
 
   random_source& random() { return random_; }
   bool chance(std::uint64_t percent) { return random_.below(100) < percent; }
@@ -157,7 +157,7 @@ public:
     events_.emplace(std::pair{now_ + delay, ++last_event_}, std::move(what));
   }
 
-  /// Another leader. It has all that is committed, and perhaps more.
+  /// Makes `who` the leader. It has all committed entries, and possibly more.
   void elect(member_id who) {
     const auto uncommitted = log_.size() - commit_;
     log_.resize(commit_ + random_.below(uncommitted + 1));
@@ -173,7 +173,7 @@ public:
       } else {
         later(random_.between(0ms, id == old ? 200ms : 50ms), [this, &p, at = term_] {
           if (at != term_)
-            return; // it hears of a newer leader instead
+            return; // the node learns of a newer leader instead
           p.term_led = {};
           tell_view(p);
         });
@@ -181,7 +181,7 @@ public:
     }
   }
 
-  /// The leader commits some of what it has, and applies it.
+  /// Commits and applies a random number of the leader's entries.
   void commit_some() {
     const auto until = commit_ + random_.below(log_.size() - commit_ + 1);
     applied_outcomes outcomes{.batch = {}, .copies = 2};
@@ -197,7 +197,7 @@ public:
 
   void expire_sessions_now() { log_.push_back(share(expire_sessions{})); }
 
-  /// A node's seat is taken away if it has one, and given to it if it has none.
+  /// Turns a voter into a listener, or a listener into a voter.
   void reseat(member_id who) {
     auto voters = committed_.content->voters;
     if (std::erase(voters, who) == 0)
@@ -216,7 +216,7 @@ public:
     return find(*committed_.content, who) != nullptr;
   }
 
-  /// What became of the calls that were reconciled, at all nodes.
+  /// Returns the outcomes of reconciled calls, summed over all nodes.
   [[nodiscard]] reconcile_counters reconciled() const {
     reconcile_counters all;
     for (const auto& [id, p] : parties_)
@@ -230,7 +230,7 @@ public:
     return all;
   }
 
-  /// `at` is told that its link to `who` broke.
+  /// Notifies `at` that its connection to `who` broke.
   void lose_link(member_id at, member_id who) { hand(at, peer_lost{who}); }
 
 private:
@@ -239,9 +239,9 @@ private:
     std::unique_ptr<forwarder> door = nullptr;
     std::unique_ptr<client> caller = nullptr;
     outbox out = {};
-    std::uint64_t term_led = 0; ///< as its core believes
+    std::uint64_t term_led = 0; ///< the term in which its core acts as leader; 0: none
     std::uint64_t last = 0;     ///< the end of its core's log, while it leads
-    instant told = {};          ///< notices arrive in order
+    instant told = {};          ///< arrival of the last notice, to keep notices in order
     std::optional<instant> wake = {};
   };
 
@@ -297,7 +297,7 @@ private:
     return std::make_shared<const configuration>(std::move(all));
   }
 
-  /// All nodes hear of a committed configuration, sooner or later.
+  /// Delivers a committed configuration to each node after a random delay.
   void show(placed_configuration next) {
     committed_ = std::move(next);
     for (auto& [id, p] : parties_)
@@ -315,7 +315,7 @@ private:
       p.wake = out.wake_at;
       later(std::max<interval>(0ms, *out.wake_at - now_), [this, &p, when = p.wake] {
         if (p.wake != when)
-          return; // it wished to be woken earlier, and was
+          return; // an earlier wake time has replaced this time
         p.wake.reset();
         with(p, [&](auto& it) { it.wake(now_, p.out); });
       });
@@ -337,7 +337,7 @@ private:
     }
   }
 
-  // -- what the siblings do ----------------------------------------------------------------------
+  // -- the node's other components ---------------------------------------------------------------
 
   template <class N> void do_notice(party&, N&) {}
 

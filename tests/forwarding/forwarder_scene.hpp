@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-/// A stage for one forwarder.
+/// A test fixture for one forwarder.
 namespace forwarder_stage {
 
 using namespace understudy;
@@ -26,7 +26,7 @@ inline placed_configuration placed(std::uint64_t index, std::vector<member> memb
   return {log_index{index}, std::make_shared<const configuration>(std::move(content))};
 }
 
-/// A forwarder with all its siblings and peers played by hand.
+/// A forwarder for which the test plays the peers and the node's other components.
 struct forwarder_scene {
   forwarder_options options = {};
   node_life life = node_life::first;
@@ -97,7 +97,7 @@ struct forwarder_scene {
     return found;
   }
 
-  /// The only request sent to `to`.
+  /// Returns the only request sent to `to`.
   request forwarded(member_id to) {
     const auto messages = sent<requests>(to);
     REQUIRE(messages.size() == 1);

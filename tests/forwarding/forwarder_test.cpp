@@ -56,10 +56,10 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
   with([&](scene& s) { return is_refused(s, outsider, portable(2, 1)); });
   with([&](scene& s) { return is_refused(s, b, settle{{4}, {1}}); });
   with([&](scene& s) { return is_refused(s, outsider, close_session{{2}}); });
-  with([&](scene& s) { return !is_refused(s, a, portable(2, 1)); }); // it is a's
+  with([&](scene& s) { return !is_refused(s, a, portable(2, 1)); }); // node a owns session 2
   with([&](scene& s) { return !is_refused(s, outsider, portable(9, 1)); });
   with([&](scene& s) {
-    s.call(1, portable(4, 1)); // the application numbers no commands of the node's session
+    s.call(1, portable(4, 1)); // the application must not number commands in the node's session
     const auto answer = s.answer_to(1);
     return !answer && answer.error().code == errc::session_unknown;
   });
@@ -333,7 +333,7 @@ TEST_CASE("a node that was removed takes no commands of its own any more, but st
 TEST_CASE("a node that is told that it was removed turns to the leader that said so") {
   scene s;
   s.follows(a);
-  s.follows({}, 4); // who is gone
+  s.follows({}, 4); // the leader is gone
   s.call(1, query{});
   CHECK(s.silent());
   s.notice(sent_away{b});
@@ -437,7 +437,7 @@ TEST_CASE("what a transfer of leadership has kept goes to the new leader at once
   SUBCASE("from the old leader, for its own callers") {
     s.leads();
     s.call(1, command{});
-    // The core keeps it while it hands over, and gives it back when the other one leads.
+    // The core holds the command during the transfer, and refuses it once the successor leads.
     s.notice(proposed{.batch = s.proposal().batch, .why = {.code = errc::not_leader}});
     CHECK(s.silent());
   }
@@ -531,7 +531,7 @@ TEST_CASE("U4: a leader refuses what came with a newer version than is used, onc
   s.call(2, command{.body = bytes{"old"}});
   CHECK(s.proposal().what.size() == 1);
 
-  // A new leader may not know yet what the last one has committed: it waits until it does.
+  // A new leader holds newer commands until it knows which version is committed.
   leads(4, 1, false);
   static_cast<void>(s.told<propose>());
   s.call(3, command{.body = bytes{"new"}});

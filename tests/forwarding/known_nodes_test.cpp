@@ -40,12 +40,12 @@ TEST_CASE("members that were named come first, then the other members, then who 
   CHECK(known.learn(of(5, {a, b, c})));
   CHECK(known.in_order() == ids{b, a, c, d});
   CHECK(known.after(d) == b);
-  CHECK(known.after({77}) == b); // of whom nobody knows
+  CHECK(known.after({77}) == b); // an unknown node
   CHECK(known.question().known == log_index{5});
   CHECK(known.counts(c));
   CHECK(!known.counts(d));
   CHECK(!known.counts({77}));
-  known.name({c, d}); // perhaps of another cluster
+  known.name({c, d}); // these nodes may belong to another cluster
   CHECK(known.in_order() == ids{c, d});
   CHECK(known.counts(d));
   CHECK(!known.question().cluster);
@@ -58,7 +58,7 @@ TEST_CASE("what is older, or says nothing, is no news; what is of another cluste
   CHECK(!known.learn(of(5, {a})));
   CHECK(!known.learn(of(4, {a})));
   CHECK(known.learn(of(3, {c}, {8})));
-  CHECK(known.in_order() == ids{c, a, b}); // a and b, in case that was wrong
+  CHECK(known.in_order() == ids{c, a, b}); // a and b stay, in case the reply was wrong
   CHECK(!known.counts(b));
   CHECK(known.places().size() == 3);
 }
@@ -78,7 +78,7 @@ TEST_CASE("a member goes by the name under which it was met") {
   CHECK(known.in_order() == ids{near, b, far});
   SUBCASE("under two names, by the one under which it was met last") {
     CHECK(known.met(far, a) == near);
-    CHECK(known.in_order() == ids{far, b, near}); // near may be another one's name by then
+    CHECK(known.in_order() == ids{far, b, near}); // another node may appear at `near`
   }
   SUBCASE("somebody else has answered there since: the first goes by its id") {
     CHECK(known.met(near, b) == b);
@@ -98,9 +98,9 @@ TEST_CASE("the places of a name are called instead of it, and are forgotten with
   CHECK(known.learn(of(5, {a})));
   CHECK(known.first() == b);
   known.learn_places(near, {c, d});
-  CHECK(known.in_order() == ids{a, c, d}); // a goes by its id again
+  CHECK(known.in_order() == ids{a, c, d}); // node a is called by its id again
   known.learn_places(near, {});
-  CHECK(known.in_order() == ids{a, near, d}); // the name is called until it has places
+  CHECK(known.in_order() == ids{a, near, d}); // the name is called until it is resolved
 }
 
 } // namespace known_nodes_test

@@ -19,7 +19,7 @@ core_view led_by(member_id leader, std::uint64_t term = 3) {
   return {.term = {term}, .leader = leader, .leads = leader == self};
 }
 
-/// A finder whose core has said who leads.
+/// Returns a finder whose core has reported `leader`.
 leader_finder following(member_id leader) {
   leader_finder it{self};
   it.update(led_by(leader));
@@ -57,7 +57,7 @@ TEST_CASE("M15: a node that does not lead may name who does, until the core know
   SUBCASE("it does not answer, and the core still says who leads") {
     it.silent(b);
     CHECK(it.target(now) == a);
-    it.refused(a, b); // not yet, perhaps
+    it.refused(a, b); // node a may not lead again yet
     CHECK(it.target(now) == b);
   }
   SUBCASE("the core names another") {
@@ -103,7 +103,7 @@ TEST_CASE("who hears of no leader asks around, and follows what it is told") {
   auto it = following({});
   it.ask_around({a, self, b, c});
   std::vector<member_id> asked{it.target(now)};
-  it.refused(asked.back(), {}); // it does not know either
+  it.refused(asked.back(), {}); // a refusal without a hint
   asked.push_back(it.target(now));
   it.silent(asked.back());
   asked.push_back(it.target(now));

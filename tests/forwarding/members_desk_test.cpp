@@ -52,11 +52,11 @@ TEST_CASE("who knows all there is waits for the next configuration, and is answe
   CHECK(flushed(desk).size() == 1);
   desk.ask({10}, {{77}, {5}});
   desk.ask({11}, {{77}, {5}});
-  desk.ask({10}, {{77}, {5}}); // asked again
+  desk.ask({10}, {{77}, {5}}); // a repeated request
   desk.forget({11});
   CHECK(flushed(desk).empty());
   desk.update(placed(5, {{.id = {1}}}));
-  CHECK(flushed(desk).empty()); // the same one
+  CHECK(flushed(desk).empty()); // the configuration is unchanged
   desk.update(placed(6, {{.id = {1}}, {.id = {2}}}));
   const auto told = flushed(desk);
   REQUIRE(told.size() == 1);

@@ -23,7 +23,7 @@ struct scene : forwarder_scene {
           .committed = placed(30, {{.id = self, .entered = {4}}}, rules, {a, b, self})});
   }
 
-  /// A command that may have been applied: it was sent to `a`, which is gone.
+  /// Makes a command that may have been applied: sends it to `a`, and then loses `a`.
   void hanging_call(std::uint64_t id) {
     call(id, command{.body = bytes{"x"}});
     forwarded(a);
@@ -40,7 +40,7 @@ struct scene : forwarder_scene {
   }
 };
 
-/// A caller who names no deadline.
+/// Returns a call without a deadline.
 local_call patient(std::uint64_t id) {
   return {{id}, command{.body = bytes{"x"}}, {}};
 }

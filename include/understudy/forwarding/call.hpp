@@ -16,60 +16,62 @@
 
 namespace understudy {
 
-/// Where an open call is.
+/// The stage of an open call.
 enum class call_stage : std::uint8_t {
-  held = 0,     ///< here, to be sent as soon as there is somebody to send it to
-  paused = 1,   ///< here, until `due`
-  sent = 2,     ///< at another node: `at`
-  proposed = 3, ///< with this node's raft core, to be replicated or already in the log
-  reading = 4,  ///< waits for this leader's proof that it leads
-  asking = 5,   ///< a query, with this node's replica
+  held = 0,     ///< kept until there is a node to send it to
+  paused = 1,   ///< kept until `due`
+  sent = 2,     ///< sent to the node `at`
+  proposed = 3, ///< passed to this node's raft core, and possibly in the log
+  reading = 4,  ///< waiting for this leader to confirm its leadership
+  asking = 5,   ///< a query that was passed to this node's replica
 };
 
-/// A request that somebody waits for.
+/// An open request.
+///
+/// Ids such as S6: docs/rows.md. Ids such as C5: tests/scenarios/README.md.
 struct call {
-  member_id origin = {}; ///< the peer that asked; none: this process
-  ticket caller = {};    ///< how the origin names it
+  member_id origin = {}; ///< the peer that sent the request; none: this process
+  ticket caller = {};    ///< the origin's ticket for the request
   request_body body = {};
   instant deadline = {};
-  instant due = {};             ///< when to look at it again: the deadline, or sooner
-  member_id at = {};            ///< to whom it was sent last
-  instant sent_at = {};         ///< when
-  std::size_t weight_bytes = 0; ///< what it counts towards the limit
-  std::uint32_t attempts = 0;   ///< in a row at the same node
+  instant due = {};             ///< time of the next check, at most the deadline
+  member_id at = {};            ///< target of the last attempt
+  instant sent_at = {};         ///< time of the last attempt
+  std::size_t weight_bytes = 0; ///< counts towards `bytes_max`
+  std::uint32_t attempts = 0;   ///< consecutive attempts at the same node
   std::uint32_t misses = 0;     ///< nodes that could not serve this watcher
   call_stage stage = call_stage::held;
-  bool last_hop = false; ///< another node passed it on: it is not passed on again (C5)
-  bool own = false;      ///< a command whose session and number are kept here
-  bool internal = false; ///< asked for by this component itself: nobody is answered
-  bool doubtful = false; ///< an earlier attempt ended without an answer: it may have been applied
-  bool settling = false; ///< what is sent is not the command but the question what became of it
-  bool offline = false;  ///< taken while nobody was known to lead, to be kept until somebody does
-  bool reconciling = false; ///< one of those that a node settles when it takes its seat (S6)
+  bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
+  bool own = false;      ///< a command whose session and number this component assigns
+  bool internal = false; ///< made by this component itself, so it has no caller
+  bool doubtful = false; ///< an earlier attempt has an unknown outcome, and may have been applied
+  bool settling = false; ///< attempts send a `settle` request instead of the command
+  bool offline = false;  ///< accepted without a known leader, and kept until there is a leader
+  bool reconciling = false; ///< open when the node took its seat or found a leader again (S6)
 };
 
-/// A call that is closed, and not yet told to who made it.
+/// A closed call whose result is still to be delivered.
 struct ended_call {
   member_id origin = {}; ///< none: this process
   ticket caller = {};
   expected<reply> result = {};
   interval retry_after{0};
-  bool reconciling = false; ///< as the call was when it ended
-  bool settling = false;    ///< likewise: the result is of an earlier attempt
+  bool reconciling = false; ///< the call was being reconciled when it ended
+  bool settling = false;    ///< the call was settling, so the result is from an earlier attempt
 };
 
-/// Whether a request goes into the log.
+/// Returns true if a request goes into the log.
 [[nodiscard]] inline bool is_write(const request_body& body) {
   return !std::holds_alternative<query>(body);
 }
 
-/// Whether a call may have been applied, or may still be.
+/// Returns true if a call may have been applied, or may still be applied.
 [[nodiscard]] inline bool in_doubt(const call& c) {
   const bool out = c.stage == call_stage::sent || c.stage == call_stage::proposed;
   return is_write(c.body) && (c.doubtful || out);
 }
 
-/// What a request counts towards limits in bytes: its data and a flat share for the rest.
+/// Returns the bytes that a request counts towards limits: its data and a fixed overhead.
 [[nodiscard]] inline std::size_t weight_of(const request_body& body) {
   constexpr std::size_t overhead = 64;
   if (const auto* c = std::get_if<command>(&body))
@@ -79,7 +81,7 @@ struct ended_call {
   return overhead;
 }
 
-/// A request as the log carries it; a query has no such form.
+/// Returns a request as a log payload. The request must not be a query.
 [[nodiscard]] inline std::shared_ptr<const payload> payload_of(request_body body,
                                                                payload_pool& pool) {
   return std::visit(

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// What everyone who answers for a call has to do, be it a node's front door or a client.
+/// Manages the open calls of a request forwarder or a client.
 ///
-/// The desk keeps the open calls, numbers commands, tries again with the same number, and closes
-/// every call by its deadline with a result that is true: "not applied" only where that is certain
-/// (C4). Where a call is sent is the business of the component that owns the desk.
+/// `call_desk` numbers commands, retries them with the same number, and closes every call by its
+/// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
+/// which a call is sent.
+///
+/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>
@@ -25,13 +27,13 @@
 
 namespace understudy {
 
-/// The open calls of one component, in the order in which they came.
+/// The open calls of one component, in order of arrival.
 class call_desk {
 public:
   call_desk(const call_options& options, interval first_attempt, std::uint64_t random)
       : options_{options}, first_attempt_{first_attempt}, calls_{random} {}
 
-  // -- in ----------------------------------------------------------------------------------------
+  // -- new calls ---------------------------------------------------------------------------------
 
   /// Adds a call to be sent, or closes it at once if there is no space.
   void take(call&& c) {
@@ -53,7 +55,7 @@ public:
     return calls_.add(std::move(c));
   }
 
-  /// Closes a call that never came in.
+  /// Fails a call without adding it.
   void refuse(const call& c, errc code, std::string detail, member_id leader = {}) {
     count_refused(c, code);
     const auto retry_after = code == errc::overloaded ? options_.retry_after : interval{0};
@@ -61,19 +63,19 @@ public:
         {c.origin, c.caller, fail(code, std::move(detail), leader), retry_after, false, false});
   }
 
-  /// The moment at which a caller who named `wanted` stops waiting.
+  /// Returns the deadline for the timeout `wanted`, limited to `deadline_max`.
   [[nodiscard]] instant deadline_for(interval wanted, instant now) const {
     return now + std::clamp(wanted, interval{0}, options_.deadline_max);
   }
 
-  // -- looking -----------------------------------------------------------------------------------
+  // -- state -------------------------------------------------------------------------------------
 
   [[nodiscard]] call* find(ticket id) { return calls_.find(id); }
   [[nodiscard]] std::size_t size() const { return calls_.size(); }
-  /// Calls that somebody waits for.
+  /// Returns the number of open calls, without internal calls.
   [[nodiscard]] std::size_t waited_for() const { return calls_.size() - internal_open_; }
-  [[nodiscard]] std::size_t own_open() const { return own_open_; } ///< own commands
-  /// Attempts at other nodes, without the first of each call.
+  [[nodiscard]] std::size_t own_open() const { return own_open_; } ///< open calls with `own` set
+  /// Returns the number of attempts at other nodes, without the first of each call.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
   [[nodiscard]] const call_counters& counters() const { return counters_; }
   [[nodiscard]] call_window& window() { return window_; }
@@ -92,14 +94,14 @@ public:
     return {calls_.bytes() > options_.bytes_max / 2 ? 0 : free, std::min(calls_max, own_max)};
   }
 
-  /// The calls for which `wanted(call)` holds, oldest attempt first.
+  /// Returns the calls for which `wanted(call)` holds, oldest attempt first.
   template <class Predicate> [[nodiscard]] std::vector<ticket> select(Predicate wanted) const {
     return calls_.select(wanted);
   }
 
   // -- attempts ----------------------------------------------------------------------------------
 
-  /// Sees to it that a portable session is opened if commands wait for one.
+  /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
     if (window_.open() || opening_ || waiting_.empty())
       return;
@@ -107,8 +109,7 @@ public:
     take({.body = open_session{}, .deadline = now + options_.deadline_default, .internal = true});
   }
 
-  /// Numbers waiting commands, as many as the session and `limit` allow; they are held from then
-  /// on.
+  /// Numbers as many waiting commands as the session and `limit` allow, and queues them to be sent.
   void number_waiting(std::uint32_t limit) {
     while (!waiting_.empty() && window_.open() && !window_.full(limit)) {
       const auto id = waiting_.front();
@@ -120,15 +121,15 @@ public:
     }
   }
 
-  /// Closes all commands that wait for a session, which they will not get.
+  /// Fails all commands that wait for a session or a number.
   void fail_waiting(const failure& why) {
     for (const auto id : std::exchange(waiting_, {}))
       if (calls_.find(id))
         close(id, tl::unexpected{why});
   }
 
-  /// Calls `send(ticket, call&)` for each call that is to be sent, oldest first. What it does not
-  /// put into another stage is held on.
+  /// Calls `send(ticket, call&)` for each held call, oldest first. A call stays held unless `send`
+  /// changes its stage.
   template <class Send> void each_held(Send send) {
     std::swap(held_, sending_);
     for (const auto id : sending_)
@@ -140,7 +141,7 @@ public:
     sending_.clear();
   }
 
-  /// What the call's next attempt says.
+  /// Returns the body for the call's next attempt.
   [[nodiscard]] request_body next_body(call& c) const {
     if (auto* written = std::get_if<command>(&c.body)) {
       if (c.settling)
@@ -168,7 +169,7 @@ public:
     return {fresh, next_body(c), time_left};
   }
 
-  /// The result of an attempt: closes the call or prepares the next attempt.
+  /// Takes the result of an attempt, and closes the call or prepares the next attempt.
   void end_attempt(ticket id, expected<reply>&& result, interval retry_after, instant now) {
     auto* c = calls_.find(id);
     if (!c)
@@ -215,31 +216,31 @@ public:
     hold(id);
   }
 
-  /// Loses every attempt at another node for which `lost(member)` holds.
+  /// Calls `lose_attempt` for every attempt at a node for which `lost(member)` holds.
   template <class Predicate> void lose_attempts_at(Predicate lost) {
     for (const auto id :
          calls_.select([&](const call& c) { return c.stage == call_stage::sent && lost(c.at); }))
       lose_attempt(id);
   }
 
-  /// Attempts at `before` are answered by `now`, which is the same node.
+  /// Expects the replies of `before` from `now`, which is a new name for the same node.
   void rename_node(member_id before, member_id now) { calls_.rename_node(before, now); }
 
-  /// Tries a call that has paused again, without waiting any longer.
+  /// Retries a paused call immediately.
   void resume(ticket id) {
     if (calls_.find(id)->stage == call_stage::paused)
       hold(id);
   }
 
-  /// Likewise, all of them: who made them pause does not decide any more.
+  /// Retries all paused calls immediately, for example because the leader has changed.
   void resume_all() {
     for (const auto id : calls_.select([](const call& c) { return c.stage == call_stage::paused; }))
       hold(id);
   }
 
-  /// The session of the own commands is closed, though its table can still be read. What may have
-  /// been applied under it is settled; what certainly was not gets another name. What is in flight
-  /// ends as it ends: a closed session applies nothing.
+  /// Stops using the current session, which is closed but still has its stored replies. Commands in
+  /// doubt are settled, and unapplied commands get a new session and number. Attempts in flight
+  /// continue, which is safe because a closed session applies nothing.
   void leave_session() {
     const auto session = window_.session();
     window_.lost(session);
@@ -261,7 +262,7 @@ public:
     });
   }
 
-  /// Closes the held calls that may not be passed on: this node does not lead any more.
+  /// Fails the held calls that must not be forwarded again, after this node has lost leadership.
   void refuse_last_hops(member_id leader) {
     for (const auto id :
          calls_.select([](const call& c) { return c.last_hop && c.stage == call_stage::held; }))
@@ -270,8 +271,8 @@ public:
 
   // -- time --------------------------------------------------------------------------------------
 
-  /// Closes calls whose deadline has passed, and tries again what has paused or waited for long
-  /// enough; `silent(call)` is called for each attempt that was not answered in time.
+  /// Closes calls whose deadline has passed, and retries calls whose pause or attempt has expired.
+  /// Calls `silent(call)` for each attempt that got no reply in time.
   template <class Silent> void look_at_due(instant now, Silent silent) {
     if (now < next_look_)
       return;
@@ -301,15 +302,15 @@ public:
     forget_closed();
   }
 
-  /// When to look again; nothing if nothing is open.
+  /// Returns the time for the next `look_at_due`, or none without open calls.
   [[nodiscard]] std::optional<instant> next_due(instant now) const {
     const auto due = calls_.next_due();
     return due ? std::optional{std::max(*due, now + look_pause)} : std::nullopt;
   }
 
-  // -- out ---------------------------------------------------------------------------------------
+  // -- closing -----------------------------------------------------------------------------------
 
-  /// Closes a call.
+  /// Closes a call, and queues the result for its caller.
   void close(ticket id, expected<reply>&& result, interval retry_after = interval{0}) {
     const auto c = calls_.remove(id);
     if (c.own) {
@@ -332,21 +333,21 @@ public:
   /// Closes every call: with `why`, or as `outcome_unknown` if it may have been applied.
   void close_all(const failure& why = {errc::stopped}) {
     for (const auto id : calls_.select([](const call&) { return true; }))
-      if (const auto* c = calls_.find(id)) // closing one may have closed it
+      if (const auto* c = calls_.find(id)) // closing an earlier call may have closed this call
         close(id, in_doubt(*c) ? fail(errc::outcome_unknown,
                                       "the call was closed with its request in flight")
                                : tl::unexpected{why});
     forget_closed();
   }
 
-  /// The calls closed since the last time, to be answered.
+  /// Returns the closed calls. The owner delivers their results and clears the list.
   [[nodiscard]] std::vector<ended_call>& ended() { return ended_; }
 
 private:
-  /// Calls that are due within this time are looked at together.
+  /// Minimum time between two passes over the due calls, so that each pass handles many.
   static constexpr interval look_pause = std::chrono::milliseconds{1};
 
-  /// An own command waits for its session and number before it can be sent.
+  /// Returns true if `c` still needs a session and a number from this component.
   [[nodiscard]] static bool needs_number(const call& c) {
     return c.own && !std::get<command>(c.body).session;
   }
@@ -372,7 +373,7 @@ private:
     calls_.schedule(c, std::min(until, c.deadline));
   }
 
-  /// Certainly not applied, and under this name it never will be: it gets another one.
+  /// Queues a command for a new number. It must be certain that the old number is never applied.
   void renew(ticket id, call& c) {
     auto& written = std::get<command>(c.body);
     window_.close(written);
@@ -383,8 +384,8 @@ private:
     hold(id);
   }
 
-  /// An open that got no answer is tried again by the next `want_session`: should it have succeeded
-  /// all the same, nobody uses that session and it expires.
+  /// Takes the result of `open_session`. Without a reply, the next `want_session` tries again. If
+  /// the first request succeeded anyway, its session stays unused and expires.
   void end_internal(const call& c, const expected<reply>& result) {
     if (!std::holds_alternative<open_session>(c.body))
       return;
@@ -397,7 +398,7 @@ private:
       fail_waiting(result.error());
   }
 
-  /// Calls can close while they wait in a list; with no leader for long the lists must not grow.
+  /// Removes closed calls from the queues, which would otherwise grow while there is no leader.
   void forget_closed() {
     const auto closed = [&](ticket id) { return !calls_.find(id); };
     std::erase_if(held_, closed);
@@ -410,8 +411,8 @@ private:
   call_table calls_;
   call_window window_;
   std::vector<ticket> held_;    ///< to be sent
-  std::vector<ticket> sending_; ///< only in `each_held`; kept for its memory
-  std::deque<ticket> waiting_;  ///< own commands that have no number yet
+  std::vector<ticket> sending_; ///< used only in `each_held`, which reuses its capacity
+  std::deque<ticket> waiting_;  ///< commands that need a number
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
   bool opening_ = false;

@@ -2,12 +2,12 @@
 #pragma once
 
 /// \file
-/// All open calls, by ticket.
+/// Stores the open calls by ticket.
 ///
-/// A leader answers a million requests a second, so a call costs no allocation of its own: it lies
-/// in a slot, and its ticket names the slot. Tickets are never used twice, and only ever grow: an
-/// answer to an earlier attempt finds nothing, and a receiver can tell an old message from a new
-/// one. Deadlines cost nothing until the earliest is near; then all calls are looked through once.
+/// A leader serves a million requests a second, so calls reuse slots instead of allocating. A
+/// ticket contains the number of its slot. Tickets are unique and increasing. So a reply to an
+/// earlier attempt finds no call, and a receiver can distinguish old messages from new messages.
+/// The table checks deadlines only when the earliest is due, in one pass over all calls.
 
 #include <understudy/forwarding/call.hpp>
 
@@ -23,11 +23,11 @@ namespace understudy {
 /// Open calls in reused slots.
 class call_table {
 public:
-  /// How much of a ticket names the slot; the rest counts up.
+  /// Number of ticket bits that select the slot. The other bits are a counter.
   static constexpr unsigned slot_bits = 20;
 
-  /// The tickets begin at a place drawn at random, so that those of a process that came back under
-  /// its old id are not taken for those of its earlier life.
+  /// Tickets begin at a random value. So a node that restarts under its old id does not repeat the
+  /// tickets of its previous incarnation.
   explicit call_table(std::uint64_t random) : life_{random >> slot_bits} {}
 
   /// Adds a call, which is due at its deadline.
@@ -49,7 +49,7 @@ public:
     return s.id;
   }
 
-  /// The call, or null if it is closed or has a newer ticket.
+  /// Returns the call, or null if it is closed or has a newer ticket.
   [[nodiscard]] call* find(ticket id) {
     const auto place = place_of(id);
     return id && place < slots_.size() && slots_[place].id == id ? &slots_[place].what : nullptr;
@@ -61,7 +61,7 @@ public:
     return slots_[place_of(id)].id = next_ticket(place_of(id));
   }
 
-  /// What was sent to `before` was sent to `now`.
+  /// Replaces the target `before` with `now` in all calls.
   void rename_node(member_id before, member_id now) {
     for (auto& s : slots_)
       if (s.id && s.what.at == before)
@@ -80,18 +80,18 @@ public:
     return std::move(s.what);
   }
 
-  /// Sets when a call is to be looked at again.
+  /// Sets the time at which a call is next due.
   void schedule(call& c, instant due) {
     c.due = due;
     earliest_ = std::min(earliest_, due);
   }
 
-  /// Before this nothing is due; nothing at all if there is none.
+  /// Returns a lower bound for the next due time, or none without open calls.
   [[nodiscard]] std::optional<instant> next_due() const {
     return size_ == 0 ? std::nullopt : std::optional{earliest_};
   }
 
-  /// The calls that are due, oldest ticket first. Each must be closed or scheduled anew.
+  /// Returns the calls that are due, oldest ticket first. The owner must close or reschedule each.
   [[nodiscard]] std::vector<ticket> due(instant now) {
     if (size_ == 0 || now < earliest_)
       return {};
@@ -104,7 +104,7 @@ public:
     });
   }
 
-  /// The calls for which `wanted` holds, oldest ticket first.
+  /// Returns the calls for which `wanted` holds, oldest ticket first.
   template <class Predicate> [[nodiscard]] std::vector<ticket> select(Predicate wanted) const {
     std::vector<ticket> found;
     for (const auto& s : slots_)

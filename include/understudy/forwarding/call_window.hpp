@@ -2,15 +2,17 @@
 #pragma once
 
 /// \file
-/// The numbers of one session, as its owner keeps them (C6).
+/// Assigns and tracks the request numbers of one session (C6).
 ///
-/// Each command gets a number, and keeps it in every attempt: so it is applied once, however often
-/// and to whomever it is sent. Sent along is the number below which the owner wants no reply any
-/// more, which lets the replicated table forget.
+/// A command keeps its number in every attempt. So it is applied once, however often and to
+/// whichever node it is sent. It also carries `answered_below`, which lets the session table drop
+/// older replies.
 ///
-/// That number may also pass a command whose caller gave up with its outcome unknown. Nobody sends
-/// such a command again, and a late copy of it is either applied for the first time, or comes after
-/// a command that carries the passed number and is refused: in no order is it applied twice.
+/// `answered_below` may pass a command whose caller gave up with an unknown outcome. That command
+/// is never resent. A late copy is refused once a higher `answered_below` is applied. Until then
+/// the table still detects duplicates, so the command is never applied twice.
+///
+/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
@@ -22,17 +24,17 @@
 
 namespace understudy {
 
-/// One session's numbers: which is next, and which are still open.
+/// The next number and the open numbers of one session.
 class call_window {
 public:
-  /// Begins with a session that has had no command yet.
+  /// Starts numbering in the unused session `id`.
   void opened(session_id id) {
     session_ = id;
     base_ = request_number{1};
     closed_.clear();
   }
 
-  /// The session is gone; nothing happens if `id` is not the current one.
+  /// Drops the current session if it is `id`.
   void lost(session_id id) {
     if (id == session_)
       opened({});
@@ -41,13 +43,13 @@ public:
   [[nodiscard]] bool open() const { return static_cast<bool>(session_); }
   [[nodiscard]] session_id session() const { return session_; }
 
-  /// Whether another number would lie `limit` or more beyond the oldest open one.
+  /// Returns true if the next number would be `limit` or more above the oldest open number.
   [[nodiscard]] bool full(std::uint32_t limit) const { return closed_.size() >= limit; }
 
-  /// Every number below this one is closed.
+  /// Returns the number below which all numbers are closed.
   [[nodiscard]] request_number answered_below() const { return base_; }
 
-  /// Gives `c` its name for good.
+  /// Assigns the session and the next number to `c`.
   void number(command& c) {
     UNDERSTUDY_ASSERT(open() && !c.session, "a command is numbered once, in an open session");
     c.session = session_;
@@ -55,7 +57,7 @@ public:
     closed_.push_back(false);
   }
 
-  /// Brings an open command up to date for its next attempt.
+  /// Updates `answered_below` in an open command, for its next attempt.
   void refresh(command& c) const {
     if (c.session == session_)
       c.answered_below = base_;

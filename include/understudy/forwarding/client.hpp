@@ -2,17 +2,18 @@
 #pragma once
 
 /// \file
-/// A caller outside the cluster, with a session that it carries to any node.
+/// Sends requests from outside the cluster, in a session that is valid at any node.
 ///
-/// It opens its session before its first command, sends to one node until that fails it, and goes
-/// on at another with the same numbers: whatever was in flight is applied once (C6). A session that
-/// has expired is replaced; what was in flight under it is settled, so that only what was not
-/// applied is sent under the new one.
+/// The client opens its session before its first command. It sends to one node until that node
+/// fails, and continues at the next node with the same numbers. So commands in flight are applied
+/// once (C6). If the session expires, the client opens a new session and settles the commands in
+/// doubt. It resends only the commands that were not applied.
 ///
-/// From its first call on it also asks the node that it calls who else is in the cluster, and is
-/// told when that changes. A node that says nothing for long may be cut off, so then it asks the
-/// next one as well; and as long as nobody has said anything, the others in turn: a node may be of
-/// a release that knows no such question.
+/// From its first call on, the client also long-polls its node for the member list. A node that
+/// stays silent may be cut off, so the client then polls the next node as well. Until the first
+/// reply it polls all nodes in turn, because older releases do not support this request.
+///
+/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
@@ -39,7 +40,7 @@ public:
   using notices
       = type_list<local_call, peer_lost, nodes_known, seed_met, seed_places, seed_refused>;
 
-  /// `nodes` are tried in this order; the first is the one preferred, unless `spread` is set.
+  /// The client tries `nodes` in order. It starts with the first node, unless `spread` is set.
   client(const client_options& options, std::vector<member_id> nodes, random_source random)
       : options_{options}, known_{std::move(nodes)},
         desk_{options.calls, options.attempt_timeout, random.next()}, to_nodes_{options.calls},
@@ -47,9 +48,9 @@ public:
     choose();
   }
 
-  /// Whom to call from now on, the preferred one first; and whoever else these say is a member. The
-  /// current node stays if it is among them. They are of the same cluster, or of the one that goes
-  /// on with its data.
+  /// Replaces the nodes to call, preferred node first. The client learns the other members from
+  /// them. It keeps its current node if that node is among them. They must belong to the same
+  /// cluster, or to a cluster recovered from its data.
   void update_nodes(std::vector<member_id> nodes) {
     known_.name(std::move(nodes));
     asked_ = asked_for_ = {};
@@ -74,7 +75,7 @@ public:
     for (auto& a : m.batch) {
       auto* c = desk_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
-        continue; // of an attempt that was given up
+        continue; // a reply to an abandoned attempt
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
         failures_ = 0;
       else
@@ -88,8 +89,8 @@ public:
     }
   }
 
-  /// The node that is called now may be of another cluster than the one known; of the others only
-  /// news of that one counts, or as long as none is known, what one says that was asked.
+  /// Accepts the member list of any cluster from the current node. From other nodes it accepts only
+  /// lists of the known cluster. While no cluster is known, it also accepts the last polled node.
   void on(member_id from, members_reply& m, instant now, outbox& out) {
     const bool same = known_.cluster() ? m.cluster == known_.cluster() : from == asked_;
     if (!options_.follow_members || !(same || from == current_) || !known_.learn(m))
@@ -103,18 +104,18 @@ public:
 
   void on(nodes_known& m, instant, outbox&) { update_nodes(std::move(m.nodes)); }
 
-  /// The node is the same, whatever it is called.
+  /// Refers to a node by the contact at which it was reached, and keeps its open attempts.
   void on(seed_met& m, instant, outbox&) {
     refused_.erase(m.contact);
     const auto before = known_.met(m.contact, m.who);
     desk_.rename_node(before, m.contact);
     if (current_ == before)
       current_ = m.contact;
-    if (current_ != m.contact) // it has answered, whatever the roster known says
+    if (current_ != m.contact) // stay at a node that has replied, because the roster may be old
       leave_stranger();
   }
 
-  /// Calls the places of a name from now on. What was sent to the name itself reached no node.
+  /// Replaces a name with its resolved addresses. Requests to the name itself reached no node.
   void on(seed_places& m, instant, outbox&) {
     known_.learn_places(m.contact, std::move(m.places));
     if (!known_.has(current_))
@@ -122,7 +123,7 @@ public:
     desk_.lose_attempts_at([&](member_id at) { return at == m.contact && !known_.has(at); });
   }
 
-  /// Tries another node. When all have refused this client, its callers are told why.
+  /// Tries another node. Once all nodes have refused this client, its calls fail with the reason.
   void on(seed_refused& m, instant now, outbox&) {
     refused_.insert(m.contact);
     leave(m.contact, now);
@@ -135,12 +136,12 @@ public:
 
   void on(peer_lost& m, instant now, outbox&) {
     if (m.who == current_)
-      asked_for_ = {}; // it may be back, and know nothing of the question
+      asked_for_ = {}; // the node may have lost the `members_request`, so repeat it
     leave(m.who, now);
     desk_.lose_attempts_at([&](member_id at) { return at == m.who; });
   }
 
-  /// All is done by `settle`, which follows.
+  /// Leaves the work to `settle`, which the driver calls next.
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
@@ -156,11 +157,11 @@ public:
       out.wake(*due);
   }
 
-  /// Takes no more calls, lets the open ones end, and then closes the session.
+  /// Refuses new calls, lets the open calls finish, and then closes the session.
   void close() { closing_ = true; }
   [[nodiscard]] bool closed() const { return closing_ && closed_session_ && desk_.size() == 0; }
 
-  /// Closes every call at once: `stopped` where nothing was done for certain, else
+  /// Closes every call immediately: with `stopped` if it was certainly not applied, otherwise with
   /// `outcome_unknown`. The session is left to expire.
   void stop(instant, outbox& out) {
     closing_ = closed_session_ = true;
@@ -168,18 +169,18 @@ public:
     deliver(out);
   }
 
-  [[nodiscard]] member_id node() const { return current_; } ///< whom it calls now
+  [[nodiscard]] member_id node() const { return current_; } ///< the current target of calls
   [[nodiscard]] session_id session() const { return desk_.window().session(); }
   [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
   [[nodiscard]] call_space space() const { return desk_.space(); }
   [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
 
 private:
-  /// A node keeps a question until it has news; should it have none for so long another is asked.
+  /// Time without a new member list after which the client polls another node.
   static constexpr interval question_patience = std::chrono::seconds{10};
-  /// The next question comes no sooner than this, whatever happens; but after news at once, so that
-  /// what comes next is not missed: the node that is asked may be the next to go. A faulty node
-  /// that always has news is asked at once so many times within that pause.
+  /// Minimum time between two polls for the member list. After a newer list the client polls
+  /// immediately, because the polled node may be the next to leave. It does so at most `news_max`
+  /// times within this time, in case a faulty node always reports a newer list.
   static constexpr interval question_pause = std::chrono::seconds{1};
   static constexpr int news_max = 32;
 
@@ -191,7 +192,7 @@ private:
                || a.result.error().code == errc::undecodable);
   }
 
-  /// Returns how soon to ask again.
+  /// Counts a newer member list, and returns the pause before the next poll.
   interval take_news(instant now) {
     if (now - news_since_ >= question_pause) {
       news_since_ = now;
@@ -200,7 +201,7 @@ private:
     return ++news_ <= news_max ? interval{0} : question_pause;
   }
 
-  /// Those that count come first in the order.
+  /// Chooses the node to call. Relies on members coming first in `known_.in_order()`.
   void choose() {
     current_ = known_.first();
     const auto count = std::ranges::count_if(known_.in_order(),
@@ -209,13 +210,13 @@ private:
       current_ = known_.in_order()[random_.below(static_cast<std::size_t>(count))];
   }
 
-  /// Does not stay at a node that is no member.
+  /// Chooses another node if the current node is not a member.
   void leave_stranger() {
     if (!known_.counts(current_))
       choose();
   }
 
-  /// Goes on at the next node. When all have failed in a row there is a pause.
+  /// Continues at the next node. Pauses after all nodes have failed in a row.
   void leave(member_id node, instant now) {
     if (node != current_ || known_.size() == 0)
       return;
@@ -271,15 +272,15 @@ private:
   client_options options_;
   known_nodes known_;
   member_id current_ = {};
-  member_id asked_ = {};     ///< who was asked last who is a member
-  member_id asked_for_ = {}; ///< who was called then; none: there is something new to ask
+  member_id asked_ = {};     ///< target of the last poll for the member list
+  member_id asked_for_ = {}; ///< `current_` at the last poll; none: a new poll is needed
   instant asked_at_ = {};
-  interval pause_{0}; ///< until the next question, if there is something new to ask
+  interval pause_{0}; ///< time from the last poll to the next, if a new poll is needed
   instant news_since_ = {};
-  int news_ = 0;                     ///< since then, and within a pause
-  bool has_called_ = false;          ///< who calls nobody need not know anybody
+  int news_ = 0;                     ///< newer member lists since `news_since_`
+  bool has_called_ = false;          ///< polling begins with the first call
   std::set<member_id> refused_ = {}; ///< seeds of another service
-  std::size_t failures_ = 0;         ///< nodes left since one last did what it was asked
+  std::size_t failures_ = 0;         ///< consecutive nodes that have failed
   instant rests_until_ = {};
   bool closing_ = false;
   bool closed_session_ = false;

@@ -13,13 +13,13 @@ struct call_counters {
   error_counts retried = {}; ///< failed attempts after which the call stayed open
 };
 
-/// What became of the calls that were reconciled.
+/// The outcomes of reconciled calls.
 struct reconcile_counters {
   std::uint64_t taken = 0;
-  std::uint64_t applied_before = 0; ///< an attempt from before had been applied
-  std::uint64_t applied_after = 0; ///< applied since; a client's, perhaps by an attempt from before
-  std::uint64_t not_applied = 0;   ///< certainly not, and the caller knows why
-  std::uint64_t unknown = 0;       ///< the deadline passed first
+  std::uint64_t applied_before = 0; ///< applied by an earlier attempt
+  std::uint64_t applied_after = 0;  ///< applied since; for a client, possibly by an earlier attempt
+  std::uint64_t not_applied = 0;    ///< certainly not applied; the caller received the reason
+  std::uint64_t unknown = 0;        ///< the outcome stayed unknown, as after a missed deadline
 
   friend bool operator==(const reconcile_counters&, const reconcile_counters&) = default;
 };

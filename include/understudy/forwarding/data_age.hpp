@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// How old the data of this node may be, for queries that it answers without asking anybody.
+/// Tracks the age of this node's data, for queries that the node serves locally.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
@@ -15,14 +15,14 @@ namespace understudy {
 /// Not thread-safe: part of a node's request forwarder.
 class data_age {
 public:
-  /// What the raft core knows.
+  /// Takes the current state of the raft core.
   void update(const core_view& v) {
     leads_ = v.leads;
     fresh_at_ = v.fresh_at;
   }
 
-  /// Returns how long ago the data was the newest, as far as the leader knew, or the maximum if it
-  /// never was. A leader that has lost the majority may not know of a newer one for an election
+  /// Returns the time since the data was last up to date with the leader, or the maximum if it
+  /// never was. A leader that has lost the majority may be unaware of its successor for an election
   /// timeout.
   [[nodiscard]] interval at(instant now) const {
     if (leads_)
@@ -36,7 +36,7 @@ private:
   instant fresh_at_ = {};
 };
 
-/// Whether data of this `age` is no answer to `asked`.
+/// Returns true if `asked` is a local query and `age` exceeds its `age_max`.
 [[nodiscard]] inline bool is_too_old(const query& asked, interval age) {
   return asked.consistency == consistency::local && asked.age_max > interval{0}
          && age > asked.age_max;

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// How a front door closes when its node leaves (docs/membership.md).
+/// Drains the request forwarder when its node leaves (docs/membership.md).
 ///
-/// From the moment it is told to, it takes nothing more. `stopped` says for certain that nothing
-/// was done, so whoever hears it can ask another node at once. What is open goes on to its end; the
-/// node leaves when that is reached.
+/// A draining forwarder refuses new calls with `stopped`. That error guarantees that nothing was
+/// applied, so the caller can try another node immediately. The node leaves once the open calls
+/// have finished.
 
 #include <understudy/core/outbox.hpp>
 
@@ -14,16 +14,16 @@
 
 namespace understudy {
 
-/// Whether calls are taken, and whether the last of them has ended.
+/// The progress of draining.
 class draining {
 public:
   void begin() { begun_ = true; }
 
-  /// Whether a new call is refused.
+  /// Returns true if new calls are refused.
   [[nodiscard]] bool begun() const { return begun_; }
 
-  /// Says once that no call is open. Comes after all answers have been handed out: whoever hears
-  /// it may stop the node.
+  /// Emits `calls_drained` once, when no call is open. Call it after delivering all replies,
+  /// because the receiver may stop the node.
   void tell_when_done(std::size_t open_calls, outbox& out) {
     if (!begun_ || told_ || open_calls > 0)
       return;

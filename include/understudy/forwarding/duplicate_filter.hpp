@@ -2,12 +2,14 @@
 #pragma once
 
 /// \file
-/// Lets each message of requests in once.
+/// Drops duplicated `requests` messages.
 ///
-/// A network may deliver a message twice. If the first copy is refused ("overloaded", "not leader")
-/// its sender tells the caller that nothing was done; the second copy, taken later, would make that
-/// a lie (C4). The sender's tickets only ever grow, so the first one in a message tells it from all
-/// others. A message that is too old to be told apart counts as lost; its sender tries again.
+/// A network may deliver a message twice. If the first copy is refused (`overloaded`,
+/// `not_leader`), its sender reports that nothing was applied. Accepting the second copy would make
+/// that report false (C4). A sender's tickets only increase, so the first ticket identifies a
+/// message. A message that is too old to check counts as lost, and its sender retries.
+///
+/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 
@@ -22,11 +24,11 @@ namespace understudy {
 /// Remembers the latest messages of each peer.
 class duplicate_filter {
 public:
-  static constexpr std::size_t remembered_max = 64; ///< messages of one peer
-  static constexpr std::size_t lives_max = 2;       ///< of one peer: this process and the last
-  static constexpr std::size_t peers_max = 1'024;   ///< beyond it the quietest peer is forgotten
+  static constexpr std::size_t remembered_max = 64; ///< maximum of messages per incarnation
+  static constexpr std::size_t lives_max = 2;       ///< maximum of incarnations per peer
+  static constexpr std::size_t peers_max = 1'024;   ///< beyond it, the longest idle peer is dropped
 
-  /// Whether the message of `from` that begins with `id` has not been here before.
+  /// Records the message from `from` whose first ticket is `id`. Returns true if it is new.
   [[nodiscard]] bool first_time(member_id from, ticket id) {
     auto& peer = peers_[from];
     peer.heard = ++clock_;
@@ -36,9 +38,9 @@ public:
   }
 
 private:
-  /// What one process of a peer has sent.
+  /// The messages of one incarnation of a peer.
   struct life {
-    ticket floor = {};             ///< everything up to here is old
+    ticket floor = {};             ///< tickets up to this value are refused
     std::vector<ticket> seen = {}; ///< above the floor, in order
 
     [[nodiscard]] bool first_time(ticket id) {
@@ -65,9 +67,9 @@ private:
     std::vector<life> lives = {}; ///< the newest comes first
   };
 
-  /// A process that came back under its old id begins its tickets elsewhere: its earlier life is
-  /// over, and not a reason to refuse it. But what is late of that must not make this one
-  /// forgotten.
+  /// Returns the incarnation that `id` belongs to. A peer that restarts under its old id begins its
+  /// tickets at a random value, which must be accepted. A late message of its previous incarnation
+  /// must not erase the record of the current incarnation.
   static life& life_of(peer_messages& peer, ticket id) {
     auto& lives = peer.lives;
     const auto known
@@ -79,7 +81,7 @@ private:
     return *lives.emplace(lives.begin());
   }
 
-  /// The one just heard is never the quietest, so its reference stays good.
+  /// Drops the longest idle peer. That is never the current sender, whose reference stays valid.
   void forget_quietest() {
     const auto quietest
         = std::min_element(peers_.begin(), peers_.end(), [](const auto& a, const auto& b) {

@@ -2,16 +2,19 @@
 #pragma once
 
 /// \file
-/// The node's front door (S7).
+/// Takes a node's requests, and serves them or forwards them to the leader (S7).
 ///
-/// Any node takes requests, whatever its role. The leader puts writes through the log and answers
-/// linearizable reads once it has shown that it leads; every other node sends them to the leader
-/// and hands the answer on. What a caller asks is applied once (C6): a request whose leader was
-/// lost is sent to the next one under the same number, until it is known what became of it or the
-/// caller's deadline passes. A forwarded request is never passed on again (C5).
+/// Any node takes requests, whatever its role. The leader appends writes to the log, and serves
+/// linearizable reads once it has confirmed its leadership. Every other node forwards both to the
+/// leader and relays the replies. A forwarded request is never forwarded again (C5).
 ///
-/// `open_session` has no number. If its answer is lost the retry may open a second session, which
-/// nobody uses and which expires.
+/// Each command is applied once (C6). If the leader is lost, the node sends the command to the next
+/// leader under the same number. It retries until the outcome is known or the deadline passes.
+///
+/// `open_session` has no number. If its reply is lost, the retry may open a second session. The
+/// unused session expires.
+///
+/// Ids such as S7: docs/rows.md. Ids such as C5: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
@@ -81,14 +84,14 @@ public:
 
   void on(member_id from, members_request& m, instant, outbox&) { members_.ask(from, m); }
 
-  // -- the leader's answers ----------------------------------------------------------------------
+  // -- the leader's replies ----------------------------------------------------------------------
 
   void on(member_id from, answers& m, instant now, outbox&) {
     finder_.answered(from);
     for (auto& a : m.batch) {
       const auto* c = desk_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
-        continue; // of an attempt that was given up
+        continue; // a reply to an abandoned attempt
       if (!a.result && a.result.error().code == errc::not_leader)
         finder_.refused(from, a.result.error().leader);
       desk_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
@@ -181,7 +184,8 @@ public:
     members_.forget(m.who);
   }
 
-  /// The node is no member any more. Its own roster need not show that, nor members that still run.
+  /// Handles this node's eviction. Its own roster may lack the eviction, and may list only members
+  /// that have stopped.
   void on(sent_away& m, instant, outbox&) {
     if (!place_.send_away())
       return;
@@ -190,8 +194,8 @@ public:
     end_membership(to_ask);
   }
 
-  /// The node is about to stop: no more calls are taken, and the open ones go on to their end.
-  /// Watchers would delay the stop, so their requests end immediately.
+  /// Refuses new calls and lets the open calls finish, because the node is about to stop. Watchers
+  /// would delay the stop, so their requests end immediately.
   void on(drain_calls&, instant, outbox&) {
     draining_.begin();
     const auto is_watch = [](const call& c) {
@@ -201,12 +205,12 @@ public:
       desk_.close(id, fail(errc::stopped, "the node is stopping"));
   }
 
-  /// All is done by `settle`, which follows.
+  /// Leaves the work to `settle`, which the driver calls next.
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
     desk_.look_at_due(now, [&](const call& c) {
-      if (now < c.deadline) // else its caller may only have been impatient
+      if (now < c.deadline) // otherwise the caller's deadline may just have been short
         finder_.silent(c.at);
     });
     reconcile_offline();
@@ -221,8 +225,8 @@ public:
       out.wake(*due);
   }
 
-  /// Closes every call: `stopped` where nothing was done for certain, else `outcome_unknown`. From
-  /// now on all that comes is answered `stopped`.
+  /// Closes every call: with `stopped` if it was certainly not applied, otherwise with
+  /// `outcome_unknown`. All later calls fail with `stopped`.
   void stop(instant, outbox& out) {
     draining_.begin();
     desk_.close_all();
@@ -234,14 +238,14 @@ public:
     const auto now = desk_.space(rules_.session_window);
     return {now.free, roster_ ? now.most : desk_.space().most}; // the cluster may allow more
   }
-  /// Those of them that somebody waits for; at most `calls_max`.
+  /// Returns the number of open calls without internal calls, at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
   /// Returns the number of requests from the application and from clients, without watchers.
   [[nodiscard]] std::uint64_t taken() const { return taken_; }
   [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
   [[nodiscard]] const call_counters& counters() const { return desk_.counters(); }
-  /// What became of the calls that hung when this node took a seat, or found a leader again.
+  /// Returns the outcomes of the calls that were open when this node took a seat or found a leader.
   [[nodiscard]] const reconcile_counters& reconciled() const { return reconciling_.total(); }
 
 private:
@@ -273,7 +277,7 @@ private:
     return over_limit(c, from.own, rules_);
   }
 
-  /// Answered by this node's own replica, whoever leads.
+  /// Passes a query to this node's own replica, whichever node leads.
   void take_local_query(call c, instant now, outbox& out) {
     const auto& asked = std::get<query>(c.body);
     if (is_too_old(asked, age_.at(now)))
@@ -306,15 +310,15 @@ private:
       end_membership(committed.content->voters);
   }
 
-  /// The calls that are open go on from outside, as a client's would. The cluster closes the node's
-  /// own session; a session that the node opened for itself stays.
+  /// Completes the open calls through the remaining members, as a client would. The cluster closes
+  /// the session of the node's enter entry. A portable session that the node opened stays valid.
   void end_membership(const std::vector<member_id>& to_ask) {
     if (desk_.window().open() && desk_.window().session() == place_.session())
       desk_.leave_session();
     finder_.ask_around(to_ask);
   }
 
-  /// What was taken while nobody led is settled with the leader that has come up.
+  /// Reconciles the commands that were accepted offline, once a leader is known.
   void reconcile_offline() {
     if (!offline_waiting_ || !finder_.known())
       return;
@@ -322,7 +326,8 @@ private:
     reconciling_.begin(place_.seen(), desk_, [](const call& c) { return c.offline; });
   }
 
-  /// A node that has entered has a session, so if there is none it was lost, or never this life's.
+  /// Numbers this node's commands. Opens a portable session if the session of its enter entry was
+  /// lost or belongs to a previous incarnation.
   void number_own(instant now) {
     if (place_.session())
       desk_.want_session(now);
@@ -370,7 +375,7 @@ private:
   void serve(ticket id, call& c) {
     if (is_write(c.body)) {
       c.stage = call_stage::proposed;
-      // Who may not pass it on needs it no more, once it is proposed.
+      // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
                        payload_of(c.last_hop ? std::move(c.body) : desk_.next_body(c), payloads_),
                        c.last_hop);
@@ -410,10 +415,10 @@ private:
   draining draining_;
   reconciling reconciling_;
   bool leads_ = false;
-  bool unfit_ = false; ///< this node's machine has stopped
+  bool unfit_ = false; ///< this node's state machine has stopped
   bool term_committed_ = false;
-  std::uint32_t version_ = 1;    ///< of the machine, in use for certain
-  bool offline_waiting_ = false; ///< commands were taken while nobody was known to lead
+  std::uint32_t version_ = 1;    ///< state machine version in the committed configuration
+  bool offline_waiting_ = false; ///< commands were accepted without a known leader
   std::uint64_t taken_ = 0;
   data_age age_;
   settings rules_ = {};

@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// Which nodes a client may call, and in which order.
+/// Lists the nodes that a client may call, in order of preference.
 ///
-/// Its application names some, the preferred one first; the nodes say who else is in the cluster.
-/// So a client is not lost when every node that it was told of has been replaced.
+/// The application names some nodes, and those nodes report the other members. So a client keeps
+/// working after all the named nodes have been replaced.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -20,18 +20,18 @@ namespace understudy {
 
 /// Not thread-safe: part of a client.
 ///
-/// Those whom the application named come first, as far as they are known to be members; then the
-/// other members, in join order; last the names at which no member has answered yet, or none any
-/// more, for behind them there may be a node of the cluster again. As long as nobody has said who
-/// the members are, all that were named count.
+/// Named nodes that are known to be members come first. The other members follow in join order.
+/// Next come the remaining names, because a member may appear at their addresses. Members of the
+/// previously known cluster come last. Until a member list arrives, all named nodes count as
+/// members.
 class known_nodes {
 public:
-  /// A roster with more members is none.
+  /// Maximum size of a member list. Longer lists are ignored.
   static constexpr std::size_t members_max = 4'096;
 
   explicit known_nodes(std::vector<member_id> named) { name(std::move(named)); }
 
-  /// Those whom the application names, from now on. What the nodes have said is forgotten.
+  /// Replaces the nodes that the application names, and discards the learned member lists.
   void name(std::vector<member_id> nodes) {
     named_ = std::move(nodes);
     members_.clear();
@@ -41,19 +41,19 @@ public:
     put_in_order();
   }
 
-  /// A node was called by `contact`, before its id was known. It has answered and is `who`, and
-  /// from now on what comes from it comes from `contact`. Returns by what it was called before.
+  /// Records that the node at `contact` has the id `who`. From now on its messages have `contact`
+  /// as their sender. Returns the node's previous name.
   member_id met(member_id contact, member_id who) {
     const auto before = called(who);
     if (const auto earlier = who_is(contact); earlier != who && called(earlier) == contact)
-      called_.erase(earlier); // that one has ended, or has moved
+      called_.erase(earlier); // the earlier node has stopped or moved
     met_[contact] = who;
     called_[who] = contact;
     put_in_order();
     return before;
   }
 
-  /// The name `contact` was looked up: these are its places, which are called instead of it.
+  /// Stores the resolved addresses of the name `contact`. The client calls them instead of it.
   void learn_places(member_id contact, std::vector<member_id> places) {
     const auto before = std::exchange(places_[contact], std::move(places));
     for (const auto place : before)
@@ -62,8 +62,8 @@ public:
     put_in_order();
   }
 
-  /// What a node has answered to `question()`. Returns whether it is news. The members of another
-  /// cluster that were known before stay, behind all others: who has said so may be wrong.
+  /// Takes a reply to `question()`, and returns true if its list is new. If the cluster differs,
+  /// the previous members stay at the end of the order, because the reply may be wrong.
   bool learn(const members_reply& what) {
     const bool same = what.cluster == cluster_;
     if (!what.cluster || !is_roster(what.members) || (same && what.index <= index_))
@@ -77,7 +77,7 @@ public:
     return true;
   }
 
-  /// Where they are reached who were not named.
+  /// Returns the addresses of all learned members.
   [[nodiscard]] std::vector<member_place> places() const {
     auto all = members_;
     all.insert(all.end(), former_.begin(), former_.end());
@@ -85,30 +85,30 @@ public:
   }
 
   [[nodiscard]] members_request question() const { return {cluster_, index_}; }
-  [[nodiscard]] cluster_id cluster() const { return cluster_; } ///< none: nobody has said
+  [[nodiscard]] cluster_id cluster() const { return cluster_; } ///< none: no member list yet
 
   [[nodiscard]] const std::vector<member_id>& in_order() const { return order_; }
   [[nodiscard]] std::size_t size() const { return order_.size(); }
 
-  /// Returns true if `node` is one to call.
+  /// Returns true if `node` is among the nodes to call.
   [[nodiscard]] bool has(member_id node) const {
     return std::ranges::find(order_, node) != order_.end();
   }
 
-  /// Whether it is one to call, and as far as is known a member.
+  /// Returns true if `node` is among the nodes to call, and is a member as far as is known.
   [[nodiscard]] bool counts(member_id node) const { return has(node) && is_member(who_is(node)); }
 
-  /// Whom to call first; none: nobody is known.
+  /// Returns the node to try first, or none if no node is known.
   [[nodiscard]] member_id first() const { return order_.empty() ? member_id{} : order_.front(); }
 
-  /// Whom to call when `node` has failed.
+  /// Returns the node to try after `node` has failed.
   [[nodiscard]] member_id after(member_id node) const {
     const auto place = std::ranges::find(order_, node);
     return place == order_.end() || place + 1 == order_.end() ? first() : *(place + 1);
   }
 
 private:
-  /// Who answers there, as far as that is known.
+  /// Returns the id of the node at `contact`, or `contact` itself if the id is unknown.
   [[nodiscard]] member_id who_is(member_id contact) const {
     const auto found = met_.find(contact);
     return found == met_.end() ? contact : found->second;
@@ -124,13 +124,13 @@ private:
            && std::ranges::all_of(members, [](const member_place& m) { return bool{m.id}; });
   }
 
-  /// What the driver calls it.
+  /// Returns the name that the driver uses for `who`.
   [[nodiscard]] member_id called(member_id who) const {
     const auto found = called_.find(who);
     return found == called_.end() ? who : found->second;
   }
 
-  /// The nodes that the application named, each name as its places.
+  /// Returns the nodes that the application named, with resolved names replaced by their addresses.
   [[nodiscard]] std::vector<member_id> named() const {
     std::vector<member_id> all;
     for (const auto n : named_)
@@ -141,7 +141,7 @@ private:
     return all;
   }
 
-  /// No name has this place any more.
+  /// Drops an address to which no name resolves any longer.
   void forget(member_id place) {
     if (const auto who = who_is(place); called(who) == place)
       called_.erase(who);
@@ -168,13 +168,13 @@ private:
   }
 
   std::vector<member_id> named_;
-  std::map<member_id, std::vector<member_id>> places_; ///< of each name that was looked up
-  std::vector<member_place> members_;                  ///< empty: nobody has said who they are
-  std::vector<member_place> former_;                   ///< of the cluster that was known before
+  std::map<member_id, std::vector<member_id>> places_; ///< addresses of each resolved name
+  std::vector<member_place> members_;                  ///< empty: no member list yet
+  std::vector<member_place> former_;                   ///< members of the previously known cluster
   cluster_id cluster_ = {};
-  log_index index_ = {};                  ///< the configuration that they are of
-  std::map<member_id, member_id> met_;    ///< by each contact ever named: who answered there last
-  std::map<member_id, member_id> called_; ///< and the other way round
+  log_index index_ = {};                  ///< index of the configuration with `members_`
+  std::map<member_id, member_id> met_;    ///< for each contact, the node that last replied there
+  std::map<member_id, member_id> called_; ///< for each node, the contact where it last replied
   std::vector<member_id> order_;
 };
 

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// Whom a node that does not lead sends its calls to.
+/// Chooses the node to which a non-leader forwards its calls.
 ///
-/// The raft core says who leads, but it may be late: a listener learns of a new leader only when it
-/// pulls (M15), and a node that was evicted learns of none at all. What other nodes answer fills
-/// the gap, and is believed until the core knows better.
+/// The raft core reports the leader, but may be out of date. A listener learns of a new leader only
+/// when it pulls (M15), and an evicted node never does. Hints in the replies of other nodes fill
+/// the gap until the core reports a new leader or term.
+///
+/// Ids such as M15: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -19,12 +21,12 @@
 
 namespace understudy {
 
-/// The leader, as far as it can be known here.
+/// This node's best guess of the leader.
 class leader_finder {
 public:
   explicit leader_finder(member_id self) : self_{self} {}
 
-  /// Takes in what the core knows. Returns whether another one leads, or the same one anew.
+  /// Takes the current state of the raft core. Returns true if the leader or the term has changed.
   bool update(const core_view& v) {
     const bool fresh = v.leader != leader_ || v.term != term_;
     term_ = v.term;
@@ -37,7 +39,7 @@ public:
     return fresh;
   }
 
-  /// `from` did not lead when it was asked, and named `hint`, or nobody.
+  /// Records that `from` replied `not_leader`. `hint` is the leader that it reported, or none.
   void refused(member_id from, member_id hint) {
     if (from != believed())
       return;
@@ -47,22 +49,23 @@ public:
       ask_next();
   }
 
-  /// `from` has answered, whatever it said.
+  /// Records a reply from `from`, whatever its result.
   void answered(member_id from) {
     if (from == leader_)
       silent_ = false;
   }
 
-  /// `who` did not answer in time.
+  /// Records that `who` did not reply in time.
   void silent(member_id who) {
     silent_ = silent_ || who == leader_;
     if (who != believed() || (others_.empty() && (who != hint_ || !leader_)))
-      return;   // with nobody else to ask, who was named is asked again
-    hint_ = {}; // else whoever the core calls the leader: it may lead again, in the same term
+      return;   // without an alternative, retry the same node
+    hint_ = {}; // fall back to the core's leader, which may lead again in the same term
     ask_next();
   }
 
-  /// The link to `who` broke: it is not asked before `until`, unless it is the leader again.
+  /// Records a broken connection to `who`. If `who` is the leader, calls to it pause until `until`,
+  /// or until the leader or the term changes.
   void link_lost(member_id who, instant until) {
     if (who == believed())
       ask_next();
@@ -74,30 +77,30 @@ public:
     silent_ = true;
   }
 
-  /// From now on, ask these in turn whenever the leader is not known: a node that has been removed
-  /// hears nothing of leaders any more.
+  /// Sets the nodes to try in turn while the leader is unknown. A removed node needs them, because
+  /// its core no longer learns of new leaders.
   void ask_around(std::vector<member_id> others) {
     others_ = std::move(others);
     std::erase(others_, self_);
     turn_ = 0;
   }
 
-  /// Whom to send to now; none: nobody.
+  /// Returns the node to send to now, or none.
   [[nodiscard]] member_id target(instant now) const {
     const auto who = believed();
     return who == leader_ && lost_until_ && now < *lost_until_ ? member_id{} : who;
   }
 
-  /// When there may be a target again though nothing happens.
+  /// Returns the end of the pause after a broken connection, or none without a pause.
   [[nodiscard]] std::optional<instant> next_target(instant now) const {
     return lost_until_ && now < *lost_until_ ? lost_until_ : std::nullopt;
   }
 
-  /// Whether somebody leads who, as far as is known here, can be reached. A node that is cut off
-  /// goes on naming the last leader it knew; what tells it is that nobody answers.
+  /// Returns true if there is a leader that seems reachable. The core of a node that is cut off
+  /// still reports its last leader, so missing replies count too.
   [[nodiscard]] bool known() const { return leader_ && !silent_; }
 
-  [[nodiscard]] member_id leader() const { return leader_; } ///< as the core says
+  [[nodiscard]] member_id leader() const { return leader_; } ///< as reported by the core
   [[nodiscard]] term_number term() const { return term_; }
 
 private:
@@ -114,11 +117,11 @@ private:
   member_id self_;
   term_number term_ = {};
   member_id leader_ = {};
-  member_id hint_ = {}; ///< who leads, as another node said
-  bool silent_ = false; ///< the leader owes an answer, or the link to it broke
+  member_id hint_ = {}; ///< the leader that another node reported
+  bool silent_ = false; ///< the leader's reply is overdue, or its connection broke
   std::optional<instant> lost_until_ = {};
   std::vector<member_id> others_;
-  std::size_t turn_ = 0; ///< whose turn it is among `others_`
+  std::size_t turn_ = 0; ///< selects the next of `others_` to try
 };
 
 } // namespace understudy

@@ -11,15 +11,15 @@
 
 namespace understudy {
 
-/// Collects what is for the same peer into one message; `Batch` is `requests` or `answers`.
+/// Batches the items for each peer into one message. `Batch` is `requests` or `answers`.
 template <class Batch> class mail_sheets {
 public:
-  /// `blank` is what every message starts as.
+  /// Every message starts as a copy of `blank`.
   explicit mail_sheets(const call_options& limits, Batch blank = {})
       : count_max_{limits.batch_max}, bytes_max_{limits.batch_bytes_max}, blank_{std::move(blank)} {
   }
 
-  /// Adds to the message for `to`; one that is full leaves at once.
+  /// Adds an item to the message for `to`. Sends a full message immediately.
   template <class Item> void add(member_id to, Item item, std::size_t bytes, outbox& out) {
     auto& s = sheet_for(to);
     if (!s.what.batch.empty() && s.bytes + bytes > bytes_max_)
@@ -30,7 +30,7 @@ public:
       send(s, out);
   }
 
-  /// Sends all that is left, in the order in which the peers first came up.
+  /// Sends the remaining messages, in the order in which their peers were first added.
   void flush(outbox& out) {
     for (auto& s : sheets_)
       if (!s.what.batch.empty())

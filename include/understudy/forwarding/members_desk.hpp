@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// Tells clients who is in the cluster.
+/// Serves the member list to clients.
 ///
-/// A client asks the node that it calls, and says what it knows. Where that is all there is, its
-/// question waits: so it learns of a change as soon as its node does, and a new configuration costs
-/// an answer or two for each client, while nothing changes next to nothing.
+/// A client sends the index of the newest configuration it has. If the node has a newer one, it
+/// replies immediately. Otherwise it holds the request until a new configuration is committed (long
+/// polling). Each change costs one or two replies per client.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -22,17 +22,17 @@ namespace understudy {
 /// Not thread-safe: part of a node's request forwarder.
 class members_desk {
 public:
-  /// No more questions wait. Who asks beyond that hears of a change when it asks again.
+  /// Maximum number of held requests. Further clients learn of a change when they poll again.
   static constexpr std::size_t askers_max = 4'096;
 
-  /// A client has asked.
+  /// Takes a client's request.
   void ask(member_id who, const members_request& what) {
     if (waiting_.size() < askers_max || waiting_.contains(who) || is_news(what))
       waiting_[who] = what;
     has_news_ = has_news_ || is_news(what);
   }
 
-  /// The newest configuration that is known to be committed.
+  /// Takes the newest committed configuration.
   void update(const placed_configuration& committed) {
     if (committed.index == newest_.index && committed.content == newest_.content)
       return;
@@ -40,10 +40,10 @@ public:
     has_news_ = true;
   }
 
-  /// It does not wait any more.
+  /// Drops the held request of `who`.
   void forget(member_id who) { waiting_.erase(who); }
 
-  /// Answers those who do not know the newest configuration.
+  /// Replies to the clients that lack the newest configuration.
   void flush(outbox& out) {
     if (!std::exchange(has_news_, false))
       return;
@@ -71,8 +71,8 @@ private:
   }
 
   placed_configuration newest_;
-  std::map<member_id, members_request> waiting_; ///< one question of each asker
-  bool has_news_ = false;                        ///< for one of them, perhaps
+  std::map<member_id, members_request> waiting_; ///< one request per client
+  bool has_news_ = false;                        ///< a held request may need a reply
 };
 
 } // namespace understudy

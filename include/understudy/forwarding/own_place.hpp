@@ -10,27 +10,27 @@
 
 namespace understudy {
 
-/// Whether a node's id had another process before this one.
+/// Distinguishes the first start under a node id from a restart.
 enum class node_life : std::uint8_t {
   first = 0,
-  /// Back under its old id, with its log. Which numbers its own session has used nobody remembers,
-  /// so this life opens a session for itself.
+  /// The node restarted under its old id, with its log. The numbers that its session has used are
+  /// unknown, so it opens a new session.
   resumed = 1,
 };
 
 /// This node's place in the cluster, as the committed configurations show it.
 class own_place {
 public:
-  /// What a configuration shows for the first time.
+  /// The changes that a configuration brings for this node.
   struct news {
-    bool session_open = false; ///< the node has entered: its own session is there
-    bool seated = false;       ///< it votes, and was a member without a vote before
-    bool removed = false;      ///< it was a member, and is none any more
+    bool session_open = false; ///< the node has entered, so its session is open
+    bool seated = false;       ///< the node has changed from a listener to a voter
+    bool removed = false;      ///< the node is no longer a member
   };
 
   own_place(member_id self, node_life life) : self_{self}, life_{life} {}
 
-  /// Takes in the newest committed configuration.
+  /// Takes the newest committed configuration, and returns the changes for this node.
   [[nodiscard]] news update(const placed_configuration& committed) {
     if (!committed.content || committed.index < seen_)
       return {};
@@ -38,28 +38,28 @@ public:
     const auto* self = find(*committed.content, self_);
     const bool known = static_cast<bool>(session_);
     if (!self && !known)
-      return {}; // from before it entered
+      return {}; // the configuration predates this node's entry
     if (self)
       session_ = session_id{self->entered.value};
     const bool votes = has_vote(*committed.content, self_);
     if (!self || (self->status == standing::evicted && !votes))
       return {.removed = !std::exchange(removed_, true)};
     const bool voted = std::exchange(votes_, votes);
-    // Who enters, enters without a vote, even if entry and seat are seen at once. A founder has its
-    // vote from its entry on; who came back may have had it for long.
+    // A node enters without a vote, even if it sees its entry and its seat at once. A founder votes
+    // from its entry on. A restarted node may have been a voter for a long time.
     const bool was_without
         = known || (life_ == node_life::first && self->entered < committed.index);
     return {.session_open = !known && life_ == node_life::first && session_,
             .seated = votes && !voted && was_without};
   }
 
-  /// The cluster said so, whatever this node's own log shows. Returns whether it is news.
+  /// Records an eviction that this node's log may lack. Returns true the first time.
   bool send_away() { return !std::exchange(removed_, true); }
 
-  /// The session that the node's enter entry opened; none before it is committed.
+  /// Returns the session that the node's enter entry opened, or none before that entry commits.
   [[nodiscard]] session_id session() const { return session_; }
   [[nodiscard]] bool removed() const { return removed_; }
-  /// The index of the newest configuration seen.
+  /// Returns the index of the newest configuration seen.
   [[nodiscard]] log_index seen() const { return seen_; }
 
 private:

@@ -2,19 +2,20 @@
 #pragma once
 
 /// \file
-/// What a node brings along when it takes a seat (S6).
+/// Reconciles a node's open writes with the leader when the node takes a seat (S6).
 ///
-/// A listener has taken calls. When it joins the raft group, the writes among them that are open
-/// are what the node holds and the leader may lack: they are with a leader that is there, or were
-/// sent to one that is gone, or never sent because nobody led. Each is settled with the leader
-/// through the log, so that committed data is never overwritten and nothing is done twice:
+/// A listener that joins the raft group may have open writes that the leader lacks. It settles each
+/// write through the log, so committed data is never overwritten and nothing is applied twice:
 ///
-/// - What is with a leader is left to it, and counted when its answer comes.
-/// - What may have been applied by another is asked about first. `settle` returns the stored reply,
-///   or uses the number up, and then the command goes again under a fresh one. A plain retry would
-///   be as safe, but its answer does not tell which of the two it was.
-/// - A client's command keeps its number, which is the client's: it is retried under it.
-/// - What was never sent is sent.
+/// - A write that was sent to the current leader is counted when its reply arrives.
+/// - For a write that an earlier attempt may have applied, the node first sends `settle`. That
+///   returns the stored reply or uses up the number. In the second case the node resends the
+///   command under a new number. A plain retry would be as safe, but its reply does not distinguish
+///   the two cases.
+/// - A client's command is retried under the number that the client gave it.
+/// - A write that was waiting for a leader is sent.
+///
+/// Ids such as S6: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/forwarding/call_desk.hpp>
@@ -26,11 +27,11 @@
 
 namespace understudy {
 
-/// The calls that are being settled, and what became of those before.
+/// Tracks the calls that are being reconciled, and counts their outcomes.
 class reconciling {
 public:
-  /// Takes in those open writes for which `concerns(call)` holds; they are tried at once. `since`
-  /// is the configuration that was the reason: what stands in the log up to there was done before.
+  /// Adds the open writes for which `concerns(call)` holds, and retries them immediately. `since`
+  /// is the index of the triggering configuration. Entries up to it count as applied before.
   template <class Concerns> void begin(log_index since, call_desk& desk, Concerns concerns) {
     if (!under_way_) {
       since_ = since;
@@ -52,7 +53,7 @@ public:
     }
   }
 
-  /// A call is closed; those that were not taken in mean nothing here.
+  /// Counts a closed call if it was being reconciled.
   void closed(const ended_call& e) {
     if (!e.reconciling)
       return;
@@ -62,7 +63,7 @@ public:
     ++(total_.*end);
   }
 
-  /// Tells the event when the last of them is closed.
+  /// Emits the event `reconciled` once the last reconciled call is closed.
   void tell_when_done(member_id self, outbox& out) {
     if (!under_way_ || open_ > 0)
       return;
@@ -71,13 +72,13 @@ public:
         .what = node_event::kind::reconciled, .who = self, .index = since_, .detail = summary()});
   }
 
-  /// Over the node's whole life.
+  /// Returns the counts since the node started.
   [[nodiscard]] const reconcile_counters& total() const { return total_; }
 
 private:
-  /// From the next attempt on it is the question that is sent. An attempt at another node is given
-  /// up, since its answer could not be told from that to the question. One with the own core has
-  /// its place in the log, and its outcome comes soon.
+  /// Makes further attempts send `settle`. Abandons an attempt at another node, because its reply
+  /// would look like the reply to `settle`. Skips a call that this node has proposed, because it
+  /// has its place in the log and its outcome follows soon.
   static void settle_first(ticket id, call_desk& desk) {
     auto& c = *desk.find(id);
     if (c.settling || c.stage == call_stage::proposed)
@@ -117,8 +118,8 @@ private:
   bool under_way_ = false;
   log_index since_ = {};
   std::size_t open_ = 0;
-  reconcile_counters run_;   ///< since the last event
-  reconcile_counters total_; ///< since ever
+  reconcile_counters run_;   ///< counts since the last event
+  reconcile_counters total_; ///< counts since the node started
 };
 
 } // namespace understudy

@@ -9,14 +9,14 @@
 
 namespace understudy {
 
-/// Tells a slow connection from a lost request.
+/// Distinguishes a slow connection from a lost request.
 ///
 /// Replies come in about the order of their requests. So a request without a reply is lost, or
 /// cannot be served, if a reply to a later one has come. Otherwise its reply is still on its way,
 /// and a repeated request would only make the queue longer.
 class reply_progress {
 public:
-  /// `to` is the request whose reply has come.
+  /// Records the arrival of the reply to the request `to`.
   void came(const call& to, instant now) { last_ = {to.at, to.sent_at, now}; }
 
   /// Returns until when to wait for the reply to `c`, if replies must come at least every `pause`.

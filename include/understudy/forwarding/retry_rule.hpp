@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Which errors end a call, and which only end an attempt (C4, C6).
+/// Decides which errors end a call, and which only end an attempt (C4, C6).
 ///
-/// The rule has one purpose: no caller is told that its request was not applied unless that is
-/// certain. An error says something about one attempt only; if an earlier attempt ended without an
-/// answer the request may have been applied by that one.
+/// A caller never receives "not applied" unless that is certain. An error describes only one
+/// attempt. An earlier attempt that ended without a reply may have applied the request.
+///
+/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/forwarding/call.hpp>
@@ -17,17 +18,17 @@
 
 namespace understudy {
 
-/// What an answer says about the attempt that it answers.
+/// The meaning of an error for the attempt that received it.
 enum class attempt_meaning : std::uint8_t {
-  final_word,   ///< the log, the machine or the call's own terms have decided it
-  refused,      ///< the request was refused before it was proposed, and would be again
-  crowded,      ///< refused for lack of room, for now
-  elsewhere,    ///< not done here, for reasons of this node: another can do it
-  unknown,      ///< it may have been done
-  session_gone, ///< the session is not open: not applied by this attempt
+  final_word,   ///< decided by the log, the state machine or the call's own conditions
+  refused,      ///< the request was refused, and a retry would be refused too
+  crowded,      ///< temporarily refused for lack of space
+  elsewhere,    ///< this node could not serve the request, but another node can
+  unknown,      ///< the request may have been applied
+  session_gone, ///< the session is not open, so this attempt applied nothing
 };
 
-/// The table.
+/// Classifies an error code.
 [[nodiscard]] constexpr attempt_meaning meaning_of(errc code) {
   switch (code) {
   case errc::overloaded:
@@ -84,17 +85,17 @@ enum class attempt_meaning : std::uint8_t {
   return attempt_meaning::final_word;
 }
 
-/// What to do with a call after an attempt.
+/// The step that follows a failed attempt.
 enum class next_step : std::uint8_t {
   answer,  ///< hand the result to the caller
-  again,   ///< another attempt, soon
-  later,   ///< another attempt, when there may be room
-  renew,   ///< certainly not applied: a fresh number, in a fresh session if this one is gone
-  settle,  ///< find out through the log what became of it
-  give_up, ///< it can not be known here
+  again,   ///< retry soon
+  later,   ///< retry when there may be space
+  renew,   ///< certainly not applied: use a new number, and a new session if needed
+  settle,  ///< determine the outcome through the log
+  give_up, ///< fail with `outcome_unknown`
 };
 
-/// What the failure `code` of its latest attempt means for `c`.
+/// Returns the next step for `c` after its latest attempt has failed with `code`.
 [[nodiscard]] inline next_step step_after(const call& c, errc code) {
   switch (meaning_of(code)) {
   case attempt_meaning::final_word:
@@ -108,7 +109,7 @@ enum class next_step : std::uint8_t {
   case attempt_meaning::crowded:
     return c.doubtful || c.internal ? next_step::later : next_step::answer;
   case attempt_meaning::elsewhere:
-    // A leader whose machine has stopped refuses a write so if no voter can lead in its place.
+    // A leader returns this error if its state machine has stopped and no voter can replace it.
     if (code == errc::machine_stopped && is_write(c.body))
       return c.doubtful ? next_step::give_up : next_step::answer;
     return next_step::again;

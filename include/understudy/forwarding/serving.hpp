@@ -2,15 +2,15 @@
 #pragma once
 
 /// \file
-/// What a leader's front door has under way with its raft core.
+/// Tracks the calls that a leader's request forwarder has passed to its raft core.
 ///
-/// Writes are collected and proposed as one batch; the core says at which index the batch begins,
-/// and from then on the index is what a call waits for. Indexes only grow while a term lasts, so
-/// the waiting calls are a queue and each outcome is found at its head. Reads are collected
-/// likewise: one proof of leadership answers for all of them.
+/// The forwarder proposes writes in batches. The core reports the first index of a batch, and each
+/// call then waits for its own index. Indexes only increase within a term, so the calls form a
+/// queue with the next outcome at its head. Reads are batched too, and share one confirmation of
+/// leadership.
 ///
-/// Every call in here is given up when the term ends. An index says nothing any more then: another
-/// leader may have put something else there.
+/// All attempts are abandoned when the term ends, because another leader may put different entries
+/// at their indexes.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
@@ -24,8 +24,8 @@
 
 namespace understudy {
 
-/// Calls on their way through the log, by ticket. A ticket whose call is closed is still here until
-/// its turn comes, and means nothing to the owner then.
+/// Calls on their way through the log, by ticket. The ticket of a closed call stays queued until
+/// its turn, and the owner then ignores it.
 class serving {
 public:
   /// Adds a write to the next batch. `forwarded`: it comes from another node.
@@ -38,7 +38,7 @@ public:
   /// Adds a linearizable read to the next batch.
   void read(ticket id) { reading_.push_back(id); }
 
-  /// Tells the core what was collected.
+  /// Sends the collected batches to the core.
   void flush(outbox& out) {
     if (!collected_.empty()) {
       out.tell(propose_notice{++last_batch_, std::exchange(payloads_, {}),
@@ -57,7 +57,7 @@ public:
     const auto place = std::find_if(batches_.begin(), batches_.end(),
                                     [&](const auto& b) { return b.name == m.batch; });
     if (place == batches_.end())
-      return; // it was given up
+      return; // the batch was abandoned
     const auto batch = std::move(place->calls);
     batches_.erase(place);
     UNDERSTUDY_ASSERT(m.count <= batch.size(), "the core proposes no more than the batch");
@@ -69,8 +69,8 @@ public:
       refused(batch[i]);
   }
 
-  /// Entries were applied; calls `done(ticket, outcome&)` for those that stand in the queue, and
-  /// `lost(ticket)` for those in it that were passed over.
+  /// Takes the outcomes of applied entries. Calls `done(ticket, outcome&)` for each queued call
+  /// with an outcome, and `lost(ticket)` for each queued call that was skipped.
   template <class Done, class Lost> void on(applied_outcomes& m, Done done, Lost lost) {
     for (auto& o : m.batch) {
       for (; !in_log_.empty() && in_log_.front().index < o.index; in_log_.pop_front())
@@ -82,7 +82,7 @@ public:
     }
   }
 
-  /// Questions were answered, one way or the other; calls `ready(ticket)` for each.
+  /// Calls `ready(ticket)` for each read that the core has confirmed or refused.
   template <class Ready> void on(const read_ready& m, Ready ready) {
     while (!reads_.empty() && reads_.front().name <= m.ask) {
       const auto calls = std::move(reads_.front().calls);
@@ -92,7 +92,7 @@ public:
     }
   }
 
-  /// The term is over; calls `lost(ticket)` for all that was under way, oldest first.
+  /// Abandons all calls when leadership ends. Calls `lost(ticket)` for each, oldest first.
   template <class Lost> void give_up(Lost lost) {
     for (const auto& waiting : std::exchange(in_log_, {}))
       lost(waiting.id);
@@ -121,12 +121,12 @@ private:
   std::vector<ticket> collected_;
   std::vector<std::shared_ptr<const payload>> payloads_; ///< of `collected_`
   std::vector<ticket> reading_;
-  std::deque<batch_of_calls> batches_; ///< told to the core, and not in the log yet
+  std::deque<batch_of_calls> batches_; ///< sent to the core, which has yet to reply
   std::deque<waiting_call> in_log_;    ///< by index
   std::deque<batch_of_calls> reads_;
   generation last_batch_ = {};
   generation last_read_ = {};
-  bool has_forwarded_ = false; ///< in `collected_`
+  bool has_forwarded_ = false; ///< `collected_` has a call from another node
 };
 
 } // namespace understudy

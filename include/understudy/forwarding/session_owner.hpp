@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// Whose session a request uses.
+/// Detects requests that use another member's session.
 ///
-/// A member's own session has the index of the entry that took it in: a number that everybody can
-/// see. Whoever used it would take the numbers of that member's own commands, which would then be
-/// answered with what somebody else's have done, and not be applied.
+/// A member's session id is the index of its enter entry, which is public. Another sender in that
+/// session would use up the member's request numbers. The member's own commands would then be
+/// skipped as duplicates, or fail with `sequence_reused`.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -17,7 +17,7 @@
 
 namespace understudy {
 
-/// The session that a request names; none, if it names none.
+/// Returns the session of a request, or none.
 [[nodiscard]] inline session_id named_session(const request_body& body) {
   return std::visit(
       [](const auto& what) {
@@ -29,8 +29,8 @@ namespace understudy {
       body);
 }
 
-/// Whether a request from `from` (none: from this node's own application) uses the own session of
-/// another member of `roster`.
+/// Returns true if a request from `from` uses the session of another member of `roster`. `from` is
+/// none for this node's application.
 [[nodiscard]] inline bool uses_anothers_session(const configuration& roster, member_id from,
                                                 const request_body& body) {
   const auto session = named_session(body);
