@@ -29,14 +29,14 @@ std::vector<std::byte> copy(const bytes& data) {
   return {data.view().begin(), data.view().end()};
 }
 
-/// The encoding of a size alone.
+/// Returns the encoding of a size.
 std::vector<std::byte> size_as_written(std::uint64_t size) {
   wire::output_archive out;
   out.write_size(size);
   return copy(out.take());
 }
 
-/// A tree, to nest as deep as one likes.
+/// A type with arbitrary nesting depth.
 struct tree {
   std::vector<tree> branches;
   template <class Archive> void serialize(Archive& archive) { archive(branches); }
@@ -131,7 +131,7 @@ TEST_CASE("values of any length come out whole") {
     for (std::size_t i = 0; i < length; ++i)
       text[i] = static_cast<char>('a' + i % 26);
     CHECK(wire::decode<std::string>(wire::encode(text).view()).value() == text);
-    // In two halves, so that the buffer grows with something in it.
+    // Two halves make the buffer grow while it holds data.
     const auto half = text.substr(0, length / 2);
     const auto rest = text.substr(length / 2);
     std::string half_back;
@@ -170,7 +170,7 @@ TEST_CASE("cereal's class versions are written and read") {
   REQUIRE(back);
   CHECK(back->a == 3);
   CHECK(back->b == 4);
-  // As version 1 wrote it.
+  // The encoding of version 1.
   const auto old = wire::decode<versioned>(wire::encode(std::uint32_t{1}, 5).view());
   REQUIRE(old);
   CHECK(old->a == 5);

@@ -39,7 +39,7 @@ struct leaf {
   template <class Archive> void serialize(Archive& archive) { archive(name, size, state); }
 };
 
-/// A bit of everything.
+/// Combines many kinds of codable types.
 struct forest {
   std::map<std::string, std::vector<leaf>> trees;
   std::variant<std::monostate, leaf, std::vector<std::uint64_t>> choice;
@@ -53,7 +53,7 @@ struct forest {
 
   friend bool operator==(const forest&, const forest&) = default;
 
-  // Split on purpose: both ways of cereal must work.
+  // Covers cereal's `save` and `load`, while `leaf` covers `serialize`.
   template <class Archive> void save(Archive& archive) const {
     archive(trees, choice, bundle, flags, age, index, outcome, data, table);
   }
@@ -66,7 +66,7 @@ struct too_long : std::length_error {
   too_long() : std::length_error{"too long"} {}
 };
 
-/// What loading throws is the codec's business.
+/// Throws while loading. The codec must catch the exception.
 template <class Thrown> struct thrower {
   template <class Archive> void save(Archive&) const {}
   template <class Archive> void load(Archive&) { throw Thrown{}; }
@@ -180,7 +180,7 @@ TEST_CASE("SEC6: decoding is total on random bytes") {
   std::size_t decoded = 0;
   for (int run = 0; run < 20'000; ++run) {
     data.resize(random.below(64));
-    // Mostly small values: they pass for sizes and tags, and get further in.
+    // Most bytes are small, so they pass as sizes and tags and decoding gets further.
     for (auto& byte : data)
       byte = static_cast<std::byte>(random.below(random.below(8) == 0 ? 256 : 4));
     decoded += wire::decode<forest>(data).has_value();
@@ -210,7 +210,7 @@ TEST_CASE("SEC6: decoding is total on damaged values, and what passes can be wri
     ++passed;
     const auto again = wire::decode<forest>(wire::encode(*read).view());
     REQUIRE(again);
-    // A damaged number may be no number at all, and then equals nothing.
+    // A damaged double may be NaN, which never compares equal.
     if (std::get<1>(again->bundle) == std::get<1>(read->bundle))
       REQUIRE(*again == *read);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/wire/codec.hpp>
 
-// A user may include these as well: our overloads are the closer match.
+// A user may include cereal's container headers too. Our overloads are the closer match.
 #include <cereal/types/map.hpp>
 #include <cereal/types/set.hpp>
 #include <cereal/types/vector.hpp>
@@ -38,7 +38,7 @@ template <class T> void check_round_trip(const T& value) {
   const auto back = wire::decode<T>(encoded.view());
   REQUIRE(back);
   CHECK(*back == value);
-  // Not one byte of it is spare.
+  // Every truncated encoding must fail.
   for (std::size_t length = 0; length < encoded.size(); ++length)
     CHECK_FALSE(wire::decode<T>(encoded.part(0, length).view()));
 }
@@ -61,7 +61,7 @@ struct bulky {
   template <class Archive> void serialize(Archive& archive) { archive(value); }
 };
 
-/// Remembers the largest allocation asked for.
+/// An allocator that records its largest allocation.
 template <class T> struct watched {
   using value_type = T;
   static inline std::size_t largest = 0;
@@ -78,7 +78,7 @@ template <class T> struct watched {
 
 template <class T> using watched_vector = std::vector<T, watched<T>>;
 
-/// What `T` allocated at most in an attempt to read `data`, which must fail.
+/// Returns the largest allocation while decoding `data` as a vector of `T`, which must fail.
 template <class T> std::size_t largest_of_failure(const bytes& data) {
   watched<T>::largest = 0;
   watched_vector<T> target;
@@ -145,9 +145,9 @@ TEST_CASE("SEC5: a billion elements announced in twenty bytes are refused withou
 }
 
 TEST_CASE("memory follows the elements that arrive, not those announced") {
-  // Sixteen numbers of eight bytes would fit in no twenty bytes: nothing is allocated.
+  // Sixteen numbers of eight bytes cannot fit in twenty bytes, so nothing is allocated.
   CHECK(largest_of_failure<double>(announcement(16)) == 0);
-  // Ten thousand strings could be in these bytes, but the second breaks off.
+  // Ten thousand strings could fit in these bytes, but the second string is truncated.
   wire::output_archive out;
   out.write_size(10'000);
   out(std::string{"a"});

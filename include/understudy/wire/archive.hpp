@@ -2,15 +2,17 @@
 #pragma once
 
 /// \file
-/// Two cereal archives of our own: out into a buffer, and in from bytes that nobody vouches for.
+/// Provides two cereal archives, for writing to a buffer and for reading untrusted bytes.
 ///
-/// cereal's binary archives go through iostreams, and allocate whatever size their input announces.
-/// These write straight into memory, and never believe a size that the bytes left could not hold
-/// (SEC5). The format: numbers little-endian at their full width, sizes as a varint (7 bits a byte,
-/// lowest first), nothing else: no field names, no type names, no padding.
+/// cereal's binary archives use iostreams, and allocate any size that their input declares. These
+/// archives work directly on memory, and refuse a size that exceeds the remaining bytes (SEC5).
+/// Numbers are little-endian at their full width. Sizes are varints (7 bits a byte, lowest first).
+/// The format has no field names, type names or padding.
 ///
-/// Shared and weak pointers are refused at compile time: cereal would look them up by a number from
-/// the input, and hand out an object of another type.
+/// Shared and weak pointers are refused at compile time. cereal looks them up by a number from the
+/// input, and could return an object of another type.
+///
+/// Ids such as SEC5: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 
@@ -32,15 +34,15 @@
 
 namespace understudy::wire {
 
-/// How deep values may lie within values. Bounds the stack that hostile bytes can make us use.
+/// Maximum nesting depth of values. Bounds the stack use for hostile input.
 inline constexpr int depth_max = 64;
 
-/// Thrown inside the archives only; `decode` turns it into `errc::undecodable`.
+/// The exception that the archives throw. `decode` turns it into `errc::undecodable`.
 struct malformed : cereal::Exception {
   using Exception::Exception;
 };
 
-/// A number that has one encoding everywhere. A long double has not.
+/// A number with the same encoding on all platforms, which excludes long double.
 template <class T>
 concept number = std::is_arithmetic_v<T> && !std::same_as<T, long double>;
 
@@ -107,7 +109,7 @@ private:
   bool skipped_ = false;
 };
 
-/// Counts how deep the value at hand lies; both archives have one.
+/// Tracks the nesting depth of an archive, and throws beyond `depth_max`.
 class depth_gauge {
 public:
   void enter() {
@@ -124,8 +126,7 @@ private:
   int depth_ = 0;
 };
 
-/// Copies `size` bytes of items of `width` each between memory and the wire, where the first byte
-/// is the lowest.
+/// Copies `size` bytes between native and little-endian byte order. Each item has `width` bytes.
 inline void copy_items(std::byte* to, const std::byte* from, std::size_t size, std::size_t width) {
   if constexpr (std::endian::native == std::endian::little) {
     if (size != 0)
@@ -143,8 +144,8 @@ template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::d
 
 /// Writes values into a buffer.
 ///
-/// A short value is put together on the stack and copied once, into an allocation of its exact
-/// size; a long one grows in an allocation that is handed out as it is.
+/// A short value is built on the stack and copied once, into an allocation of its exact size. A
+/// long value grows in an allocation that `take` returns without a copy.
 class output_archive : public cereal::OutputArchive<output_archive, cereal::AllowEmptyClassElision>,
                        public detail::field_selector<output_archive> {
 public:
@@ -181,10 +182,10 @@ public:
     write(digits.data(), count);
   }
 
-  /// How much is written.
+  /// Returns the number of bytes written.
   [[nodiscard]] std::size_t size() const { return size_; }
 
-  /// Everything written. The archive is of no use afterwards.
+  /// Returns the written bytes. Do not use the archive afterwards.
   [[nodiscard]] bytes take() {
     if (large_)
       return bytes::adopt(large_, size_);
@@ -280,7 +281,7 @@ public:
       throw malformed{"a set or map contains a key twice"};
   }
 
-  /// How much is still to be read.
+  /// Returns the number of unread bytes.
   [[nodiscard]] std::size_t left() const { return left_.size(); }
 
   void enter() { depth_.enter(); }
@@ -297,9 +298,9 @@ private:
   detail::depth_gauge depth_;
 };
 
-// -- what cereal asks of an archive --------------------------------------------------------------
+// -- functions that cereal requires --------------------------------------------------------------
 
-/// cereal calls these two around each value.
+/// cereal calls `prologue` and `epilogue` around each value.
 template <class T>
   requires std::is_class_v<T>
 void prologue(output_archive& archive, const T&) {
@@ -355,7 +356,7 @@ template <class T> void load(input_archive& archive, cereal::NameValuePair<T>& n
   archive(named.value);
 }
 
-/// Runs of numbers, as cereal writes strings and arrays of them.
+/// Writes a block of numbers. cereal uses such blocks for strings and arrays.
 template <class T>
   requires number<detail::item_of<T>>
 void save(output_archive& archive, const cereal::BinaryData<T>& run) {

@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Values to bytes, and bytes to values or to a reason why not.
+/// Encodes and decodes commands, replies, snapshots and messages.
 ///
-/// This is how commands, replies, snapshots and messages are written. Whatever the bytes are,
-/// decoding ends with a value or with `errc::undecodable`; it reads nothing beyond them, and uses
-/// memory in proportion to them (SEC6).
+/// For any input, decoding returns a value or `errc::undecodable`. It never reads beyond the input,
+/// and its memory use is proportional to the input (SEC6).
+///
+/// Ids such as SEC6: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/wire/archive.hpp>
@@ -31,15 +32,15 @@
 
 namespace understudy::wire {
 
-/// A type that can be written and read back: numbers, enums, strings, the standard containers and
-/// vocabulary types, structs without members, and every type with a `serialize` (or `save` and
-/// `load`) as cereal has it.
+/// A type that can be encoded and decoded. This covers numbers, enums, strings, standard containers
+/// and vocabulary types, and empty structs. It also covers every type with cereal's `serialize`, or
+/// `save` and `load`.
 template <class T>
 concept codable = std::is_empty_v<T>
                   || (cereal::traits::is_output_serializable<T, output_archive>::value
                       && cereal::traits::is_input_serializable<T, input_archive>::value);
 
-/// An `expected`: whether there is a value, and then it or the failure.
+/// Writes an `expected` as a flag, followed by the value or the failure.
 template <class T> void save(output_archive& archive, const expected<T>& result) {
   save(archive, result.has_value());
   if (result)
@@ -88,8 +89,8 @@ template <std::invocable<input_archive&> Read>
   return fail(errc::undecodable, std::string{what} + ": " + why);
 }
 
-/// Reads `values`, one after the other, from all of `data`; `what` names them in the error. After a
-/// failure the values are anything. Refuses `added_in` fields (see wire/versioned.hpp).
+/// Reads `values`, one after the other, from all of `data`. The error begins with `what`. After a
+/// failure the values are unspecified. Refuses `added_in` fields (see wire/versioned.hpp).
 template <codable... Ts>
 [[nodiscard]] expected<void> decode_into(std::span<const std::byte> data, std::string_view what,
                                          Ts&... values) {

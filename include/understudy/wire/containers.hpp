@@ -2,14 +2,14 @@
 #pragma once
 
 /// \file
-/// The standard containers, read so that memory follows the bytes that are there.
+/// Encodes the standard containers, and decodes them with memory proportional to the input.
 ///
-/// cereal resizes a vector to the announced size first, so that a few bytes could make a thousand
-/// times as much memory. Here a container grows as its elements arrive. Each element takes a byte
-/// at least (one that encodes to nothing is given a zero), so a size can be checked against the
-/// bytes left, and a vector of a million empty structs reads back as it was written.
+/// cereal first resizes a vector to the declared size, so a few bytes could allocate a thousand
+/// times as much memory. Here a container grows as its elements are read. Each element takes at
+/// least one byte, because an empty element is written as a zero. So a size can be checked against
+/// the remaining bytes, even for a vector of a million empty structs.
 ///
-/// A map or set in which a key comes twice was written by no encoder, and is refused.
+/// Decoding refuses a duplicate key in a map or set with unique keys.
 
 #include <understudy/wire/archive.hpp>
 
@@ -50,7 +50,7 @@ template <class Items> void save_items(output_archive& archive, const Items& ite
     save_element(archive, item);
 }
 
-/// Room for the items announced, as far as the bytes left make them likely.
+/// Reserves space for `count` items, limited to about the size of the remaining input.
 template <class Items>
 void reserve_likely(const input_archive& archive, Items& items, std::size_t count) {
   if constexpr (requires { items.reserve(count); })
@@ -100,7 +100,7 @@ template <class Items> void load_map(input_archive& archive, Items& items) {
 
 } // namespace detail
 
-// -- one run of bytes ----------------------------------------------------------------------------
+// -- bytes ---------------------------------------------------------------------------------------
 
 inline void save(output_archive& archive, const bytes& data) {
   archive.write_size(data.size());
