@@ -19,7 +19,7 @@ using understudy::line_stream;
 
 namespace {
 
-/// A stream and the end that its reader has.
+/// Both ends of a pipe or a socket pair.
 struct two_ends {
   descriptor read;
   descriptor write;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A node's events as text, and which of them an operator should see.
+/// Formats a node's events as text, and selects the warnings among them.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/member_name.hpp>
@@ -69,7 +69,7 @@ inline std::ostream& operator<<(std::ostream& out, node_event::kind what) {
   return out << to_string(what);
 }
 
-/// `leader_changed alpha at 4: ...`, without what is not set.
+/// Writes an event as `leader_changed alpha at 4: ...`, omitting unset fields.
 inline std::ostream& operator<<(std::ostream& out, const node_event& e) {
   out << e.what;
   if (e.who)

@@ -4,8 +4,8 @@
 /// \file
 /// Writes log lines to the standard error stream and never waits for its reader.
 ///
-/// A pipe that nobody reads, or a stopped terminal, blocks the thread that writes to it. So lines
-/// that do not fit are dropped and counted.
+/// An unread pipe or a stopped terminal blocks the thread that writes to it. So lines that do not
+/// fit are dropped and counted.
 
 #include <understudy/core/descriptor.hpp>
 
@@ -25,7 +25,7 @@
 
 namespace understudy {
 
-/// A stream of lines that drops what its reader does not take. Safe from any thread.
+/// A stream that drops lines while it is full. Thread-safe.
 class line_stream {
 public:
   /// Maximum size of a line; the rest is cut off. A pipe takes that much in one piece (PIPE_BUF).
@@ -45,7 +45,7 @@ public:
     }
   }
 
-  /// The number of lines that were dropped since the process began.
+  /// Returns the total number of dropped lines.
   [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
 
 private:
@@ -60,8 +60,8 @@ private:
     struct stat found {};
     if (::fstat(to_, &found) == 0 && S_ISSOCK(found.st_mode))
       return ::send(to_, line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL) == size;
-    // Another process may have filled the pipe since. An open file of its own can refuse to wait,
-    // and leaves the mode of the shared one alone.
+    // Another process may have filled the pipe since the poll. Reopening the pipe allows a
+    // non-blocking write without changing the mode of the shared descriptor.
     if (S_ISFIFO(found.st_mode)) {
       const auto path = "/proc/self/fd/" + std::to_string(to_);
       if (const descriptor own{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)})
@@ -76,7 +76,7 @@ private:
   std::atomic<std::uint64_t> dropped_ = 0;
 };
 
-/// The standard error stream of the process.
+/// Returns the standard error stream of the process.
 [[nodiscard]] inline line_stream& stderr_lines() {
   static line_stream lines{STDERR_FILENO};
   return lines;
