@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// Applies committed entries to the session table and the application's machine.
+/// Applies committed entries to the session table and the application's state machine.
 ///
-/// This is the one way by which state changes, for voters and listeners alike, whether entries came
-/// by replication, by pull or from the own log after a restart (R10). An entry is applied once, by
-/// its index, however often it is handed over (C10).
+/// All state changes take this path, on voters and listeners. Entries may come from replication,
+/// from a pull, or from the node's own log after a restart (R10). The replica applies each index
+/// once, however often it receives the entry (C10).
+///
+/// Ids such as R10: tests/scenarios/README.md.
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
@@ -37,23 +39,23 @@
 
 namespace understudy {
 
-/// The component that owns the machine.
+/// The component that owns the state machine.
 ///
-/// When the machine throws, or meets a command that it cannot read or a version of itself that it
-/// does not know, the replica stops applying before that entry, for good: `machine_failed` is told
-/// once, and later entries and snapshots are ignored. Queries that need no later entry are still
-/// answered. If the machine threw halfway, they wait until the replica has rebuilt the state from a
-/// snapshot and the log. If that fails too, they are refused.
+/// The replica stops permanently before an entry if the state machine throws, cannot decode the
+/// command, or lacks the required version. It emits `machine_failed` once, and ignores later
+/// entries and snapshots. It still serves queries that need no later entry. If the state machine
+/// threw halfway, queries wait until the replica has rebuilt the state from a snapshot and the log.
+/// If that fails too, it refuses them.
 class replica {
 public:
   using peer_messages = type_list<>;
   using notices = type_list<apply_entries, restore_snapshot, take_snapshot, not_written,
                             rebuild_state, ask_replica>;
 
-  /// More queries than this do not wait at the same time: `overloaded`.
+  /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 4096;
 
-  /// `knows` is for tests: the newest version of the machine that this build is to know.
+  /// `knows` lets tests override the newest state machine version that this build supports.
   explicit replica(std::unique_ptr<machine_port> machine, applied_hook on_applied = {},
                    std::optional<std::uint32_t> knows = {},
                    std::size_t watch_bytes = watch_bytes_default)
@@ -114,8 +116,8 @@ public:
       stop(at_.index.next(), "writing a snapshot threw: " + m.why, false, out);
   }
 
-  /// Undoes what the machine changed before it threw: applies everything again up to there, without
-  /// telling the application. A machine that then ends elsewhere is not deterministic.
+  /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying
+  /// the application. If the replay ends at another entry, the state machine is not deterministic.
   void on(rebuild_state& m, instant, outbox& out) {
     if (state_ != trust::torn)
       return;
@@ -153,7 +155,7 @@ public:
     feed_.wake(at_.index, now, out);
   }
 
-  /// Says what was applied since the last time.
+  /// Reports the entries that were applied since the last call.
   void settle(instant, outbox& out) {
     tell_outcomes(out);
     feed_.settle(at_.index, out);
@@ -173,39 +175,39 @@ public:
   [[nodiscard]] const machine_port& machine() const { return *machine_; }
   [[nodiscard]] const session_table& sessions() const { return sessions_; }
 
-  /// The last entry applied.
+  /// Returns the index of the last applied entry.
   [[nodiscard]] log_index applied() const { return at_.index; }
 
-  /// The newest version of the machine that this build knows.
+  /// Returns the newest state machine version that this build supports.
   [[nodiscard]] std::uint32_t knows() const { return knows_; }
 
-  /// Queries that wait for entries; at most `waiting_max`.
+  /// Returns the number of queries that wait for entries, at most `waiting_max`.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 
   /// Returns the number of watchers that wait for a change.
   [[nodiscard]] std::size_t watchers() const { return feed_.waiting(); }
 
-  /// Whether the machine has stopped, and before which entry and why.
+  /// Returns the entry and the reason if the state machine has stopped.
   [[nodiscard]] const std::optional<machine_failed>& stopped() const { return failed_; }
 
-  /// Returns false if the machine threw halfway and its state is not rebuilt.
+  /// Returns false if the state machine threw halfway and its state is not rebuilt.
   [[nodiscard]] bool sound() const { return state_ == trust::sound; }
 
-  /// The machine as it was handed to the node.
+  /// Returns the state machine in its initial state.
   [[nodiscard]] const machine_port& first_machine() const { return *blank_; }
 
-  /// A digest of all that is replicated: equal on all nodes that have applied the same index, if
-  /// equal machines are written as equal bytes.
+  /// Returns a digest of the replicated state. It is equal on all nodes at the same applied index,
+  /// if equal state machines encode to equal bytes.
   [[nodiscard]] std::uint64_t digest() const { return digest_of(write_image().view()); }
 
 private:
   static constexpr std::uint32_t image_version = 1;
 
-  /// Whether the machine's state is what the log has made of it.
+  /// The consistency of the state machine with the log.
   enum class trust : std::uint8_t {
     sound,
-    torn, ///< the machine threw halfway
-    lost, ///< and could not be rebuilt
+    torn, ///< the state machine threw halfway
+    lost, ///< the state machine threw halfway, and the rebuild failed
   };
 
   void apply(const entry& e, bool answer, outbox& out) {
@@ -314,7 +316,8 @@ private:
     return std::clamp(due.value_or(latest), stamp_, latest);
   }
 
-  /// The machine's encoded reply, or what it threw.
+  /// Applies a command. Returns the encoded reply, or an error if the state machine fails or
+  /// throws.
   expected<bytes> run(const command& c, const entry& e) {
     try {
       return machine_->apply(
@@ -325,7 +328,7 @@ private:
     }
   }
 
-  /// The cluster uses this version of the machine from here on.
+  /// Switches the state machine to the version that the cluster uses from this entry on.
   expected<void> use_version(std::uint32_t version) {
     if (version > knows_)
       return unknown_version(version);
@@ -350,7 +353,7 @@ private:
                                                + std::to_string(knows_));
   }
 
-  /// Stops applying before an entry. The outcomes of earlier entries are told first.
+  /// Stops applying before an entry. Reports the outcomes of earlier entries first.
   void stop(log_index before, const std::string& why, bool torn, outbox& out) {
     tell_outcomes(out);
     state_ = torn ? trust::torn : trust::sound;
@@ -373,7 +376,7 @@ private:
     return archive.take();
   }
 
-  /// Writes the same later, though more may have been applied by then.
+  /// Returns a function that writes an image of the current state, even after later entries.
   [[nodiscard]] std::function<bytes()>
   image_of(std::function<void(wire::output_archive&)> state) const {
     return [head = wire::encode(image_version, at_, stamp_, sessions_), state = std::move(state)] {
@@ -384,7 +387,7 @@ private:
     };
   }
 
-  /// Either all of the state is replaced, or nothing.
+  /// Replaces the whole state with a snapshot. A failure leaves the state unchanged.
   expected<void> restore(const snapshot& image) {
     if (!image.intact())
       return fail(errc::undecodable, "its digest is wrong");
@@ -449,15 +452,15 @@ private:
     outcomes_ = {};
   }
 
-  std::unique_ptr<const machine_port> blank_; ///< as it was handed over, to read snapshots into
+  std::unique_ptr<const machine_port> blank_; ///< the initial state, copied to load snapshots
   std::unique_ptr<machine_port> machine_;
   session_table sessions_;
   applied_hook on_applied_;
-  std::uint32_t knows_;       ///< the newest version of the machine
-  std::uint32_t version_ = 1; ///< the one that the cluster uses
+  std::uint32_t knows_;       ///< newest state machine version of this build
+  std::uint32_t version_ = 1; ///< state machine version that the cluster uses
   log_position at_;
   log_time stamp_;
-  log_index told_; ///< `applied_through` was told up to here
+  log_index told_; ///< index of the last `applied_through` notice
   std::vector<outcome> outcomes_;
   std::uint32_t copies_ = 1;
   std::optional<machine_failed> failed_;

@@ -2,11 +2,11 @@
 #pragma once
 
 /// \file
-/// What became of one session's latest requests, by number.
+/// Stores the results of one session's latest requests, by number.
 ///
-/// A client sends each request with the number below which it has all replies, so the numbers that
-/// matter are a short run. They lie in a ring: a number's place is its remainder, and looking one
-/// up costs neither a search nor an allocation.
+/// Each request carries the number below which its client has all replies. So only a short range of
+/// numbers matters. A ring buffer holds them, indexed by the number modulo its size. A lookup needs
+/// neither a search nor an allocation.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
@@ -22,20 +22,20 @@
 
 namespace understudy {
 
-/// What became of one request number.
+/// The result of one request number.
 struct stored_reply {
   enum class kind : std::uint8_t {
-    none = 0,      ///< nothing yet
-    applied = 1,   ///< `reply` is the machine's
-    too_large = 2, ///< applied, but the reply was larger than what may be stored
-    burnt = 3,     ///< not applied, and never will be: settled before, or refused by the machine
+    none = 0,      ///< no result yet
+    applied = 1,   ///< applied, with the state machine's reply in `reply`
+    too_large = 2, ///< applied, but the reply was too large to store
+    burnt = 3,     ///< never applied: used up by `settle`, or refused by the state machine
   };
   kind what = kind::none;
   std::uint64_t command = 0; ///< digest of the command that had this number; 0: it was settled
-  bytes reply = {};          ///< the machine's, or its reason to refuse
+  bytes reply = {};          ///< the state machine's reply, or the reason for its refusal
 
-  /// Returns true if the machine refused the command. Releases that know no refusals read the
-  /// number as used up, which it is.
+  /// Returns true if the state machine refused the command. Releases without refusals correctly
+  /// read the number as used up.
   [[nodiscard]] bool refused() const { return what == kind::burnt && command != 0; }
 
   friend bool operator==(const stored_reply&, const stored_reply&) = default;
@@ -46,16 +46,16 @@ struct stored_reply {
 /// The stored replies of one session, from `below()` on.
 class reply_window {
 public:
-  /// No two numbers stored at the same time are further apart than this.
+  /// Maximum width of the range of stored numbers.
   static constexpr std::uint64_t span_max = 1 << 16;
 
-  /// Every number below this one has been answered and forgotten. The first request is 1.
+  /// Returns the number below which all replies have been dropped. The first request is 1.
   [[nodiscard]] request_number below() const { return below_; }
 
-  /// How many bytes of replies are stored.
+  /// Returns the total size of the stored replies.
   [[nodiscard]] std::size_t stored_bytes() const { return stored_bytes_; }
 
-  /// What is stored for `number`, or null.
+  /// Returns the result of `number`, or null.
   [[nodiscard]] const stored_reply* find(request_number number) const {
     if (number < below_ || number >= end_)
       return nullptr;
@@ -63,7 +63,7 @@ public:
     return found.what == stored_reply::kind::none ? nullptr : &found;
   }
 
-  /// Whether `number` is near enough to `below()` to be stored.
+  /// Returns true if `number` is near enough to `below()` to be stored.
   [[nodiscard]] bool fits(request_number number) const {
     return number >= below_ && number - below_ < span_max && number < number.next();
   }
@@ -79,7 +79,7 @@ public:
     ring_[place(number)] = std::move(what);
   }
 
-  /// Forgets every reply below `number`; never takes back what was forgotten.
+  /// Drops every reply below `number`. `below()` never decreases.
   void forget_below(request_number number) {
     for (; below_ < number && below_ < end_; ++below_) {
       auto& old = ring_[place(below_)];
@@ -125,7 +125,7 @@ private:
       ring_[place(number)] = std::move(old[number.value & (old.size() - 1)]);
   }
 
-  std::vector<stored_reply> ring_; ///< a power of two wide; or empty
+  std::vector<stored_reply> ring_; ///< its size is 0 or a power of two
   request_number below_{1};
   request_number end_{1}; ///< above every number stored
   std::size_t stored_bytes_ = 0;

@@ -2,16 +2,17 @@
 #pragma once
 
 /// \file
-/// Which requests were applied, and what they answered: why a retry is applied once (C6).
+/// Records applied requests and their replies, so that a retried command is applied once (C6).
 ///
-/// The table is replicated. It changes only when entries are applied, by the entries' own stamps,
-/// so it is the same on every node at the same index (C9), and it is part of every snapshot.
+/// The table is replicated, and is part of every snapshot. Only applied entries change it, using
+/// their own timestamps. So it is equal on all nodes at the same index (C9).
 ///
-/// A session's id is the index of the entry that opened it. A node's own session is opened by the
-/// configuration that takes the node in, and closed by the one that drops it. A portable session is
-/// opened by a client, and closed by it or, after it has been idle for too long, by an
-/// `expire_sessions` entry. A closed session applies nothing any more, but for a while it can still
-/// be asked what became of a request.
+/// A session's id is the index of the entry that opened it. The configuration that admits a node
+/// opens that node's session, and the configuration that removes the node closes it. A client opens
+/// and closes a portable session. An `expire_sessions` entry closes idle portable sessions. A
+/// closed session applies no commands, but still serves `settle` for a while.
+///
+/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
@@ -36,12 +37,12 @@
 
 namespace understudy {
 
-/// One session, as all nodes remember it.
+/// The replicated state of one session.
 struct session_record {
   enum class kind : std::uint8_t { portable = 0, node = 1 };
   kind what = kind::portable;
   bool open = true;
-  log_time touched = {}; ///< open: the latest request; closed: when it was closed
+  log_time touched = {}; ///< time of the latest request, or of closing
   reply_window replies = {};
 
   template <class Archive> void serialize(Archive& archive) {
@@ -52,15 +53,15 @@ struct session_record {
 /// All sessions of the cluster.
 class session_table {
 public:
-  /// What is to be done with a command: `answer` it, or else apply it and `record` the reply.
+  /// The decision on a command. If `answer` is empty, apply the command and `record` its reply.
   struct decision {
     session_record* of = nullptr;
     std::uint64_t digest = 0;
     std::optional<expected<bytes>> answer = {};
   };
 
-  /// Looks a command up and changes nothing, so that a machine that fails to apply it leaves the
-  /// table as it was before that entry.
+  /// Looks up a command without changing the table. So the table stays as it was before the entry
+  /// if the state machine fails to apply the command.
   [[nodiscard]] decision decide(const command& c) {
     const auto found = sessions_.find(c.session);
     if (found == sessions_.end() || !found->second.open)
@@ -96,15 +97,16 @@ public:
                  stored_reply::kind::too_large);
   }
 
-  /// Completes a command that the machine refused: stores the reason, if the session has space for
-  /// it, and returns the result for the caller.
+  /// Completes a command that the state machine refused, and returns the result for the caller.
+  /// Stores the reason if the session has space for it.
   [[nodiscard]] expected<bytes> record_refusal(const decision& d, const command& c, log_time stamp,
                                                std::string_view reason) {
     return store(d, c, stamp, bytes{reason}, stored_reply::kind::burnt, stored_reply::kind::burnt);
   }
 
-  /// Says what became of a request; if nothing did, sees to it that nothing will. A refused command
-  /// is `not_applied`, so that its sender can send it again under another number.
+  /// Returns the result of a request. Without a result, it uses up the number, so the request is
+  /// never applied. A refused command is `not_applied`, so that its sender can resend it under
+  /// another number.
   [[nodiscard]] expected<bytes> settle(const understudy::settle& asked, log_time stamp) {
     const auto found = sessions_.find(asked.session);
     if (found == sessions_.end())
@@ -132,7 +134,7 @@ public:
     return wire::encode(id);
   }
 
-  /// Closes a portable session; doing so twice is the same as once.
+  /// Closes a portable session. Idempotent.
   [[nodiscard]] expected<bytes> close(session_id id, log_time stamp) {
     const auto found = sessions_.find(id);
     if (found == sessions_.end())
@@ -151,7 +153,7 @@ public:
     for (const auto& [id, s] : sessions_)
       if (s.open && s.what == session_record::kind::portable && now - s.touched >= expiry())
         idle.push_back(id);
-    // The order of closing is part of the state; that of a hash table is nobody's business.
+    // The order of closing is replicated state, so it must not depend on the hash table.
     std::sort(idle.begin(), idle.end());
     for (const auto id : idle)
       shut(id, sessions_.at(id), now);
@@ -181,13 +183,13 @@ public:
   /// Returns the sessions that were closed since the last call, in that order.
   [[nodiscard]] std::vector<session_id> take_ended() { return std::exchange(ended_, {}); }
 
-  /// The session, or null: for looking at it.
+  /// Returns the session, or null.
   [[nodiscard]] const session_record* find(session_id id) const {
     const auto found = sessions_.find(id);
     return found == sessions_.end() ? nullptr : &found->second;
   }
 
-  /// The portable sessions that are open, in the order in which they were opened.
+  /// Returns the open portable sessions, oldest first.
   [[nodiscard]] std::vector<session_id> open_portable() const {
     std::vector<session_id> ids;
     for (const auto& [id, s] : sessions_)
@@ -201,7 +203,7 @@ public:
   [[nodiscard]] bool any_portable() const { return open_count() > members_.size(); }
   [[nodiscard]] std::size_t closed_count() const { return closed_.size(); }
 
-  /// The settings of the newest configuration that was applied.
+  /// Returns the settings of the newest applied configuration.
   [[nodiscard]] const settings& rules() const { return rules_; }
 
   template <class Archive> void save(Archive& archive) const {
@@ -268,8 +270,8 @@ private:
     s.replies.forget_below(c.answered_below);
   }
 
-  /// Whether `number` is near enough to `below`. The greatest number of all never is: nothing lies
-  /// above it, and ranges end above their last.
+  /// Returns true if `number` is near enough to `below`. The largest possible number is excluded,
+  /// because the end of its range would overflow.
   [[nodiscard]] bool in_window(request_number number, request_number below) const {
     const auto width = std::min<std::uint64_t>(rules_.session_window, reply_window::span_max);
     return number - below < width && number < number.next();
@@ -291,7 +293,7 @@ private:
     s.touched = stamp;
     closed_.push_back(id);
     ended_.push_back(id);
-    // Clients that come and go quickly must not fill the memory with what they left.
+    // The closed sessions of short-lived clients must not fill the memory.
     while (closed_.size() > rules_.sessions_max)
       forget_oldest_closed();
   }
@@ -301,7 +303,8 @@ private:
     closed_.pop_front();
   }
 
-  /// Whether the closed sessions are exactly those that are listed as closed, each once.
+  /// Returns true if there are `listed` sessions, and `closed_` has exactly the closed sessions,
+  /// each once.
   [[nodiscard]] bool consistent(std::size_t listed) const {
     const std::set<session_id> closed{closed_.begin(), closed_.end()};
     const auto is_closed = [&](const auto& s) { return !s.second.open; };
@@ -316,7 +319,7 @@ private:
 
   settings rules_;
   std::unordered_map<session_id, session_record> sessions_;
-  std::set<session_id> members_;  ///< open sessions of nodes; follows from the sessions
+  std::set<session_id> members_;  ///< open sessions of nodes, derived from `sessions_`
   std::deque<session_id> closed_; ///< in the order in which they were closed
   std::vector<session_id> ended_; ///< for `take_ended`
 };
