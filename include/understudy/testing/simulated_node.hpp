@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// A node and a client as the simulator hosts them: the very components that run in actors.
+/// Builds simulated nodes and clients from the same components that run in actors.
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/recovered_members.hpp>
@@ -41,7 +41,7 @@ namespace understudy::testing {
 using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<puller>,
                        with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
 
-/// A node that has just been started, for the first time or again.
+/// Returns a node that has just started or restarted.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
                                          start_order how, std::unique_ptr<machine_port> machine,
                                          random_stream& random) {
@@ -60,7 +60,7 @@ using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<pul
   membership.returning = std::move(how.returning);
   membership.contacts = std::move(how.contacts);
   auto found = own.disk->recover();
-  for (const auto& m : members_named_in(found)) // as a node does that has a directory
+  for (const auto& m : members_named_in(found)) // a real durable node also contacts these members
     if (m.id != id && membership.contacts.size() < contacts_limit
         && std::ranges::find(membership.contacts, m.id) == membership.contacts.end())
       membership.contacts.push_back(m.id);
@@ -91,7 +91,7 @@ using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<pul
 /// A caller outside the cluster.
 using client_host = host<client>;
 
-/// What of a node has a limit that no message shows.
+/// Returns the sizes and limits of a node's internal tables, which messages do not reveal.
 [[nodiscard]] inline std::array<holding, 4> holdings_of(node_host& node) {
   const auto& core = node.get<raft_core>();
   const auto pullers_max = core.state().options.pullers_max;
@@ -102,8 +102,8 @@ using client_host = host<client>;
            {"open calls", door.waited_for(), door.options().calls.calls_max}}};
 }
 
-/// What the checker may see of a node. The state's digest costs a look at all of it, so it is only
-/// taken where it is wanted. `at`: the time on the node's clock, to see whether it holds a lease.
+/// Returns the checker's view of a node. The digest is optional, because it reads the whole state.
+/// `at` is the time on the node's clock, for checking its read lease.
 [[nodiscard]] inline observation observe(node_host& node, member_id id, std::string_view name,
                                          bool with_digest, instant at = {}) {
   const auto& core = node.get<raft_core>();
