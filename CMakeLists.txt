@@ -40,7 +40,7 @@ endif()
 
 # --- Targets ----------------------------------------------------------------------------------
 
-# The rooms that do without CAF: the algorithms, the storage and the simulator.
+# The modules without CAF: the algorithms, the storage and the simulator.
 add_library(understudy_pure INTERFACE)
 add_library(understudy::pure ALIAS understudy_pure)
 set_target_properties(understudy_pure PROPERTIES EXPORT_NAME pure)
@@ -50,7 +50,7 @@ target_sources(understudy_pure INTERFACE
 target_link_libraries(understudy_pure INTERFACE
   cereal::cereal tl::expected understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
-# The whole: the same, hosted by actors.
+# The whole library: understudy::pure and the actors that run it.
 if(UNDERSTUDY_CAF)
   add_library(understudy INTERFACE)
   add_library(understudy::understudy ALIAS understudy)

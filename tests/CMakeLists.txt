@@ -2,7 +2,7 @@ find_package(doctest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-# --- What every test program has --------------------------------------------------------------
+# --- Support for all test programs ------------------------------------------------------------
 
 add_library(understudy_test_support INTERFACE)
 target_include_directories(understudy_test_support INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
@@ -15,8 +15,8 @@ add_library(understudy_test_main OBJECT support/main.cpp)
 target_link_libraries(understudy_test_main PUBLIC understudy_test_support understudy::pure)
 
 if(UNDERSTUDY_CAF)
-  # CAF's headers cost seconds a file, so the CAF rooms share them precompiled. They do so without
-  # ccache, which precompiled headers defeat: each build writes different ones.
+  # CAF's headers cost seconds per file, so the CAF modules share them precompiled. ccache is off
+  # for them, because each build writes different precompiled headers.
   add_library(understudy_caf_precompiled OBJECT EXCLUDE_FROM_ALL support/caf_precompiled.cpp)
   target_link_libraries(understudy_caf_precompiled
     PRIVATE understudy_test_support understudy::compiled)
@@ -32,10 +32,10 @@ function(understudy_include_all output)
   file(CONFIGURE OUTPUT "${output}" CONTENT "${content}\n" @ONLY)
 endfunction()
 
-# --- Rooms ------------------------------------------------------------------------------------
+# --- Modules ----------------------------------------------------------------------------------
 
-# understudy_with_threads(<list>) keeps those tests of a list that start threads, or whose header
-# does: it is the first that they include. There is no race to be found in the others.
+# understudy_with_threads(<list>) keeps the tests that use threads, directly or in the first
+# understudy header that they include. Only these tests can have data races.
 function(understudy_with_threads list)
   set(kept "")
   foreach(test IN LISTS ${list})
@@ -51,9 +51,8 @@ function(understudy_with_threads list)
   set(${list} "${kept}" PARENT_SCOPE)
 endfunction()
 
-# understudy_test_files(<program> <source>...): each file of a test program is one test,
-# <room>.<header>, so that a failure names the header and no program has to be run to learn what it
-# holds.
+# understudy_test_files(<program> <source>...) registers each file as one test, <module>.<header>.
+# So a failure names the header, and CMake can list the tests without running the program.
 function(understudy_test_files program)
   foreach(source IN LISTS ARGN)
     cmake_path(GET source STEM header)
@@ -67,15 +66,15 @@ endfunction()
 
 set(UNDERSTUDY_ROOMS ".*" CACHE STRING "The modules whose tests are built, as a regular expression")
 
-# Those of the room testing that are in a program of their own, test_sweeps.
+# The tests of testing/ that have their own program, test_sweeps.
 set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #
-# tests/<room>/<header>_test.cpp tests include/understudy/<room>/<header>.hpp. A room is one
-# program, test_<room>. Tests of a room without CAF see understudy::pure alone. A room without tests
-# makes no program. Rooms that come WITH it are part of its program: what they have in common is
-# compiled once.
+# Builds the tests of a module, if it has any, as the program test_<room>.
+# tests/<room>/<header>_test.cpp tests include/understudy/<room>/<header>.hpp. Without CAF, the
+# tests link only understudy::pure. Modules after WITH share the program, so that their common code
+# is compiled once.
 function(understudy_room room)
   cmake_parse_arguments(PARSE_ARGV 1 arg "CAF" "" "WITH")
   list(TRANSFORM arg_WITH APPEND "/*_test.cpp")
@@ -88,8 +87,8 @@ function(understudy_room room)
     return()
   endif()
   add_executable(test_${room} ${sources})
-  # One translation unit a room: what costs time is what the files have in common. Each file is
-  # therefore a namespace of its own.
+  # Each module is one translation unit, because the common headers take most of the compile time.
+  # So each file needs its own namespace.
   set_target_properties(test_${room} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   target_link_libraries(test_${room} PRIVATE understudy_test_main)
   if(arg_CAF)
@@ -97,7 +96,7 @@ function(understudy_room room)
     target_precompile_headers(test_${room} REUSE_FROM understudy_caf_precompiled)
     set_target_properties(test_${room} PROPERTIES CXX_COMPILER_LAUNCHER "")
   else()
-    # Checked containers; not with CAF, whose 0.17 forms references to nothing in its own headers.
+    # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
     target_compile_definitions(test_${room} PRIVATE _GLIBCXX_ASSERTIONS)
   endif()
   understudy_test_files(test_${room} ${sources})
@@ -116,8 +115,8 @@ foreach(row IN LISTS understudy_rooms)
   endif()
 endforeach()
 
-# These run for long, and twenty times as fast with the optimizer. What they need of the simulator
-# is in its library.
+# The sweeps take long, and run twenty times as fast when optimized. They link the simulator's
+# compiled library.
 file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
 list(FILTER sweeps INCLUDE REGEX "/${understudy_sweeps}_test\\.cpp$")
 if(UNDERSTUDY_SANITIZE STREQUAL "thread")
@@ -135,8 +134,8 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
 
-# The parts of the demo that its verdict rests on: what it reads, hands out and compares. And those
-# of the node program that do without a node.
+# Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
+# tests the parts of the node program that need no node.
 find_package(CLI11 REQUIRED)
 include("${PROJECT_SOURCE_DIR}/examples/node/http_server.cmake")
 understudy_room(examples)
@@ -146,14 +145,14 @@ if(TARGET test_examples)
   target_compile_definitions(test_examples PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
 endif()
 
-# The node program with its nodes.
+# Tests the parts of the node program that need running nodes.
 understudy_room(node_program CAF)
 if(TARGET test_node_program)
   target_include_directories(test_node_program PRIVATE "${PROJECT_SOURCE_DIR}/examples")
   target_link_libraries(test_node_program PRIVATE node_http_server)
 endif()
 
-# Real processes of it.
+# Tests the node program as real processes.
 if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   add_executable(test_processes processes/torture_test.cpp)
   add_dependencies(test_processes node)
@@ -166,7 +165,7 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   add_test(NAME processes.torture COMMAND test_processes)
   set_tests_properties(processes.torture PROPERTIES LABELS processes TIMEOUT 600)
 
-  # They are asked over HTTP, so this compiles in seconds.
+  # These tests reach the nodes over HTTP, so they compile in seconds.
   set(lives processes/founding_test.cpp processes/identity_test.cpp processes/lives_test.cpp
     processes/paused_leader_test.cpp)
   add_executable(test_lives ${lives})
@@ -177,7 +176,7 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
     "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"" _GLIBCXX_ASSERTIONS)
   target_link_libraries(test_lives PRIVATE understudy_test_main understudy::httplib)
   understudy_test_files(test_lives ${lives})
-  # Their nodes need the processors, as those of a service have them.
+  # These tests run alone, because their nodes need free processors, as in production.
   set_tests_properties(processes.founding processes.identity processes.lives processes.paused_leader
     PROPERTIES RUN_SERIAL ON)
 
@@ -185,7 +184,7 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
     $<TARGET_FILE:node> $<TARGET_FILE:cluster_demo>)
   set_tests_properties(ui.browser PROPERTIES LABELS ui TIMEOUT 400 RUN_SERIAL ON)
 
-  # Strangers at the ports of one. What they say needs no CAF.
+  # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
   understudy_room(hostile)
   if(TARGET test_hostile)
     add_dependencies(test_hostile node)
@@ -193,7 +192,7 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
       "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
   endif()
 
-  # Each in namespaces of its own; skipped where these can not be made, with the reason.
+  # Each test runs in its own namespaces. If it cannot create them, it is skipped with the reason.
   foreach(test IN ITEMS cut_off_leader seed_names "deploy systemd" "deploy compose"
                         "deploy kubernetes")
     string(REPLACE " " "." name "namespaces.${test}")
@@ -207,8 +206,9 @@ endif()
 
 # --- Compatibility ----------------------------------------------------------------------------
 
-# Programs of the first release compile and work as they are, with the compiled engine. With headers
-# only they take a minute each: the preset gcc has one of those, and release has all.
+# Programs of the first release must compile and work unchanged, with the compiled engine.
+# Header-only builds take a minute each, so the preset gcc builds one program and release builds
+# all.
 if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
   find_package(SQLite3 REQUIRED)
   include(compatibility/outputs.cmake)
@@ -234,8 +234,8 @@ if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
     endif()
   endforeach()
 
-  # That one includes every header. So the compiler warns about all of them, and a definition that
-  # lacks its `inline` is found.
+  # This program includes every header. So the compiler's warnings cover all headers, and the test
+  # odr finds definitions that lack `inline`.
   set(user released_smallest_cluster_header_only)
   if(TARGET ${user})
     set(every_header "${CMAKE_CURRENT_BINARY_DIR}/odr/every_header.hpp")
@@ -248,8 +248,8 @@ endif()
 
 # --- Pages ------------------------------------------------------------------------------------
 
-# What the pages show works: their C++ is in files that are compiled (tests/style/docs looks that it
-# is), and their shell commands and scenario scripts are run.
+# Tests the examples in the docs. Their C++ comes from compiled files, which tests/style/docs
+# checks. The test docs.commands runs their shell commands and scenario scripts.
 if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   file(GLOB shown CONFIGURE_DEPENDS docs/*.cpp)
   add_library(shown_on_pages OBJECT ${shown})
@@ -263,8 +263,8 @@ endif()
 
 # --- Scenarios --------------------------------------------------------------------------------
 
-# Each script is a test of its own, so that a failure names it. The example that plays scripts does
-# it, where there are examples.
+# Each script is a separate test, so that a failure names it. The example `play` runs the scripts if
+# examples are built.
 if(UNDERSTUDY_EXAMPLES)
   set(player play)
   set(on_files --segments 4096)
@@ -275,11 +275,12 @@ else()
   target_link_libraries(test_scenarios PRIVATE understudy_dev understudy::compiled_testing)
 endif()
 file(GLOB scripts CONFIGURE_DEPENDS scenarios/*.script)
-if(UNDERSTUDY_SANITIZE STREQUAL "thread") # one thread plays them
+if(UNDERSTUDY_SANITIZE STREQUAL "thread") # scripts run in a single thread
   set(scripts "")
 endif()
-# Those of durable nodes come to the same upon the durable store itself. In the others somebody else
-# wins, since a crash there draws another number of times, or a full disk must be full at once.
+# These scripts of durable nodes also pass on the real durable store. In the remaining scripts
+# another node would win, because a crash of that store draws a different count of random numbers.
+# Or they need a disk that is full immediately.
 set(scripts_on_files "^(B10|B13|D14|E12_a_failed|E17|M12|N8)_")
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
@@ -293,8 +294,8 @@ endforeach()
 
 # --- Properties of all headers ----------------------------------------------------------------
 
-# Every header compiles on its own, without the engine that others would bring: the target
-# headers_alone, which the presets clang and release build, as it takes minutes.
+# The target headers_alone checks that every header compiles on its own, without the engine headers.
+# It takes minutes, so only the presets clang and release build it.
 function(understudy_headers_alone target library)
   set(sources "")
   foreach(header IN LISTS ARGN)
@@ -316,8 +317,8 @@ if(UNDERSTUDY_CAF)
   understudy_headers_alone(caf_headers_alone understudy::understudy ${understudy_caf_headers})
 endif()
 
-# CAF hidden: the pure rooms compile where every header of CAF is an error. That this builds is
-# the test. CAF lies in a directory that compilers search anyway, hence a stub for each header.
+# Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's
+# default search path, so a stub with an error hides each of its headers.
 if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
   set(stubs "${CMAKE_CURRENT_BINARY_DIR}/caf_hidden")
   foreach(dir IN LISTS UnderstudyCAF_INCLUDE_DIRS)
@@ -331,12 +332,12 @@ if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
   add_library(understudy_caf_hidden OBJECT "${stubs}/pure_headers.cpp")
   target_include_directories(understudy_caf_hidden BEFORE PRIVATE "${stubs}")
   target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
-  target_compile_options(understudy_caf_hidden PRIVATE -E) # errors like these need no more
+  target_compile_options(understudy_caf_hidden PRIVATE -E) # preprocessing finds these errors
 endif()
 
 # --- Misuse -----------------------------------------------------------------------------------
 
-# tests/compile_fail/*.cpp must not compile, and for the reason that their first line expects.
+# Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
 if(NOT UNDERSTUDY_SANITIZE)
   file(GLOB misuses CONFIGURE_DEPENDS compile_fail/*.cpp)
 endif()
@@ -351,7 +352,7 @@ endforeach()
 
 # --- Style ------------------------------------------------------------------------------------
 
-# What follows is the same whatever the code is built with.
+# The remaining tests are independent of sanitizers.
 if(UNDERSTUDY_SANITIZE)
   return()
 endif()
@@ -376,7 +377,7 @@ endif()
 
 # --- Models ------------------------------------------------------------------------------------
 
-# Where spin is installed.
+# This test is skipped without spin.
 add_test(NAME model COMMAND "${PROJECT_SOURCE_DIR}/docs/model/check")
 set_tests_properties(model PROPERTIES LABELS model TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
@@ -396,7 +397,7 @@ endif()
 
 # --- Installation -----------------------------------------------------------------------------
 
-# The package is used from outside, as a stranger would: whole, without CAF, as a subdirectory.
+# Uses the package from a separate project: whole, without CAF, and as a subdirectory.
 if(UNDERSTUDY_INSTALL)
   set(stage "${CMAKE_CURRENT_BINARY_DIR}/stage")
   add_test(NAME install.prefix COMMAND "${CMAKE_COMMAND}"

@@ -1,23 +1,23 @@
-# Finds the CAF that understudy is built on, and says which one it took.
+# Finds CAF, and reports its version and location.
 #
-#   CAF_ROOT   CMake or environment variable: a prefix. When set, CAF comes from there or not at
-#              all, so that a distribution's CAF never stands in for the one that was asked for.
+#   CAF_ROOT   CMake or environment variable: a prefix. If set, only this prefix is searched,
+#              so that a distribution's CAF never replaces the requested CAF.
 #
-# Defines the target understudy::caf (core and io), and CAF::core and CAF::io unless they exist;
-# sets UnderstudyCAF_VERSION (0.17.6), UnderstudyCAF_INCLUDE_DIRS and UnderstudyCAF_ORIGIN, which
-# says in words where it was found.
+# Defines the target understudy::caf (core and io), and CAF::core and CAF::io unless they exist.
+# Sets UnderstudyCAF_VERSION (such as 0.17.6), UnderstudyCAF_INCLUDE_DIRS and UnderstudyCAF_ORIGIN,
+# a human-readable location.
 #
-# Two lines of CAF are supported: 0.17, which Debian and Ubuntu ship without any CMake package,
-# and 1.x, which brings its own. 0.18 and 0.19 are neither: their interface was a way station.
+# Supports CAF 0.17, which Debian and Ubuntu ship without a CMake package, and 1.x, which has a
+# package. 0.18 and 0.19 are unsupported, because their interface was transitional.
 
 set(_ucaf_root "${CAF_ROOT}")
 if(NOT _ucaf_root)
   set(_ucaf_root "$ENV{CAF_ROOT}")
 endif()
 
-# Reads the version from whichever header states it: as a number in caf/config.hpp in 0.17, as text
-# in the generated caf/detail/build_config.hpp since. (That has a number too; in 1.1.0 it is 0100.)
-# An empty answer means that neither does.
+# Sets `out` to CAF's version, or to "" if no header has it. 0.17 has a number in caf/config.hpp.
+# Later releases have a text in the generated caf/detail/build_config.hpp. The number in that file
+# is unusable: in 1.1.0 it is 0100.
 function(_ucaf_read_version dirs out)
   set(${out} "" PARENT_SCOPE)
   foreach(dir IN LISTS dirs)
@@ -52,8 +52,8 @@ set(UnderstudyCAF_VERSION "")
 if(TARGET CAF::core AND TARGET CAF::io)
   set(UnderstudyCAF_ORIGIN "the targets CAF::core and CAF::io of this build")
 elseif(_ucaf_root)
-  # 2. The package of the prefix that was named. Only there: an unguided search for a CAF package
-  #    takes a 1.x from anywhere it looks, even when 0.17 was meant.
+  # 2. The package in the given prefix only. An unrestricted search would take any 1.x that it
+  #    finds, even if 0.17 was intended.
   find_package(CAF CONFIG QUIET PATHS "${_ucaf_root}" NO_DEFAULT_PATH)
   if(TARGET CAF::core AND TARGET CAF::io)
     set(UnderstudyCAF_ORIGIN "the package in ${CAF_DIR}")
@@ -93,7 +93,7 @@ if(UnderstudyCAF_ORIGIN)
   if(UnderstudyCAF_VERSION MATCHES "^(0\\.17|1)\\.")
     if(NOT UnderstudyCAF_FIND_QUIETLY)
       message(STATUS "CAF ${UnderstudyCAF_VERSION} from ${UnderstudyCAF_ORIGIN}")
-      set(UnderstudyCAF_FIND_QUIETLY TRUE) # All is said.
+      set(UnderstudyCAF_FIND_QUIETLY TRUE) # avoids a second message
     endif()
   else()
     if(NOT UnderstudyCAF_VERSION)

@@ -1,5 +1,5 @@
-# Finds cpp-httplib as Debian 12 has it: a header and a library, built with everything that can be
-# built in. Only the node program uses it; it is never installed.
+# Finds cpp-httplib as Debian 12 ships it: a header, and a library with all optional features. Only
+# the node program and the tests use it. It is never installed.
 #
 # Defines the target understudy::httplib.
 
@@ -12,7 +12,7 @@ if(UNDERSTUDY_HTTPLIB_INCLUDE_DIR)
   file(STRINGS "${UNDERSTUDY_HTTPLIB_INCLUDE_DIR}/httplib.h" _line
     REGEX "^#define CPPHTTPLIB_VERSION " LIMIT_COUNT 1)
   string(REGEX MATCH "[0-9.]+" UnderstudyHttplib_VERSION "${_line}")
-  if(UnderstudyHttplib_VERSION VERSION_LESS 0.15) # from there on it has other signatures
+  if(UnderstudyHttplib_VERSION VERSION_LESS 0.15) # 0.15 changed the signatures
     set(_good TRUE)
   endif()
 endif()
@@ -27,7 +27,7 @@ if(UnderstudyHttplib_FOUND AND NOT TARGET understudy::httplib)
   add_library(understudy::httplib INTERFACE IMPORTED)
   target_include_directories(understudy::httplib INTERFACE "${UNDERSTUDY_HTTPLIB_INCLUDE_DIR}")
   target_link_libraries(understudy::httplib INTERFACE "${UNDERSTUDY_HTTPLIB_LIBRARY}")
-  # What a class looks like depends on these: the header has to agree with the library.
+  # These macros change class layouts, so they must match the library's build.
   target_compile_definitions(understudy::httplib INTERFACE
     CPPHTTPLIB_OPENSSL_SUPPORT CPPHTTPLIB_ZLIB_SUPPORT CPPHTTPLIB_BROTLI_SUPPORT)
 endif()

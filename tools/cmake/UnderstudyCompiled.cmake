@@ -5,7 +5,7 @@
 #   understudy::compiled_pure     the part of it that needs no CAF
 #   understudy::compiled_testing  the simulator, for tests of machines
 #
-# Each room with *_engine.hpp headers is one file.
+# The *_engine.hpp headers of each module form one source file.
 
 function(understudy_compile target headers library)
   set(rooms "")

@@ -1,12 +1,11 @@
-# understudy_warnings: how we want our code to be looked at. Warnings are errors in the presets that
-# test (CMAKE_COMPILE_WARNING_AS_ERROR), and not where a compiler that we have not met builds the
-# demo. understudy_dev: how we compile our own programs, that is, with the sanitizers that are asked
-# for as well. Neither is ever installed.
+# understudy_warnings holds the warning flags for our own code. Only the test presets make warnings
+# errors (CMAKE_COMPILE_WARNING_AS_ERROR), so that untested compilers can still build the demo.
+# understudy_dev adds the requested sanitizers, for our own programs. Neither target is installed.
 
 add_library(understudy_warnings INTERFACE)
 target_compile_options(understudy_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor
-  # g++ 12 sees overlapping copies in std::string's own concatenation (GCC bug 105651).
+  # g++ 12 wrongly reports overlapping copies in std::string's concatenation (GCC bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 
 add_library(understudy_dev INTERFACE)
@@ -15,18 +14,18 @@ if(UNDERSTUDY_SANITIZE)
   list(JOIN UNDERSTUDY_SANITIZE "," _sanitizers)
   target_compile_options(understudy_dev INTERFACE
     -fsanitize=${_sanitizers} -fno-sanitize-recover=all -fno-omit-frame-pointer
-    # The instrumentation itself confuses this warning, as GCC's manual says.
+    # Sanitizers cause false positives of this warning, according to GCC's manual.
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   target_link_options(understudy_dev INTERFACE -fsanitize=${_sanitizers})
   if("undefined" IN_LIST UNDERSTUDY_SANITIZE)
-    # CAF 0.17 spawns a function actor through a reference to nothing, in a header of its own.
+    # A header of CAF 0.17 spawns function actors through a null reference.
     target_compile_options(understudy_dev INTERFACE -fno-sanitize=null)
   endif()
 endif()
 
-# understudy_program(<target> <library>): an example or a benchmark. The release preset builds it
-# for speed; the others for speed of building: the framework's headers, a third of what there is to
-# compile, are read once for all of them. Without ccache, which precompiled headers defeat.
+# understudy_program(<target> <library>) configures an example or a benchmark. The release preset
+# optimizes for run time, and the other presets for build time. They precompile the framework's
+# headers, which are a third of the work. ccache is then off, because precompiled headers defeat it.
 function(understudy_program target library)
   target_link_libraries(${target} PRIVATE understudy_dev ${library})
   if(CMAKE_BUILD_TYPE STREQUAL "Release")

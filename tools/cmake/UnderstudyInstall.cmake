@@ -10,7 +10,7 @@ install(TARGETS understudy_pure understudy_compiled_pure understudy_compiled_tes
   EXPORT understudyPureTargets FILE_SET HEADERS)
 install(EXPORT understudyPureTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
 if(UNDERSTUDY_CAF)
-  # A set of its own: who asks for the pure component alone needs no CAF.
+  # A separate export set, so that users of only the pure component need no CAF.
   install(TARGETS understudy understudy_compiled EXPORT understudyTargets FILE_SET HEADERS)
   install(EXPORT understudyTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
 endif()

@@ -1,5 +1,5 @@
-# Lists the headers, split by what they may know: understudy_pure_headers, understudy_caf_headers.
-# Also understudy_rooms, and understudy_<room>_kind for each, from the table in rooms.txt.
+# Lists the headers without CAF in understudy_pure_headers, and the rest in understudy_caf_headers.
+# Reads the modules from rooms.txt into understudy_rooms and understudy_<room>_kind.
 
 set(_include "${PROJECT_SOURCE_DIR}/include/understudy")
 
@@ -21,7 +21,7 @@ set(understudy_pure_headers "")
 set(understudy_caf_headers "")
 foreach(_header IN LISTS _headers)
   string(REGEX REPLACE "/.*" "" _room "${_header}")
-  # A room that the table does not know is free to use CAF until the style test asks for its row.
+  # A module without a row counts as a CAF module. The style test reports the missing row.
   if(understudy_${_room}_kind STREQUAL "pure")
     list(APPEND understudy_pure_headers "${_include}/${_header}")
   else()

@@ -1,4 +1,4 @@
-# What makes our own builds quick. Only for top-level builds: a user's choices are the user's.
+# Speeds up our own builds. Only top-level builds use it, so a user's project keeps its settings.
 
 set(CMAKE_CXX_EXTENSIONS OFF)
 
@@ -14,8 +14,8 @@ if(UNDERSTUDY_HAS_MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
 
-# g++ looks for memory that it can use again, which takes a fifth of a file's time and saves a third
-# of its memory. Where each core has enough of it, it may take 4 GB first (the number is in KiB).
+# The garbage collector of g++ takes a fifth of the compile time and saves a third of the memory.
+# With enough memory per core, it starts only at 4 GB (the parameter is in KiB).
 cmake_host_system_information(RESULT _memory QUERY TOTAL_PHYSICAL_MEMORY)
 cmake_host_system_information(RESULT _cores QUERY NUMBER_OF_LOGICAL_CORES)
 math(EXPR _memory_of_core "${_memory} / ${_cores}")
