@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/actors/component_actor.hpp>
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/parts.hpp>
 #include <understudy/parts/call_gate.hpp>

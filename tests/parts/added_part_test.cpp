@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/parts/added_part.hpp>
 #include <understudy/parts/make_part.hpp>
 

@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/parts/make_part.hpp>
 #include <understudy/parts/part_refusals.hpp>
 #include <understudy/parts/running_part.hpp>

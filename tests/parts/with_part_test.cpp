@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: BSL-1.0
 #include <understudy/parts/make_part.hpp>
 #include <understudy/parts/with_part.hpp>
 
