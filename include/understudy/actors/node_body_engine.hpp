@@ -78,7 +78,8 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
   if (stage->closed) // the slots report `stopped` when they are destroyed
     return stage->board.count_refused(errc::stopped, calls.size());
-  const auto until = deadline > interval{0} ? system.clock().now() + deadline : instant{};
+  const auto until
+      = deadline > interval{0} ? end_of_wait(system.clock().now(), deadline) : instant{};
   for (auto& one : calls)
     one.deadline = until;
   const auto how = stage->calls.add(calls);

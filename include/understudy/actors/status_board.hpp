@@ -209,7 +209,7 @@ public:
   /// `stopped` if the node stops first. The error text is the last status.
   template <std::predicate<const node_status&> Condition>
   [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
-    const auto end = std::chrono::steady_clock::now() + limit;
+    const auto end = end_of_wait(std::chrono::steady_clock::now(), limit);
     while (true) {
       std::uint64_t seen = 0;
       auto now = detail::as_status(self_, copy(seen));

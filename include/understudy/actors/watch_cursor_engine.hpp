@@ -26,8 +26,7 @@ UNDERSTUDY_SEAM watch_cursor::~watch_cursor() {
 UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
   if (busy_.exchange(true))
     return to.done(fail(errc::busy, "the watcher's previous `next` has no result yet"));
-  const instant now = system_.clock().now();
-  ask(now + std::clamp(wait, interval{0}, instant::max() - now), std::move(to));
+  ask(end_of_wait(system_.clock().now(), wait), std::move(to));
 }
 
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {

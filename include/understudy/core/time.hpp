@@ -12,6 +12,7 @@
 ///
 /// Ids such as C9: tests/scenarios/README.md.
 
+#include <algorithm>
 #include <chrono>
 #include <compare>
 #include <cstdint>
@@ -23,6 +24,12 @@ using instant = std::chrono::steady_clock::time_point;
 
 /// A length of time.
 using interval = std::chrono::nanoseconds;
+
+/// Returns the end of a caller's timeout. Shortens it to a century, so that the sum cannot
+/// overflow.
+[[nodiscard]] constexpr instant end_of_wait(instant now, interval timeout) {
+  return now + std::clamp<interval>(timeout, {}, std::chrono::years{100});
+}
 
 /// Replicated time: the total time for which the cluster has had a leader since its founding.
 ///
