@@ -11,9 +11,9 @@
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
-#include <understudy/storage/aside.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/retired_files.hpp>
 
 #include <string>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/cast.hpp>
 #include <understudy/actors/keeper_task.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/machine_keeper.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_body.hpp>
 
 #include <doctest/doctest.h>
@@ -49,9 +49,9 @@ struct shop {
   shop() {
     auto stage = std::make_shared<backstage>(member_id{7}, local_links::new_address(28),
                                              std::make_unique<local_links>(world.system));
-    cast all{world.system, stage, {.log = [lines = log](std::string_view line) {
-               lines->emplace_back(line);
-             }}};
+    node_actors all{world.system, stage, {.log = [lines = log](std::string_view line) {
+                      lines->emplace_back(line);
+                    }}};
     keeper = spawn_keeper<shopkeeper>(world.system, std::make_shared<keeper_task>(keeper_task{
                                                         stage, replica{make_port<inventory>()}}));
     all.enlist<replica>(keeper);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/cast.hpp>
 #include <understudy/actors/links.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_body.hpp>
 #include <understudy/actors/node_faults.hpp>
 #include <understudy/actors/shell.hpp>
@@ -111,10 +111,10 @@ struct toy_node {
   toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false)
       : stage{std::make_shared<backstage>(member_id{id}, local_links::new_address(id * 4),
                                           std::make_unique<local_links>(system))} {
-    cast all{system,
-             stage,
-             {.on_event = [seen = events](const node_event& e) { seen->push_back(e); },
-              .log = [lines = log](std::string_view line) { lines->emplace_back(line); }}};
+    node_actors all{system,
+                    stage,
+                    {.on_event = [seen = events](const node_event& e) { seen->push_back(e); },
+                     .log = [lines = log](std::string_view line) { lines->emplace_back(line); }}};
     any_actor first;
     if (together) {
       first = spawn_actor<shell<toy_core, toy_writer>>(system, false, stage, std::move(core),

@@ -186,13 +186,13 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   const signs_of_life signs;
   ticket_line tickets{1};
   class journal notes;
-  order_office office{options};
+  admin_handler office{options};
   order_desk desk{options};
   own_order own;
   std::vector<ticket> given;
   const auto pump = [&](interval at) {
     outbox out;
-    const scene s{{2}, view, signs, instant{at}, tickets, notes, out};
+    const monitor_context s{{2}, view, signs, instant{at}, tickets, notes, out};
     const auto outcome = own.pump(pin_member{{2}, true}, instant{1h}, 5s, desk, s);
     desk.pump(s, office);
     for (const auto& l : out.letters)
@@ -246,7 +246,7 @@ TEST_CASE("a node that came back under its id is not given the answers of its ea
 TEST_CASE("the number of open orders is bounded") {
   drill b{1};
   b.leaderless();
-  for (std::size_t i = 0; i < order_office::orders_max; ++i)
+  for (std::size_t i = 0; i < admin_handler::orders_max; ++i)
     b.order_at(1, pin_member{{1}, false});
   CHECK(b.node(1).orders_done.empty());
   b.order_at(1, pin_member{{1}, false});

@@ -37,7 +37,7 @@ struct bench {
   release decide() { return copy.decide(state, desk, now); }
 
   core_state state{{1}, {}, 1};
-  pull_desk desk;
+  pull_server desk;
   two_node_copy copy;
   instant now = instant{} + 1h;
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/recovery/core_remains.hpp>
 #include <understudy/recovery/remains.hpp>
-#include <understudy/storage/aside.hpp>
 #include <understudy/storage/file_names.hpp>
+#include <understudy/storage/retired_files.hpp>
 #include <understudy/storage/store_in.hpp>
 
 #include <doctest/doctest.h>

@@ -32,7 +32,7 @@
 namespace understudy {
 
 struct backstage;
-class cast;
+class node_actors;
 
 /// The actors that handles send to. A client has only `front`.
 struct node_doors {
@@ -45,7 +45,7 @@ struct node_doors {
 /// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
 /// destroyed. `node`, `caller` and `cluster_client` document the functions.
 struct node_body {
-  node_body(std::shared_ptr<backstage> backstage, const cast& cast, caf::actor_system& in,
+  node_body(std::shared_ptr<backstage> backstage, const node_actors& all, caf::actor_system& in,
             node_doors open);
   node_body(const node_body&) = delete;
   node_body& operator=(const node_body&) = delete;

@@ -3,9 +3,9 @@
 
 #include <understudy/actors/answer_aside.hpp>
 #include <understudy/actors/backstage.hpp>
-#include <understudy/actors/cast.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_body.hpp>
 #include <understudy/actors/result_slot.hpp>
 #include <understudy/core/notices.hpp>
@@ -48,10 +48,10 @@ template <class Result, class Look>
 
 } // namespace detail
 
-UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<backstage> backstage, const cast& cast,
+UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<backstage> backstage, const node_actors& all,
                                      caf::actor_system& in, node_doors open)
-    : stage{std::move(backstage)}, supervisor{cast.supervisor_actor()}, actors{cast.actors()},
-      doors{std::move(open)}, over{cast.over()}, system{in} {}
+    : stage{std::move(backstage)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
+      doors{std::move(open)}, over{all.over()}, system{in} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
   stop(false);

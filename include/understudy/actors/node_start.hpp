@@ -5,9 +5,9 @@
 /// Starts a node: as a new member, as a member that resumes, or as the founder of a recovered
 /// cluster.
 
-#include <understudy/actors/cast.hpp>
 #include <understudy/actors/directory.hpp>
 #include <understudy/actors/network.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_options.hpp>
 #include <understudy/actors/start_notes.hpp>
 #include <understudy/core/configuration.hpp>

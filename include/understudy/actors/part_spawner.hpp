@@ -5,8 +5,8 @@
 /// The interface through which a node starts the actors of its parts.
 
 #include <understudy/actors/backstage.hpp>
-#include <understudy/actors/cast.hpp>
 #include <understudy/actors/machine_messages.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
 
@@ -22,7 +22,7 @@ class puller;
 /// A part and the node in which it starts.
 struct part_start {
   caf::actor_system& system;
-  cast& all;
+  node_actors& all;
   std::shared_ptr<backstage> stage;
   const node_part& recipe;
   part_context context;

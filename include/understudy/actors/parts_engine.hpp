@@ -4,9 +4,9 @@
 /// \file
 /// Starts the actors that run parts. Each has its own thread, because a part may block.
 
-#include <understudy/actors/back_office.hpp>
 #include <understudy/actors/bounded_mailbox.hpp>
-#include <understudy/actors/front_door.hpp>
+#include <understudy/actors/forwarder_actor.hpp>
+#include <understudy/actors/monitor_actor.hpp>
 #include <understudy/actors/part_spawner.hpp>
 #include <understudy/actors/parts.hpp>
 #include <understudy/actors/report.hpp>
@@ -120,13 +120,13 @@ public:
   }
 
   any_actor spawn(part_start start, monitor&& built_in) const override {
-    return part_launch{std::move(start)}.spawn_with<back_office<with_part<monitor>>>(
+    return part_launch{std::move(start)}.spawn_with<monitor_actor<with_part<monitor>>>(
         std::move(built_in));
   }
 
   any_actor spawn(part_start start, forwarder&& built_in,
                   machine_interface machine) const override {
-    return part_launch{std::move(start)}.spawn_with<front_door<with_part<forwarder>>>(
+    return part_launch{std::move(start)}.spawn_with<forwarder_actor<with_part<forwarder>>>(
         std::move(built_in), machine);
   }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/back_office.hpp>
 #include <understudy/actors/backstage.hpp>
-#include <understudy/actors/cast.hpp>
-#include <understudy/actors/core_office.hpp>
-#include <understudy/actors/front_door.hpp>
+#include <understudy/actors/core_actor.hpp>
+#include <understudy/actors/forwarder_actor.hpp>
 #include <understudy/actors/keeper_task.hpp>
 #include <understudy/actors/links.hpp>
+#include <understudy/actors/monitor_actor.hpp>
 #include <understudy/actors/network.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_start.hpp>
 #include <understudy/actors/part_spawner.hpp>
 #include <understudy/actors/scribe.hpp>
@@ -38,13 +38,13 @@ namespace understudy {
 namespace detail {
 
 /// Adds an actor that takes the notices of `Components`.
-template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor actor) {
+template <class... Components> [[nodiscard]] any_actor join(node_actors& all, any_actor actor) {
   all.enlist<Components...>(actor);
   return actor;
 }
 
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
-[[nodiscard]] inline member_desks start_desks(caf::actor_system& system, cast& all,
+[[nodiscard]] inline member_desks start_desks(caf::actor_system& system, node_actors& all,
                                               const std::shared_ptr<backstage>& stage,
                                               const node_options& options, node_start& start,
                                               const workplaces& places, random_source& random,
@@ -71,16 +71,16 @@ template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor
 
   member_desks desks;
   desks[0]
-      = join<raft_core>(all, spawn_actor<core_office>(system, places.core(), stage,
-                                                      raft_core{id, options.core, random.next(),
-                                                                std::exchange(start.found, {})}));
+      = join<raft_core>(all, spawn_actor<core_actor>(system, places.core(), stage,
+                                                     raft_core{id, options.core, random.next(),
+                                                               std::exchange(start.found, {})}));
   desks[1] = start_desk(type_list<shell<puller>>{}, part_place::puller,
                         options.puller.distance != nullptr,
                         puller{id, options.puller, random.next() >> 1});
-  desks[2] = start_desk(type_list<back_office<monitor>>{}, part_place::monitor,
+  desks[2] = start_desk(type_list<monitor_actor<monitor>>{}, part_place::monitor,
                         options.monitor.admission != nullptr,
                         monitor{membership, random_source{random.next()}});
-  desks[3] = start_desk(type_list<front_door<forwarder>>{}, part_place::forwarder,
+  desks[3] = start_desk(type_list<forwarder_actor<forwarder>>{}, part_place::forwarder,
                         machine.kind->calls_check,
                         forwarder{id, options.forwarder, random_source{random.next()},
                                   start.returning ? node_life::resumed : node_life::first},
@@ -92,7 +92,7 @@ template <class... Components> [[nodiscard]] any_actor join(cast& all, any_actor
 }
 
 /// Starts the state machine's actor and returns it. Also starts the writers that the node needs.
-[[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, cast& all,
+[[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
                                              const std::shared_ptr<backstage>& stage,
                                              const node_options& options, node_start& start,
                                              const workplaces& places, hosted_machine what) {
@@ -142,7 +142,7 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
     notes.name = self.name;
     notes.pages = options.pages;
   });
-  cast all{system, stage, {.on_event = options.on_event, .log = options.log}};
+  node_actors all{system, stage, {.on_event = options.on_event, .log = options.log}};
 
   stage->calls.allow(options.forwarder.calls.calls_max);
   const workplaces places{options.placement, start->network.loop};
@@ -182,14 +182,14 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
   auto stage = std::make_shared<backstage>(self, std::string{}, std::move(opened->links));
-  cast all{system, stage, {}};
+  node_actors all{system, stage, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)
     ids.push_back(n.id);
   stage->calls.allow(options.calls.calls_max);
   const workplaces places{placement::event_loop, opened->loop};
   const auto front = detail::join<client>(
-      all, spawn_actor<front_door<client>>(
+      all, spawn_actor<forwarder_actor<client>>(
                system, places.desk(machine.kind->calls_check), stage,
                client{options, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange) {

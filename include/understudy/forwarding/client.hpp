@@ -17,9 +17,9 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/forwarding/call_desk.hpp>
+#include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/known_nodes.hpp>
-#include <understudy/forwarding/mail_sheets.hpp>
+#include <understudy/forwarding/peer_batches.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
@@ -284,8 +284,8 @@ private:
   instant rests_until_ = {};
   bool closing_ = false;
   bool closed_session_ = false;
-  call_desk desk_;
-  mail_sheets<requests> to_nodes_;
+  call_tracker desk_;
+  peer_batches<requests> to_nodes_;
   random_source random_;
 };
 

@@ -18,15 +18,15 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/forwarding/call_desk.hpp>
+#include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/command_limits.hpp>
 #include <understudy/forwarding/data_age.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/leader_finder.hpp>
-#include <understudy/forwarding/mail_sheets.hpp>
-#include <understudy/forwarding/members_desk.hpp>
-#include <understudy/forwarding/own_place.hpp>
+#include <understudy/forwarding/members_server.hpp>
+#include <understudy/forwarding/own_membership.hpp>
+#include <understudy/forwarding/peer_batches.hpp>
 #include <understudy/forwarding/reconciling.hpp>
 #include <understudy/forwarding/serving.hpp>
 #include <understudy/forwarding/session_owner.hpp>
@@ -411,7 +411,7 @@ private:
   forwarder_options options_;
 
   leader_finder finder_;
-  own_place place_;
+  own_membership place_;
   draining draining_;
   reconciling reconciling_;
   bool leads_ = false;
@@ -424,13 +424,13 @@ private:
   settings rules_ = {};
   configuration_ptr roster_ = {};
 
-  call_desk desk_;
+  call_tracker desk_;
   serving serving_;
   payload_pool payloads_;
   duplicate_filter seen_;
-  members_desk members_;
-  mail_sheets<requests> to_leader_;
-  mail_sheets<answers> to_callers_;
+  members_server members_;
+  peer_batches<requests> to_leader_;
+  peer_batches<answers> to_callers_;
 };
 
 } // namespace understudy

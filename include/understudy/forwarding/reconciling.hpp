@@ -18,7 +18,7 @@
 /// Ids such as S6: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/forwarding/call_desk.hpp>
+#include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/counters.hpp>
 
 #include <cstddef>
@@ -32,7 +32,7 @@ class reconciling {
 public:
   /// Adds the open writes for which `concerns(call)` holds, and retries them immediately. `since`
   /// is the index of the triggering configuration. Entries up to it count as applied before.
-  template <class Concerns> void begin(log_index since, call_desk& desk, Concerns concerns) {
+  template <class Concerns> void begin(log_index since, call_tracker& desk, Concerns concerns) {
     if (!under_way_) {
       since_ = since;
       run_ = {};
@@ -79,7 +79,7 @@ private:
   /// Makes further attempts send `settle`. Abandons an attempt at another node, because its reply
   /// would look like the reply to `settle`. Skips a call that this node has proposed, because it
   /// has its place in the log and its outcome follows soon.
-  static void settle_first(ticket id, call_desk& desk) {
+  static void settle_first(ticket id, call_tracker& desk) {
     auto& c = *desk.find(id);
     if (c.settling || c.stage == call_stage::proposed)
       return;

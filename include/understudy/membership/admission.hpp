@@ -11,8 +11,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/tickets.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

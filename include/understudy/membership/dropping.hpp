@@ -11,9 +11,9 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/replaced.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -35,7 +35,7 @@ public:
     return slot_.taken(what, now + options_->seat_retry);
   }
 
-  void pump(scene s) {
+  void pump(monitor_context s) {
     if (!s.view.leads || s.view.term != term_)
       slot_ = {};
     term_ = s.view.leads ? s.view.term : term_number{};
@@ -55,7 +55,7 @@ public:
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
 private:
-  [[nodiscard]] std::optional<std::string> why_drop(const member& who, scene& s) const {
+  [[nodiscard]] std::optional<std::string> why_drop(const member& who, monitor_context& s) const {
     if (who.status == standing::evicted)
       return "was evicted, and has no vote";
     if (who.status != standing::leaving)

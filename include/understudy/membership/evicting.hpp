@@ -19,10 +19,9 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/claimants.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/peers.hpp>
 #include <understudy/membership/replaced.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
@@ -47,7 +46,7 @@ public:
     return slot_.taken(what, now + options_->seat_retry);
   }
 
-  void pump(scene s) {
+  void pump(monitor_context s) {
     if (!s.view.leads || s.view.term != term_) {
       slot_ = {};
       substitutes_.clear();
@@ -93,24 +92,24 @@ private:
     std::string why;
     member_id heir = {}; ///< successor, which must be ready
   };
-  using rule = std::optional<ground> (evictor::*)(const member&, const scene&) const;
+  using rule = std::optional<ground> (evictor::*)(const member&, const monitor_context&) const;
 
-  [[nodiscard]] static interval evict_after(const scene& s) {
+  [[nodiscard]] static interval evict_after(const monitor_context& s) {
     return std::chrono::milliseconds{s.view.committed.content->rules.evict_after_ms};
   }
 
-  [[nodiscard]] static interval silence(const member& who, const scene& s) {
+  [[nodiscard]] static interval silence(const member& who, const monitor_context& s) {
     return s.now - s.signs.last(who.id);
   }
 
   /// Returns the newest configuration with `who` marked as evicted.
-  [[nodiscard]] static configuration without(const member& who, const scene& s) {
+  [[nodiscard]] static configuration without(const member& who, const monitor_context& s) {
     auto content = *s.view.newest.content;
     std::ranges::find(content.members, who.id, &member::id)->status = standing::evicted;
     return content;
   }
 
-  [[nodiscard]] bool passed_over(member_id id, const scene& s) const {
+  [[nodiscard]] bool passed_over(member_id id, const monitor_context& s) const {
     if (id == s.self)
       return s.view.unfit;
     const auto found = std::ranges::find(substitutes_, id, &substitute::id);
@@ -118,13 +117,13 @@ private:
   }
 
   /// Returns the members that may take the seat of `who`.
-  [[nodiscard]] std::vector<member_id> heirs(const member& who, const scene& s) const {
+  [[nodiscard]] std::vector<member_id> heirs(const member& who, const monitor_context& s) const {
     return claimants(without(who, s), [&](member_id id) { return passed_over(id, s); });
   }
 
   /// Marks the first member, in join order, for which `judge` returns a reason. Returns true if
   /// there is one.
-  bool mark_first(scene& s, rule judge) {
+  bool mark_first(monitor_context& s, rule judge) {
     for (const auto& m : s.view.newest.content->members) {
       if (m.status != standing::present)
         continue;
@@ -140,7 +139,7 @@ private:
     return false;
   }
 
-  [[nodiscard]] std::optional<ground> why_gone(const member& who, const scene& s) const {
+  [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
     if (who.id == s.self)
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
@@ -152,7 +151,8 @@ private:
     return std::nullopt;
   }
 
-  [[nodiscard]] std::optional<ground> why_silent(const member& who, const scene& s) const {
+  [[nodiscard]] std::optional<ground> why_silent(const member& who,
+                                                 const monitor_context& s) const {
     if (who.id == s.self || silence(who, s) < evict_after(s))
       return std::nullopt;
     const auto text = "was silent for " + in_ms(silence(who, s));
@@ -164,7 +164,7 @@ private:
     return heir ? std::optional{inherited(text, heir, s)} : std::nullopt;
   }
 
-  [[nodiscard]] std::optional<ground> why_unfit(const member& who, const scene& s) const {
+  [[nodiscard]] std::optional<ground> why_unfit(const member& who, const monitor_context& s) const {
     const auto found = std::ranges::find(unfit_, who.id, &unfit_voter::id);
     if (found == unfit_.end() || s.now - found->since < evict_after(s))
       return std::nullopt;
@@ -184,18 +184,18 @@ private:
   }
 
   /// Returns true if there are more voters than seats, for example after `max_voters` was lowered.
-  [[nodiscard]] static bool is_one_too_many(const scene& s) {
+  [[nodiscard]] static bool is_one_too_many(const monitor_context& s) {
     const auto& now = *s.view.newest.content;
     return detail::sitting(now).size() > seats(now).seats;
   }
 
-  [[nodiscard]] static bool is_ready(member_id id, const scene& s) {
+  [[nodiscard]] static bool is_ready(member_id id, const monitor_context& s) {
     return id == s.self ? !s.view.unfit : detail::is_caught_up(s.view, id);
   }
 
   /// Returns the member that can take the seat of `who` now, or none. Other open seats are filled
   /// first.
-  [[nodiscard]] member_id ready_heir(const member& who, const scene& s) const {
+  [[nodiscard]] member_id ready_heir(const member& who, const monitor_context& s) const {
     auto ready = heirs(who, s);
     std::erase_if(ready, [&](member_id id) { return !is_ready(id, s); });
     const auto taken = seats_being_taken(s);
@@ -204,7 +204,7 @@ private:
 
   /// Returns the number of open seats that will be filled now. A seat without a ready claimant, or
   /// one that stays empty to keep the group odd, does not take a successor from another seat.
-  [[nodiscard]] std::size_t seats_being_taken(const scene& s) const {
+  [[nodiscard]] std::size_t seats_being_taken(const monitor_context& s) const {
     const auto& now = *s.view.newest.content;
     const auto able = claimants(now, [&](member_id id) { return passed_over(id, s); });
     const auto ready = std::ranges::count_if(able, [&](member_id id) { return is_ready(id, s); });
@@ -215,13 +215,14 @@ private:
   }
 
   /// Adds the successor to the reason. The leader itself is always ready as a successor.
-  [[nodiscard]] static ground inherited(const std::string& why, member_id heir, const scene& s) {
+  [[nodiscard]] static ground inherited(const std::string& why, member_id heir,
+                                        const monitor_context& s) {
     return {why + ", and " + s.label(heir) + " is ready to take its seat",
             heir == s.self ? member_id{} : heir};
   }
 
   /// Returns the defect of a voter that still sends messages.
-  [[nodiscard]] defect defect_of(const member& who, const scene& s) const {
+  [[nodiscard]] defect defect_of(const member& who, const monitor_context& s) const {
     if (!has_vote(*s.view.newest.content, who.id))
       return defect::none;
     if (who.id == s.self)
@@ -234,7 +235,7 @@ private:
   }
 
   /// Updates the list of voters with a defect, and since when this leader has known it.
-  void watch_unfit(scene& s) {
+  void watch_unfit(monitor_context& s) {
     const auto before = std::exchange(unfit_, {});
     for (const auto& m : s.view.newest.content->members) {
       const auto what = defect_of(m, s);
@@ -252,7 +253,7 @@ private:
 
   /// Returns true if `who` may have to be replaced. A stopped state machine never recovers, but a
   /// silent member usually returns.
-  [[nodiscard]] bool may_go(const member& who, const scene& s) const {
+  [[nodiscard]] bool may_go(const member& who, const monitor_context& s) const {
     if (who.status != standing::present || !has_vote(*s.view.newest.content, who.id))
       return false;
     const auto unfit = std::ranges::find(unfit_, who.id, &unfit_voter::id);
@@ -261,7 +262,7 @@ private:
     return who.id != s.self && silence(who, s) >= evict_after(s) / 2;
   }
 
-  void watch_substitutes(scene& s) {
+  void watch_substitutes(monitor_context& s) {
     for (auto& one : substitutes_)
       (is_ready(one.id, s) ? one.since : one.ready_since) = s.now;
     std::vector<member_id> wanted;
@@ -287,7 +288,7 @@ private:
   }
 
   /// Sets the times at which the silence of members without contact reaches a limit.
-  void set_alarms(scene& s) const {
+  void set_alarms(monitor_context& s) const {
     for (const auto& m : s.view.newest.content->members) {
       if (m.id == s.self || m.status != standing::present || detail::is_in_contact(s.view, m.id))
         continue;

@@ -9,10 +9,10 @@
 #include <understudy/membership/dropping.hpp>
 #include <understudy/membership/evicting.hpp>
 #include <understudy/membership/handing_over.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/reinstating.hpp>
 #include <understudy/membership/relocating.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/signs.hpp>
 #include <understudy/membership/whatif.hpp>
@@ -48,7 +48,7 @@ public:
 
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
   /// transfers leadership, so that the next leader changes the voters.
-  void pump(scene s, bool leaves, bool hands_over) {
+  void pump(monitor_context s, bool leaves, bool hands_over) {
     evictor_.pump(s);
     dropper_.pump(s);
     reinstater_.pump(s, leaves);

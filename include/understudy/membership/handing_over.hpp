@@ -8,10 +8,9 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/claimants.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/peers.hpp>
 #include <understudy/membership/plan.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <memory>
@@ -43,7 +42,7 @@ public:
       : options_{std::move(options)} {}
 
   /// `planned` is the newest result of plan().
-  void pump(scene s, const std::optional<plan_result>& planned) {
+  void pump(monitor_context s, const std::optional<plan_result>& planned) {
     if (!s.is_firm()) {
       told_ = {};
       return;
@@ -65,7 +64,7 @@ public:
 
 private:
   /// Returns the reason to hand back now, or an empty text.
-  [[nodiscard]] static std::string reason(const scene& s,
+  [[nodiscard]] static std::string reason(const monitor_context& s,
                                           const std::optional<plan_result>& planned) {
     const auto& now = *s.view.newest.content;
     if (const auto* own = find(now, s.self); own && own->status == standing::evicted)

@@ -12,9 +12,9 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/leave_step.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/orders.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
@@ -47,7 +47,7 @@ public:
 
   /// Begins to leave, or with `keep_seat` only to stop. A second call joins the first. A call after
   /// the end gets the result.
-  void start(interval limit, bool keep_seat, scene s) {
+  void start(interval limit, bool keep_seat, monitor_context s) {
     if (step_ == leave_step::ended)
       return s.out.tell(end_);
     if (step_ != leave_step::none)
@@ -69,7 +69,7 @@ public:
 
   /// Takes all steps that are possible now. `outside` is true if this node is not in the roster.
   /// `marked_before` is true if its mark is from an earlier process.
-  void pump(scene s, order_desk& desk, bool outside, bool marked_before = false) {
+  void pump(monitor_context s, order_desk& desk, bool outside, bool marked_before = false) {
     if (step_ == leave_step::none && !marked_before && is_marked(s))
       start({}, false, s); // an operator requested it at another node
     if (has_leader(s.view))
@@ -109,7 +109,7 @@ private:
                || view.leader_known > leader_lost_ + options_->suspect_after);
   }
 
-  [[nodiscard]] bool is_stranded(scene& s) const {
+  [[nodiscard]] bool is_stranded(monitor_context& s) const {
     if (!options_->self.durable || has_leader(s.view))
       return false;
     const auto limit = keeps_seat_ ? stops_after : stranded_after;
@@ -117,24 +117,24 @@ private:
     return s.now - leader_known_ >= limit;
   }
 
-  [[nodiscard]] static const member* own_entry(const scene& s) {
+  [[nodiscard]] static const member* own_entry(const monitor_context& s) {
     const auto& known = s.view.committed.content;
     return known ? find(*known, s.self) : nullptr;
   }
 
-  [[nodiscard]] static bool is_marked(const scene& s) {
+  [[nodiscard]] static bool is_marked(const monitor_context& s) {
     const auto* own = own_entry(s);
     return own && own->status == standing::leaving;
   }
 
-  void enter(leave_step next, scene& s, order_desk& desk) {
+  void enter(leave_step next, monitor_context& s, order_desk& desk) {
     order_.withdraw(desk);
     retry_at_ = {};
     tries_ = 0;
     show(next, s);
   }
 
-  void show(leave_step next, scene& s) {
+  void show(leave_step next, monitor_context& s) {
     step_ = next;
     const std::string name{to_string(next)};
     s.out.tell(
@@ -144,7 +144,7 @@ private:
       s.out.tell(drain_calls{});
   }
 
-  void end(leave_outcome how, std::string detail, scene& s, order_desk& desk) {
+  void end(leave_outcome how, std::string detail, monitor_context& s, order_desk& desk) {
     order_.withdraw(desk);
     tries_ = 0;
     step_ = leave_step::ended;
@@ -162,7 +162,7 @@ private:
   }
 
   /// Takes the open step of a node that only stops. Returns true if another step follows.
-  bool retreat(scene& s, order_desk& desk) {
+  bool retreat(monitor_context& s, order_desk& desk) {
     if (step_ == leave_step::hand_over) {
       if (s.view.leads && tries_ <= tries_max && hand_over(s))
         return false;
@@ -177,7 +177,7 @@ private:
   }
 
   /// Takes the open step of a leave, if possible now. Returns true if another step follows.
-  bool advance(scene& s, order_desk& desk, bool outside) {
+  bool advance(monitor_context& s, order_desk& desk, bool outside) {
     const auto* own = own_entry(s);
     if (step_ <= leave_step::hand_over && outside) { // nothing to hand over
       enter(leave_step::drain, s, desk);
@@ -219,7 +219,7 @@ private:
 
   /// Asks the leader for the `leaving` mark. The leader refuses if all members leave, and this node
   /// then only stops. Returns true in that case.
-  bool ask_for_mark(scene& s, order_desk& desk) {
+  bool ask_for_mark(monitor_context& s, order_desk& desk) {
     const auto outcome = order_.pump(mark_member{s.self}, until_, options_->seat_retry, desk, s);
     if (!outcome || *outcome || outcome->error().code != errc::invalid_option)
       return false;
@@ -230,14 +230,14 @@ private:
 
   /// Repeats an admin request. Returns true if it has just succeeded. `removed` counts as success,
   /// because a node outside the roster needs no mark or drop.
-  bool ordered(order what, scene& s, order_desk& desk) {
+  bool ordered(order what, monitor_context& s, order_desk& desk) {
     const auto outcome = order_.pump(std::move(what), until_, options_->seat_retry, desk, s);
     return outcome && (*outcome || outcome->error().code == errc::removed);
   }
 
   /// Returns true once this node neither leads nor votes. Until then, a leader hands over if it has
   /// a successor. The only voter is replaced first, and its core then hands over.
-  bool is_relieved(scene& s) {
+  bool is_relieved(monitor_context& s) {
     if (s.view.leads) {
       hand_over(s);
       return false;
@@ -249,7 +249,7 @@ private:
   }
 
   /// Transfers leadership. Returns true if there is a successor.
-  bool hand_over(scene& s) {
+  bool hand_over(monitor_context& s) {
     const auto to = best_successor(s.view, s.self);
     if (!to) {
       tries_ = 0;
@@ -264,7 +264,7 @@ private:
     return true;
   }
 
-  [[nodiscard]] std::string undone(const scene& s) const {
+  [[nodiscard]] std::string undone(const monitor_context& s) const {
     std::string text{to_string(step_)};
     switch (step_) {
     case leave_step::announce:

@@ -12,6 +12,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/membership/admin_handler.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
 #include <understudy/membership/census.hpp>
@@ -21,18 +22,16 @@
 #include <understudy/membership/group_keeper.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/leaving.hpp>
+#include <understudy/membership/membership_status.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/option_checks.hpp>
-#include <understudy/membership/order_office.hpp>
 #include <understudy/membership/orders.hpp>
 #include <understudy/membership/own_mark.hpp>
 #include <understudy/membership/presence.hpp>
 #include <understudy/membership/reinstating.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/settings_watch.hpp>
 #include <understudy/membership/signs.hpp>
-#include <understudy/membership/state.hpp>
-#include <understudy/membership/tickets.hpp>
 #include <understudy/membership/version_watch.hpp>
 #include <understudy/roster/roster.hpp>
 
@@ -317,7 +316,7 @@ private:
     return view_.leader || is_listed() ? view_.leader : entering_.leader();
   }
 
-  [[nodiscard]] scene scene_at(instant now, outbox& out) {
+  [[nodiscard]] monitor_context scene_at(instant now, outbox& out) {
     return {options_->self.id, view_, signs_, now, tickets_, journal_, out};
   }
 
@@ -380,7 +379,7 @@ private:
   rank_asker rank_asker_;
   group_keeper group_;
   presence_sender presence_;
-  order_office office_;
+  admin_handler office_;
   order_desk desk_;
   leaver leaver_;
   settings_watch settings_watch_;

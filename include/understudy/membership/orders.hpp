@@ -9,9 +9,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/membership/admin_handler.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/order_office.hpp>
-#include <understudy/membership/scene.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -32,8 +32,8 @@ public:
       : options_{std::move(options)} {}
 
   /// Takes an operator's request.
-  void take(local_order& what, scene s) {
-    if (open_.size() >= order_office::orders_max)
+  void take(local_order& what, monitor_context s) {
+    if (open_.size() >= admin_handler::orders_max)
       return s.out.tell(order_done{
           what.id, fail(errc::overloaded, "too many admin requests are open: try again later")});
     const bool given = what.deadline > instant{};
@@ -45,7 +45,7 @@ public:
   }
 
   /// Takes a request of this node. `result` returns the outcome.
-  [[nodiscard]] ticket place(order what, instant deadline, scene s) {
+  [[nodiscard]] ticket place(order what, instant deadline, monitor_context s) {
     open_.push_back({.id = s.tickets.next(),
                      .caller = {},
                      .own = true,
@@ -71,7 +71,7 @@ public:
   }
 
   /// Takes the reply of a node that received the request as the leader.
-  void answered(member_id from, ticket id, const expected<log_index>& outcome, scene s) {
+  void answered(member_id from, ticket id, const expected<log_index>& outcome, monitor_context s) {
     const auto found = std::ranges::find(open_, id, &open_order::id);
     if (found == open_.end() || std::ranges::find(found->asked, from) == found->asked.end())
       return;
@@ -82,7 +82,7 @@ public:
   }
 
   /// Sends the due requests, to `office` if this node leads, and ends those that are out of time.
-  void pump(scene s, order_office& office) {
+  void pump(monitor_context s, admin_handler& office) {
     std::erase_if(open_, [&](open_order& one) { return is_over(one, s); });
     for (auto& one : open_) {
       s.out.wake(one.deadline);
@@ -96,13 +96,13 @@ public:
   }
 
   /// Takes the replies of `office` to this node.
-  void collect(scene s, order_office& office) {
+  void collect(monitor_context s, admin_handler& office) {
     for (const auto& r : office.take_own())
       answered(s.self, r.id, r.outcome, s);
   }
 
   /// Ends all requests of operators, because this node can no longer send any.
-  void abandon(const failure& why, scene s) {
+  void abandon(const failure& why, monitor_context s) {
     for (auto& one : open_)
       if (!one.own)
         finish(one, one.sent_to() ? fail(errc::outcome_unknown, why.detail) : tl::unexpected{why},
@@ -124,7 +124,7 @@ private:
     [[nodiscard]] member_id sent_to() const { return asked.empty() ? member_id{} : asked.back(); }
   };
 
-  void send(open_order& one, scene& s, order_office& office) {
+  void send(open_order& one, monitor_context& s, admin_handler& office) {
     if (one.sent_to() != s.view.leader)
       one.asked.push_back(s.view.leader);
     one.term = s.view.term;
@@ -137,7 +137,7 @@ private:
 
   /// Returns true if the request is done. A transfer is done when another node leads, and every
   /// request at its deadline.
-  [[nodiscard]] bool is_over(const open_order& one, scene& s) {
+  [[nodiscard]] bool is_over(const open_order& one, monitor_context& s) {
     const auto* t = std::get_if<transfer_leadership>(&one.what);
     const auto leader = s.view.leader;
     if (t && one.sent_to() && leader && leader != one.sent_to() && (!t->to || leader == t->to)) {
@@ -157,7 +157,7 @@ private:
     return true;
   }
 
-  void finish(const open_order& one, expected<log_index> outcome, scene& s) {
+  void finish(const open_order& one, expected<log_index> outcome, monitor_context& s) {
     if (!one.own)
       return s.out.tell(order_done{one.caller, std::move(outcome)});
     results_.insert_or_assign(one.id, std::move(outcome));
@@ -173,8 +173,8 @@ private:
 class own_order {
 public:
   /// Sends the request when it is due. Returns the outcome as soon as it is known.
-  [[nodiscard]] std::optional<expected<log_index>> pump(order what, instant deadline,
-                                                        interval pause, order_desk& desk, scene s) {
+  [[nodiscard]] std::optional<expected<log_index>>
+  pump(order what, instant deadline, interval pause, order_desk& desk, monitor_context s) {
     if (!id_ && s.now >= next_)
       id_ = desk.place(std::move(what), deadline, s);
     auto outcome = desk.result(id_);

@@ -12,9 +12,8 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/claimants.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/peers.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
@@ -87,7 +86,7 @@ public:
   }
 
   /// Restores one rank at a time. `leaves` is true if the leader itself is leaving.
-  void pump(scene s, bool leaves) {
+  void pump(monitor_context s, bool leaves) {
     begin_term(s.view);
     if (!s.view.leads)
       return;
@@ -114,7 +113,7 @@ private:
   }
 
   /// Restores the rank of `id`. The core does so only while `ready` is caught up.
-  void reinstate(member_id id, member_id ready, scene& s) {
+  void reinstate(member_id id, member_id ready, monitor_context& s) {
     s.out.tell(
         change_roster{.what = reinstate_member{id}, .id = slot_.begin(s.tickets), .heir = ready});
     s.note(decision::reinstatement, id,

@@ -11,8 +11,8 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <map>
@@ -37,7 +37,7 @@ public:
     return slot_.taken(what, now + options_->seat_retry);
   }
 
-  void pump(scene s) {
+  void pump(monitor_context s) {
     if (!s.view.leads || s.view.term != term_) {
       slot_ = {};
       moves_.clear();

@@ -6,8 +6,8 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -28,8 +28,8 @@ namespace understudy {
 
 /// Returns the time after which a silent member with a successor counts as gone. A listener gets
 /// more time, because it contacts the leader only every `presence_every`.
-[[nodiscard]] inline interval suspect_replaced_after(const monitor_options& o, const scene& s,
-                                                     const member& who) {
+[[nodiscard]] inline interval suspect_replaced_after(const monitor_options& o,
+                                                     const monitor_context& s, const member& who) {
   return o.suspect_after
          + (has_vote(*s.view.newest.content, who.id) ? interval{0} : o.presence_every);
 }

@@ -9,10 +9,9 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/claimants.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/peers.hpp>
 #include <understudy/membership/plan.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 
@@ -99,7 +98,7 @@ public:
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
   /// stay.
-  void pump(scene s, const std::vector<member_id>& substitutes, bool busy) {
+  void pump(monitor_context s, const std::vector<member_id>& substitutes, bool busy) {
     begin_term(s.view);
     if (!s.view.leads)
       return;
@@ -165,7 +164,7 @@ private:
   }
 
   /// Updates `claims_`: the members that may take an open seat, and those passed over.
-  void refresh_claims(scene& s) {
+  void refresh_claims(monitor_context& s) {
     const auto passed = [&](member_id id) { return passed_over(id, s.now); };
     for (auto& c : claims_) {
       if ((c.id == options_->self.id && !s.view.unfit) || detail::is_caught_up(s.view, c.id)) {
@@ -209,7 +208,7 @@ private:
   }
 
   /// Wakes at the end of each leaving voter's time limit, because no message marks it.
-  void wake_for_bounds(scene& s) const {
+  void wake_for_bounds(monitor_context& s) const {
     for (auto id : s.view.newest.content->voters)
       if (const auto since = s.signs.leaving_since(id); since && !is_overdue(*since, s.now))
         s.out.wake(*since + options_->leave_limit);
@@ -226,7 +225,7 @@ private:
     return text + (result.detail.empty() ? "" : ": ") + result.detail;
   }
 
-  [[nodiscard]] plan_input input_of(const scene& s) const {
+  [[nodiscard]] plan_input input_of(const monitor_context& s) const {
     return input_of(s.view, s.signs, s.now);
   }
 

@@ -3,9 +3,9 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/orders.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <memory>
@@ -22,7 +22,7 @@ public:
 
   /// Declares the versions if they differ. The committed configuration must list this node. A build
   /// that is too old for the version in use sends nothing, because the leader would always refuse.
-  void pump(scene s, order_desk& desk) {
+  void pump(monitor_context s, order_desk& desk) {
     const auto& own = options_->self;
     const auto& known = *s.view.committed.content;
     const auto& shown = *find(known, s.self);

@@ -18,8 +18,8 @@
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/first_entries.hpp>
 #include <understudy/raft/leader_sight.hpp>
-#include <understudy/raft/pull_desk.hpp>
 #include <understudy/raft/pull_intake.hpp>
+#include <understudy/raft/pull_server.hpp>
 #include <understudy/raft/roles.hpp>
 #include <understudy/raft/two_node_copy.hpp>
 #include <understudy/raft/voting.hpp>
@@ -282,7 +282,7 @@ public:
   [[nodiscard]] const std::shared_ptr<const snapshot>& image() const { return state_.image; }
   [[nodiscard]] const core_state& state() const { return state_; }
   [[nodiscard]] const leading* leadership() const { return roles_.as<leading>(); }
-  [[nodiscard]] const pull_desk& desk() const { return desk_; }
+  [[nodiscard]] const pull_server& desk() const { return desk_; }
 
 private:
   void see_term(term_number term, instant now, outbox& out) {
@@ -400,7 +400,7 @@ private:
 
   core_state state_;
   roles roles_;
-  pull_desk desk_;
+  pull_server desk_;
   pull_intake intake_;
   ballot_box ballots_;
   compaction compaction_;

@@ -9,7 +9,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/freshness.hpp>
-#include <understudy/raft/pull_desk.hpp>
+#include <understudy/raft/pull_server.hpp>
 #include <understudy/raft/roles.hpp>
 
 namespace understudy {

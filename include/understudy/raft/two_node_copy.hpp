@@ -12,7 +12,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/raft/core_state.hpp>
-#include <understudy/raft/pull_desk.hpp>
+#include <understudy/raft/pull_server.hpp>
 #include <understudy/roster/seats.hpp>
 
 #include <algorithm>
@@ -29,7 +29,7 @@ struct release {
 /// Limits the entries that a leader applies to those in the second copy.
 class two_node_copy {
 public:
-  [[nodiscard]] release decide(const core_state& state, const pull_desk& desk, instant now) {
+  [[nodiscard]] release decide(const core_state& state, const pull_server& desk, instant now) {
     const auto& voters = *state.newest().content;
     if (voters.joint() || voters.voters.size() > 1) {
       in_step_ = false;
@@ -48,8 +48,8 @@ public:
   }
 
 private:
-  static const pull_desk::visit* second_copy(const core_state& state, const pull_desk& desk,
-                                             instant now) {
+  static const pull_server::visit* second_copy(const core_state& state, const pull_server& desk,
+                                               instant now) {
     const auto& ranks = state.committed().content;
     if (!ranks)
       return nullptr;

@@ -11,11 +11,11 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/storage/aside.hpp>
 #include <understudy/storage/ballot_pair.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/log_store.hpp>
+#include <understudy/storage/retired_files.hpp>
 #include <understudy/storage/segmented_log.hpp>
 #include <understudy/storage/snapshot_file.hpp>
 #include <understudy/storage/snapshot_staging.hpp>

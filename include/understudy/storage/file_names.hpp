@@ -10,7 +10,7 @@
 /// | `segment-S-I` | part S of the log, whose first entry has index I (segment.hpp) |
 /// | `snapshot-I-T` | the state after entry I of term T (snapshot_file.hpp) |
 /// | `synced` | the position up to which the log was synced last (synced_mark.hpp) |
-/// | `retired` | the next start moves the node's files to `aside-N/` (aside.hpp) |
+/// | `retired` | the next start moves the node's files to `aside-N/` (retired_files.hpp) |
 /// | `aside-0/service` | the service that the directory belongs to (service_mark.hpp) |
 /// | `aside-0/starts` | the starts of the node's process (start_file.hpp) |
 /// | `aside-0/peers` | the records of other members' starts (peer_file.hpp) |

@@ -3,10 +3,10 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/aside.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/retired_files.hpp>
 #include <understudy/storage/service_mark.hpp>
 
 #include <sys/stat.h>

@@ -13,14 +13,14 @@
 namespace understudy {
 
 /// The shell around a node's raft core. It also lets handles request a snapshot and read the core.
-class core_office : public basic_shell<core_office, raft_core> {
-  using super = basic_shell<core_office, raft_core>;
+class core_actor : public basic_shell<core_actor, raft_core> {
+  using super = basic_shell<core_actor, raft_core>;
   friend typename super::work;
 
 public:
   using super::super;
 
-  [[nodiscard]] const char* name() const override { return "understudy.core_office"; }
+  [[nodiscard]] const char* name() const override { return "understudy.core_actor"; }
 
 private:
   bool obeys(node_control& what) {

@@ -19,7 +19,7 @@ enum class node_life : std::uint8_t {
 };
 
 /// This node's place in the cluster, as the committed configurations show it.
-class own_place {
+class own_membership {
 public:
   /// The changes that a configuration brings for this node.
   struct news {
@@ -28,7 +28,7 @@ public:
     bool removed = false;      ///< the node is no longer a member
   };
 
-  own_place(member_id self, node_life life) : self_{self}, life_{life} {}
+  own_membership(member_id self, node_life life) : self_{self}, life_{life} {}
 
   /// Takes the newest committed configuration, and returns the changes for this node.
   [[nodiscard]] news update(const placed_configuration& committed) {

@@ -20,7 +20,7 @@
 namespace understudy {
 
 /// Not thread-safe: part of a node's request forwarder.
-class members_desk {
+class members_server {
 public:
   /// Maximum number of held requests. Further clients learn of a change when they poll again.
   static constexpr std::size_t askers_max = 4'096;

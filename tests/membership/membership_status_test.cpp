@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/state.hpp>
+#include <understudy/membership/membership_status.hpp>
 
 #include <doctest/doctest.h>
 
 #include <sstream>
 
-namespace state_test {
+namespace membership_status_test {
 
 using namespace understudy;
 
@@ -16,4 +16,4 @@ TEST_CASE("states print their names") {
   CHECK(out.str() == "founding entering member failed");
 }
 
-} // namespace state_test
+} // namespace membership_status_test

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/pull_desk.hpp>
+#include <understudy/raft/pull_server.hpp>
 
 #include <doctest/doctest.h>
 
@@ -10,7 +10,7 @@
 #include <optional>
 #include <utility>
 
-namespace pull_desk_test {
+namespace pull_server_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -49,7 +49,7 @@ struct source {
   }
 
   core_state state;
-  pull_desk desk;
+  pull_server desk;
   outbox at_once; ///< immediate replies
 };
 
@@ -246,4 +246,4 @@ TEST_CASE("the question of a puller whose link broke is forgotten") {
   CHECK(s.desk.find({9})->link_lost);
 }
 
-} // namespace pull_desk_test
+} // namespace pull_server_test

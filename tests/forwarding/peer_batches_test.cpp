@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/mail_sheets.hpp>
+#include <understudy/forwarding/peer_batches.hpp>
 
 #include <doctest/doctest.h>
 
-namespace mail_sheets_test {
+namespace peer_batches_test {
 
 using namespace understudy;
 
@@ -15,7 +15,7 @@ constexpr member_id a{1}, b{2};
 
 TEST_CASE("what is for one peer leaves as one message, with what is common to all") {
   outbox out;
-  mail_sheets<requests> sheets{call_options{}, requests{.forwarded = true, .batch = {}}};
+  peer_batches<requests> sheets{call_options{}, requests{.forwarded = true, .batch = {}}};
   for (std::uint64_t i = 1; i <= 3; ++i) {
     sheets.add(a, request{.id = {i}}, 1, out);
     sheets.add(b, request{.id = {i + 10}}, 1, out);
@@ -36,7 +36,7 @@ TEST_CASE("what is for one peer leaves as one message, with what is common to al
 
 TEST_CASE("a message has a limit in requests and in bytes") {
   outbox out;
-  mail_sheets<answers> sheets{call_options{.batch_max = 3, .batch_bytes_max = 100}};
+  peer_batches<answers> sheets{call_options{.batch_max = 3, .batch_bytes_max = 100}};
   SUBCASE("requests") {
     for (std::uint64_t i = 1; i <= 7; ++i)
       sheets.add(a, answer{.id = {i}}, 1, out);
@@ -56,4 +56,4 @@ TEST_CASE("a message has a limit in requests and in bytes") {
     CHECK(std::get<answers>(l.what).batch.size() <= 3);
 }
 
-} // namespace mail_sheets_test
+} // namespace peer_batches_test

@@ -34,7 +34,7 @@ struct known_leader {
 };
 
 /// Holds pull requests, and tracks the position of each puller.
-class pull_desk {
+class pull_server {
 public:
   /// The time of a puller's last request, and the position up to which it has stored the log.
   struct visit {

@@ -41,9 +41,9 @@ namespace detail {
 } // namespace detail
 
 /// Collects the actors of one node before they start.
-class cast {
+class node_actors {
 public:
-  cast(caf::actor_system& system, std::shared_ptr<backstage> stage, node_hooks hooks)
+  node_actors(caf::actor_system& system, std::shared_ptr<backstage> stage, node_hooks hooks)
       : stage_{std::move(stage)} {
     sheet_->supervisor = spawn_actor<supervisor>(system, false, stage_, std::move(hooks));
     sheet_->notices[detail::place_of_notice<node_event>].push_back(sheet_->supervisor);

@@ -12,10 +12,10 @@
 namespace understudy {
 
 /// Batches the items for each peer into one message. `Batch` is `requests` or `answers`.
-template <class Batch> class mail_sheets {
+template <class Batch> class peer_batches {
 public:
   /// Every message starts as a copy of `blank`.
-  explicit mail_sheets(const call_options& limits, Batch blank = {})
+  explicit peer_batches(const call_options& limits, Batch blank = {})
       : count_max_{limits.batch_max}, bytes_max_{limits.batch_bytes_max}, blank_{std::move(blank)} {
   }
 

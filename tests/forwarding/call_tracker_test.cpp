@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/call_desk.hpp>
+#include <understudy/forwarding/call_tracker.hpp>
 
 #include <doctest/doctest.h>
 
-namespace call_desk_test {
+namespace call_tracker_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -15,7 +15,7 @@ constexpr instant start{100s};
 
 struct desk {
   call_options options = {};
-  call_desk it{options, 300ms, 7};
+  call_tracker it{options, 300ms, 7};
   instant now = start;
 
   void own(std::uint64_t caller, interval patience = 10s) {
@@ -388,4 +388,4 @@ TEST_CASE("the leader does not count the refusal of a call that another node for
   CHECK(d.it.counters().refused.of(errc::too_large) == 1);
 }
 
-} // namespace call_desk_test
+} // namespace call_tracker_test

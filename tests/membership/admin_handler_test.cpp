@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/order_office.hpp>
+#include <understudy/membership/admin_handler.hpp>
 
 #include <doctest/doctest.h>
 
@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace order_office_test {
+namespace admin_handler_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -274,4 +274,4 @@ TEST_CASE("orders read like sentences") {
   CHECK(describe(use_machine_version{2}, {}) == "use version 2 of the state machine");
 }
 
-} // namespace order_office_test
+} // namespace admin_handler_test

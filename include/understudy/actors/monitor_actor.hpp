@@ -24,16 +24,16 @@ namespace understudy {
 /// The shell around a node's membership monitor. It also takes requests from the node's handles.
 /// When the leave has ended, it makes the supervisor stop the node.
 template <std::derived_from<monitor> Monitor>
-class back_office : public basic_shell<back_office<Monitor>, Monitor, surveyor> {
-  using super = basic_shell<back_office<Monitor>, Monitor, surveyor>;
+class monitor_actor : public basic_shell<monitor_actor<Monitor>, Monitor, surveyor> {
+  using super = basic_shell<monitor_actor<Monitor>, Monitor, surveyor>;
   friend typename super::work;
 
 public:
-  back_office(caf::actor_config& config, const std::shared_ptr<backstage>& stage, Monitor seats)
+  monitor_actor(caf::actor_config& config, const std::shared_ptr<backstage>& stage, Monitor seats)
       : super{config, stage, std::move(seats),
               surveyor{stage->self, [this](member_id without) { return describe(without); }}} {}
 
-  [[nodiscard]] const char* name() const override { return "understudy.back_office"; }
+  [[nodiscard]] const char* name() const override { return "understudy.monitor_actor"; }
 
 private:
   bool obeys(node_control& what) {

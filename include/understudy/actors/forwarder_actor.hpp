@@ -26,16 +26,17 @@ namespace understudy {
 /// The shell around the request forwarder of a node, or around a `client`. `Component` replies to
 /// each `local_call` with a `local_answer`.
 template <component Component>
-class front_door : public basic_shell<front_door<Component>, Component>, private request_taker {
-  using super = basic_shell<front_door<Component>, Component>;
+class forwarder_actor : public basic_shell<forwarder_actor<Component>, Component>,
+                        private request_taker {
+  using super = basic_shell<forwarder_actor<Component>, Component>;
   friend typename super::work;
 
 public:
-  front_door(caf::actor_config& config, std::shared_ptr<backstage> stage, Component component,
-             machine_interface machine)
+  forwarder_actor(caf::actor_config& config, std::shared_ptr<backstage> stage, Component component,
+                  machine_interface machine)
       : super{config, std::move(stage), std::move(component)}, machine_{machine} {}
 
-  [[nodiscard]] const char* name() const override { return "understudy.front_door"; }
+  [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }
 
 private:
   caf::message_handler extra_handlers() {

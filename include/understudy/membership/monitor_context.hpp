@@ -1,22 +1,43 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+/// \file
+/// The state and the helpers that all tasks of the membership monitor share.
+
+#include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/signs.hpp>
-#include <understudy/membership/tickets.hpp>
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
 
 namespace understudy {
 
+/// Issues the numbers that match replies to requests.
+///
+/// Numbers that leave the process start at a random value. A node that restarts under its id must
+/// not accept replies meant for its previous process.
+class ticket_line {
+public:
+  /// The first number is `drawn` + 1.
+  explicit ticket_line(std::uint64_t drawn = 0) : drawn_{drawn} {}
+
+  [[nodiscard]] ticket next() { return {++drawn_}; }
+
+private:
+  std::uint64_t drawn_;
+};
+
 /// The current state and the outputs that the monitor passes to each of its tasks.
 ///
 /// Ids such as M1: tests/scenarios/README.md.
-struct scene {
+struct monitor_context {
   member_id self;
   const core_view& view;
   const signs_of_life& signs;
@@ -50,5 +71,25 @@ struct scene {
 [[nodiscard]] inline std::string in_ms(interval time) {
   return std::to_string(time / std::chrono::milliseconds{1}) + " ms";
 }
+
+namespace detail {
+
+/// Returns the leader's view of the peer `id`, or null.
+[[nodiscard]] inline const peer_progress* peer_of(const core_view& view, member_id id) {
+  const auto found = std::ranges::find(view.peers, id, &peer_progress::id);
+  return found == view.peers.end() ? nullptr : &*found;
+}
+
+[[nodiscard]] inline bool is_caught_up(const core_view& view, member_id id) {
+  const auto* peer = peer_of(view, id);
+  return peer && peer->caught_up;
+}
+
+[[nodiscard]] inline bool is_in_contact(const core_view& view, member_id id) {
+  const auto* peer = peer_of(view, id);
+  return peer && peer->in_contact;
+}
+
+} // namespace detail
 
 } // namespace understudy

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/own_place.hpp>
+#include <understudy/forwarding/own_membership.hpp>
 
 #include <doctest/doctest.h>
 
@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace own_place_test {
+namespace own_membership_test {
 
 using namespace understudy;
 
@@ -28,7 +28,7 @@ placed_configuration at(std::uint64_t index, std::uint64_t entered, std::vector<
 } // namespace
 
 TEST_CASE("the node's session is its enter entry, and opens once") {
-  own_place it{self, node_life::first};
+  own_membership it{self, node_life::first};
   CHECK(!it.update(at(3, 0, {a})).session_open);
   CHECK(!it.session());
   CHECK(it.update(at(4, 4, {a})).session_open);
@@ -37,7 +37,7 @@ TEST_CASE("the node's session is its enter entry, and opens once") {
 }
 
 TEST_CASE("a node that was sent away is removed once, whoever says so first") {
-  own_place it{self, node_life::first};
+  own_membership it{self, node_life::first};
   CHECK(it.update(at(4, 4, {a})).session_open);
   CHECK(it.send_away());
   CHECK_FALSE(it.send_away());
@@ -46,13 +46,13 @@ TEST_CASE("a node that was sent away is removed once, whoever says so first") {
 }
 
 TEST_CASE("a node that came back does not use the session of its earlier life") {
-  own_place it{self, node_life::resumed};
+  own_membership it{self, node_life::resumed};
   CHECK(!it.update(at(9, 4, {a})).session_open);
   CHECK(it.session() == session_id{4});
 }
 
 TEST_CASE("S6: a seat is news if the node was a member without a vote before") {
-  own_place it{self, node_life::first};
+  own_membership it{self, node_life::first};
   SUBCASE("seen step by step") {
     CHECK(!it.update(at(4, 4, {a})).seated);
   }
@@ -64,15 +64,15 @@ TEST_CASE("S6: a seat is news if the node was a member without a vote before") {
 }
 
 TEST_CASE("the seat of a founder, and of a voter that came back, is no news") {
-  own_place founder{self, node_life::first};
+  own_membership founder{self, node_life::first};
   CHECK(!founder.update(at(1, 1, {self})).seated);
-  own_place back{self, node_life::resumed};
+  own_membership back{self, node_life::resumed};
   CHECK(!back.update(at(9, 4, {a, self})).seated);
 }
 
 TEST_CASE(
     "a node is removed when it is dropped, or evicted and without a vote; leaving is no removal") {
-  own_place it{self, node_life::first};
+  own_membership it{self, node_life::first};
   CHECK(!it.update(at(3, 0, {a})).removed);
   CHECK(!it.update(at(4, 4, {a, self})).removed);
   CHECK(!it.update(at(5, 4, {a, self}, standing::leaving)).removed);
@@ -89,11 +89,11 @@ TEST_CASE(
 }
 
 TEST_CASE("an older configuration says nothing") {
-  own_place it{self, node_life::first};
+  own_membership it{self, node_life::first};
   CHECK(it.update(at(4, 4, {a})).session_open);
   CHECK(!it.update(at(3, 0, {a})).removed);
   CHECK(!it.update({}).removed);
   CHECK(it.seen() == log_index{4});
 }
 
-} // namespace own_place_test
+} // namespace own_membership_test

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/members_desk.hpp>
+#include <understudy/forwarding/members_server.hpp>
 
 #include <doctest/doctest.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace members_desk_test {
+namespace members_server_test {
 
 using namespace understudy;
 
@@ -20,7 +20,7 @@ placed_configuration placed(std::uint64_t index, std::vector<member> members) {
               configuration{.cluster = {77}, .members = std::move(members)})};
 }
 
-std::vector<letter> flushed(members_desk& desk) {
+std::vector<letter> flushed(members_server& desk) {
   outbox out;
   desk.flush(out);
   return std::move(out.letters);
@@ -29,7 +29,7 @@ std::vector<letter> flushed(members_desk& desk) {
 } // namespace
 
 TEST_CASE("who knows no configuration, an older one, or another cluster's is answered at once") {
-  members_desk desk;
+  members_server desk;
   desk.update(placed(5, {{.id = {1}, .address = "x"}, {.id = {2}, .status = standing::evicted}}));
   desk.ask({10}, {});
   desk.ask({11}, {{77}, {4}});
@@ -45,7 +45,7 @@ TEST_CASE("who knows no configuration, an older one, or another cluster's is ans
 }
 
 TEST_CASE("who knows all there is waits for the next configuration, and is answered once") {
-  members_desk desk;
+  members_server desk;
   desk.ask({10}, {});
   CHECK(flushed(desk).empty()); // not in a cluster yet
   desk.update(placed(5, {{.id = {1}}}));
@@ -65,14 +65,14 @@ TEST_CASE("who knows all there is waits for the next configuration, and is answe
 }
 
 TEST_CASE("no more questions wait than there is room for; what is news is told all the same") {
-  members_desk desk;
+  members_server desk;
   desk.update(placed(5, {{.id = {1}}}));
-  for (std::uint64_t i = 0; i < members_desk::askers_max + 10; ++i)
+  for (std::uint64_t i = 0; i < members_server::askers_max + 10; ++i)
     desk.ask({100 + i}, {{77}, {5}});
-  CHECK(desk.waiting() == members_desk::askers_max);
+  CHECK(desk.waiting() == members_server::askers_max);
   desk.ask({1}, {});
   CHECK(flushed(desk).size() == 1);
-  CHECK(desk.waiting() == members_desk::askers_max);
+  CHECK(desk.waiting() == members_server::askers_max);
 }
 
-} // namespace members_desk_test
+} // namespace members_server_test

@@ -4,7 +4,7 @@
 /// \file
 /// Manages the open calls of a request forwarder or a client.
 ///
-/// `call_desk` numbers commands, retries them with the same number, and closes every call by its
+/// `call_tracker` numbers commands, retries them with the same number, and closes every call by its
 /// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
 /// which a call is sent.
 ///
@@ -28,9 +28,9 @@
 namespace understudy {
 
 /// The open calls of one component, in order of arrival.
-class call_desk {
+class call_tracker {
 public:
-  call_desk(const call_options& options, interval first_attempt, std::uint64_t random)
+  call_tracker(const call_options& options, interval first_attempt, std::uint64_t random)
       : options_{options}, first_attempt_{first_attempt}, calls_{random} {}
 
   // -- new calls ---------------------------------------------------------------------------------

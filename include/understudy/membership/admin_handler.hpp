@@ -10,9 +10,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/handing_over.hpp>
+#include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/peers.hpp>
-#include <understudy/membership/scene.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
@@ -110,7 +109,8 @@ namespace understudy {
 /// Returns true if a member other than those in `leavers` is in line, so that the cluster continues
 /// without them. A member that was silent for `evict_after` does not count. A paused member counts,
 /// so the last member to leave may take the data with it.
-[[nodiscard]] inline bool is_anyone_left(const std::vector<member_id>& leavers, scene& s) {
+[[nodiscard]] inline bool is_anyone_left(const std::vector<member_id>& leavers,
+                                         monitor_context& s) {
   const auto& now = *s.view.newest.content;
   const auto silence_max = std::chrono::milliseconds{now.rules.evict_after_ms};
   return std::ranges::any_of(now.members, [&](const member& m) {
@@ -127,15 +127,15 @@ namespace understudy {
 /// marks would otherwise pass the seats from one member to the next. The last member would then
 /// have the only copy of the data. So if no member would remain, the leader refuses all these
 /// requests.
-class order_office {
+class admin_handler {
 public:
   static constexpr std::size_t orders_max = 256; ///< maximum of open requests, and of replies kept
 
-  explicit order_office(std::shared_ptr<const monitor_options> options)
+  explicit admin_handler(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
   /// Takes a request from the monitor of a member, which may be this node.
-  void take(member_id from, ticket id, order what, scene s) {
+  void take(member_id from, ticket id, order what, monitor_context s) {
     if (!s.view.leads || !s.view.newest.content)
       return send({from, id, fail(errc::not_leader, {}, s.view.leader)}, s);
     begin_term(s.view);
@@ -166,7 +166,7 @@ public:
   }
 
   /// Takes the core's result of a change. Returns true if the change belongs to an admin request.
-  bool taken(const change_taken& what, scene s) {
+  bool taken(const change_taken& what, monitor_context s) {
     const auto found = std::ranges::find(open_, what.id, &open_order::change);
     if (!what.id || found == open_.end())
       return false;
@@ -187,7 +187,7 @@ public:
   /// Replies to the requests whose change is committed, and continues a transfer. When the term or
   /// the leadership ends, the node drops the other requests, because it cannot know their outcome.
   /// Their senders repeat them.
-  void pump(scene s) {
+  void pump(monitor_context s) {
     begin_term(s.view);
     decide_leaves(s);
     for (std::size_t i = 0; i < open_.size();) {
@@ -241,14 +241,14 @@ private:
     term_ = view.term;
   }
 
-  void carry_out(open_order& one, roster_change what, scene& s) {
+  void carry_out(open_order& one, roster_change what, monitor_context& s) {
     one.leaver = {};
     one.change = s.tickets.next();
     s.out.tell(change_roster{.what = std::move(what), .id = one.change});
   }
 
   /// Marks the members that have waited long enough. Refuses them if no member would remain.
-  void decide_leaves(scene& s) {
+  void decide_leaves(monitor_context& s) {
     std::vector<member_id> leavers;
     bool is_due = false;
     for (const auto& one : open_)
@@ -271,7 +271,7 @@ private:
     }
   }
 
-  void begin_transfer(member_id from, ticket id, member_id to, scene& s) {
+  void begin_transfer(member_id from, ticket id, member_id to, monitor_context& s) {
     if (to == s.self)
       return answer(from, id, s.view.committed.index, s);
     if (std::ranges::any_of(open_, [](const open_order& o) { return o.until.has_value(); }))
@@ -285,7 +285,7 @@ private:
   /// Tells the core to transfer leadership once the successor is up to date, because an earlier
   /// transfer would only delay writes. Returns false when the time is up. The sender of the request
   /// detects success.
-  [[nodiscard]] bool push(open_order& one, scene& s) const {
+  [[nodiscard]] bool push(open_order& one, monitor_context& s) const {
     if (s.now >= *one.until)
       return false;
     s.out.wake(*one.until);
@@ -299,7 +299,7 @@ private:
     return true;
   }
 
-  void answer(member_id to, ticket id, expected<log_index> outcome, scene& s) {
+  void answer(member_id to, ticket id, expected<log_index> outcome, monitor_context& s) {
     if (!outcome)
       s.note(decision::instruction, to,
              "request of " + s.label(to) + " refused: " + outcome.error().detail);
@@ -309,7 +309,7 @@ private:
     send(done_.back(), s);
   }
 
-  void send(const result& what, scene& s) {
+  void send(const result& what, monitor_context& s) {
     if (what.from == s.self)
       own_.push_back(what);
     else
