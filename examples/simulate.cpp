@@ -11,9 +11,9 @@
 //   simulate --speed                the speed of the simulator
 
 #include <understudy/testing/simulation.hpp>
+#include <understudy/testing/simulator/trace.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweep.hpp>
-#include <understudy/testing/trace.hpp>
-#include <understudy/testing/workload.hpp>
 
 #include <CLI/CLI.hpp>
 

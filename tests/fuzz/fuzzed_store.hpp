@@ -9,8 +9,8 @@
 
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/inspection.hpp>
+#include <understudy/testing/disks/store_model.hpp>
 #include <understudy/testing/faulty_directory.hpp>
-#include <understudy/testing/store_model.hpp>
 
 #include <algorithm>
 #include <array>

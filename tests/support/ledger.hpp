@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/testing/checker/machine_model.hpp>
 #include <understudy/testing/linearizability.hpp>
-#include <understudy/testing/machine_model.hpp>
 
 #include <chrono>
 #include <condition_variable>

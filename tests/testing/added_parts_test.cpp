@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/parts/call_gate.hpp>
-#include <understudy/testing/added_parts.hpp>
 #include <understudy/testing/simulation.hpp>
+#include <understudy/testing/simulator/added_parts.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweep.hpp>
-#include <understudy/testing/workload.hpp>
 
 #include <doctest/doctest.h>
 

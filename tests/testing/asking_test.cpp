@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/asking.hpp>
-#include <understudy/testing/run_failed.hpp>
-#include <understudy/testing/workload.hpp>
+#include <understudy/testing/simulator/asking.hpp>
+#include <understudy/testing/simulator/run_failed.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

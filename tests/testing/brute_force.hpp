@@ -4,8 +4,8 @@
 /// \file
 /// Checks a short history by trying every order. It shares nothing with the checker but the types.
 
+#include <understudy/testing/checker/operation_history.hpp>
 #include <understudy/testing/history_models.hpp>
-#include <understudy/testing/operation_history.hpp>
 
 #include <cstddef>
 #include <map>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/eviction_book.hpp>
+#include <understudy/testing/simulator/eviction_book.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/file_disk.hpp>
+#include <understudy/testing/simulator/file_disk.hpp>
 
 #include <doctest/doctest.h>
 

@@ -7,8 +7,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/invariants.hpp>
-#include <understudy/testing/observation.hpp>
+#include <understudy/testing/simulator/invariants.hpp>
+#include <understudy/testing/simulator/observation.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/host.hpp>
+#include <understudy/testing/simulator/host.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 
 // For each rule: nodes that keep it, and the smallest step that breaks it.
 
-#include <understudy/testing/invariants.hpp>
+#include <understudy/testing/simulator/invariants.hpp>
 
 #include <doctest/doctest.h>
 

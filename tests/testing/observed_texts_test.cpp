@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/observed_texts.hpp>
+#include <understudy/testing/checker/observed_texts.hpp>
 #include <understudy/testing/random.hpp>
 
 #include <doctest/doctest.h>

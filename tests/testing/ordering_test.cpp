@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/ordering.hpp>
+#include <understudy/testing/simulator/ordering.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/random_trials.hpp>
+#include <understudy/testing/sweeps/random_trials.hpp>
 
 #include <doctest/doctest.h>
 

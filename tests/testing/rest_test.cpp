@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/rest.hpp>
-#include <understudy/testing/workload.hpp>
+#include <understudy/testing/simulator/rest.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

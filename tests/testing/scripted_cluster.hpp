@@ -4,10 +4,10 @@
 /// \file
 /// A cluster of whole nodes to play a scenario on.
 
-#include <understudy/testing/membership_rules.hpp>
-#include <understudy/testing/rest.hpp>
-#include <understudy/testing/typed_cluster.hpp>
-#include <understudy/testing/workload.hpp>
+#include <understudy/testing/simulator/membership_rules.hpp>
+#include <understudy/testing/simulator/rest.hpp>
+#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

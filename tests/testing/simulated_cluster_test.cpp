@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/testing/typed_cluster.hpp>
+#include <understudy/testing/simulator/typed_cluster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 
 // I15: for each limit a node that is just within it, and one that is beyond.
 
-#include <understudy/testing/size_rules.hpp>
+#include <understudy/testing/simulator/size_rules.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/timeline.hpp>
+#include <understudy/testing/simulator/timeline.hpp>
 
 #include <doctest/doctest.h>
 

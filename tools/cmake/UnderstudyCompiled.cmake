@@ -10,7 +10,7 @@
 function(understudy_compile target headers library)
   set(rooms "")
   foreach(header IN LISTS headers)
-    if(header MATCHES "/(understudy/([a-z]+)/[a-z_]+_engine\\.hpp)$")
+    if(header MATCHES "/(understudy/([a-z]+)/[a-z_/]+_engine\\.hpp)$")
       list(APPEND rooms ${CMAKE_MATCH_2})
       string(APPEND engine_of_${CMAKE_MATCH_2} "#include <${CMAKE_MATCH_1}>\n")
     endif()

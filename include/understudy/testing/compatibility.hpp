@@ -19,8 +19,8 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/thrown_by.hpp>
-#include <understudy/testing/layout.hpp>
-#include <understudy/testing/release_file.hpp>
+#include <understudy/testing/releases/layout.hpp>
+#include <understudy/testing/releases/release_file.hpp>
 #include <understudy/typed_machine.hpp>
 
 #include <cstddef>
@@ -135,5 +135,5 @@ template <state_machine M, releases::request_of<M>... Samples>
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/compatibility_engine.hpp>
+#include <understudy/testing/releases/compatibility_engine.hpp>
 #endif

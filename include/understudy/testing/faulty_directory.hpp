@@ -12,8 +12,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/directory.hpp>
-#include <understudy/testing/disk_operation.hpp>
-#include <understudy/testing/faulty_disk.hpp>
+#include <understudy/testing/disks/disk_operation.hpp>
+#include <understudy/testing/disks/faulty_disk.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -43,5 +43,5 @@ struct played {
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/play_engine.hpp>
+#include <understudy/testing/scripts/play_engine.hpp>
 #endif

@@ -22,10 +22,10 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/testing/first_machine.hpp>
-#include <understudy/testing/simulated_run.hpp>
-#include <understudy/testing/simulation_options.hpp>
-#include <understudy/testing/typed_calls.hpp>
+#include <understudy/testing/simulator/first_machine.hpp>
+#include <understudy/testing/simulator/simulated_run.hpp>
+#include <understudy/testing/simulator/simulation_options.hpp>
+#include <understudy/testing/simulator/typed_calls.hpp>
 #include <understudy/typed_machine.hpp>
 
 #include <cstdint>

@@ -8,9 +8,9 @@
 
 #include <understudy/core/seam.hpp>
 #include <understudy/parts/node_part.hpp>
-#include <understudy/testing/plan_cuts.hpp>
-#include <understudy/testing/run_plan.hpp>
-#include <understudy/testing/run_summary.hpp>
+#include <understudy/testing/sweeps/plan_cuts.hpp>
+#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/testing/sweeps/run_summary.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -24,7 +24,7 @@
 
 namespace understudy::testing {
 
-class random_run; // testing/random_run.hpp
+class random_run; // testing/sweeps/random_run.hpp
 
 /// Selects and configures the runs of a sweep.
 struct sweep_options {
@@ -83,5 +83,5 @@ inline constexpr std::uint64_t telling_sweep_min = 500;
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/sweep_engine.hpp>
+#include <understudy/testing/sweeps/sweep_engine.hpp>
 #endif

@@ -4,10 +4,10 @@
 /// \file
 /// Converts the events read from a file into the operations of a model.
 
+#include <understudy/testing/checker/operation_history.hpp>
 #include <understudy/testing/edn.hpp>
 #include <understudy/testing/history_formats.hpp>
 #include <understudy/testing/history_models.hpp>
-#include <understudy/testing/operation_history.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -6,8 +6,8 @@
 
 #include <understudy/protocol/message_codec.hpp>
 #include <understudy/protocol/switchboard.hpp>
-#include <understudy/testing/simulated_node.hpp>
-#include <understudy/testing/workload.hpp>
+#include <understudy/testing/simulator/simulated_node.hpp>
+#include <understudy/testing/simulator/workload.hpp>
 #include <understudy/typed_machine.hpp>
 
 #include "protocol/support/stream.hpp"

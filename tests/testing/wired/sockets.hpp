@@ -7,7 +7,7 @@
 #include <understudy/protocol/dial_plan.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 #include <understudy/testing/random.hpp>
-#include <understudy/testing/timeline.hpp>
+#include <understudy/testing/simulator/timeline.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Compares a build of a state machine with the files of its releases.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/replica/thrown_by.hpp>
+#include <understudy/replica/unused_fields.hpp>
+#include <understudy/testing/compatibility.hpp>
+#include <understudy/testing/releases/hex.hpp>
+#include <understudy/testing/releases/release_file.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+namespace understudy::testing::releases {
+
+[[nodiscard]] inline std::string file_name_of(std::uint32_t version) {
+  return "version-" + std::to_string(version) + ".txt";
+}
+
+/// Returns the versions that have a file, ascending. Creates the directory if it is missing.
+[[nodiscard]] inline expected<std::vector<std::uint32_t>>
+versions_in(const std::filesystem::path& directory) {
+  std::vector<std::uint32_t> found;
+  try {
+    std::filesystem::create_directories(directory);
+    for (const auto& file : std::filesystem::directory_iterator{directory}) {
+      const auto name = file.path().filename().string();
+      const auto digits = std::string_view{name}.substr(name.find('-') + 1);
+      std::uint32_t version = 0;
+      std::from_chars(digits.data(), digits.data() + digits.size(), version);
+      if (version > 0 && name == file_name_of(version))
+        found.push_back(version);
+    }
+  } catch (const std::filesystem::filesystem_error& e) {
+    return fail(errc::invalid_option,
+                "cannot use the directory '" + directory.string() + "': " + e.code().message());
+  }
+  std::ranges::sort(found);
+  return found;
+}
+
+/// The snapshot after the last sample of each version.
+using last_snapshots = std::map<std::uint32_t, bytes>;
+
+/// Runs a build with one version in use, and compares it with the file of that version.
+class comparison {
+public:
+  comparison(const build& current, std::uint32_t version, std::string path)
+      : build_{current}, version_{version}, path_{std::move(path)}, machine_{fresh(version)},
+        layouts_{current.layouts(version)} {
+    std::map<std::string, std::size_t> ranks;
+    for (const auto& [type, request] : current.samples)
+      requests_.push_back(
+          {"sample " + type + " " + std::to_string(++ranks[type]), to_hex(request)});
+  }
+
+  /// Returns one line for each difference found so far.
+  [[nodiscard]] const std::string& differences() const { return differences_; }
+
+  /// Returns the snapshot after the samples that have run.
+  [[nodiscard]] bytes last_snapshot() const { return *from_hex(snapshot_of(*machine_)); }
+
+  /// Compares the layouts, and replays the samples.
+  void check_file(const release_lines& stored) {
+    for (const auto& line : stored)
+      if (!is_sample(line) && !line.key.starts_with(switch_prefix)) {
+        const auto* own = find_line(layouts_, line.key);
+        compare(line, "the layout", line.value, own ? own->value : "missing");
+      }
+    for (const auto& own : layouts_)
+      if (!own.key.starts_with("query ") && !find_line(stored, own.key))
+        differences_ += path_ + ": the file lacks `" + own.key + " = " + own.value
+                        + "`. A new command needs `since` and a new machine_version\n";
+    for (const auto& line : stored)
+      if (is_sample(line) && differences_.empty()) // later samples would repeat the difference
+        if (const auto why = thrown_by([&] { replay(line); }))
+          report(line, "the state machine threw: " + *why);
+  }
+
+  /// Switches to this version from each older version, and compares the results that `stored` has.
+  void check_switches(const last_snapshots& older, const release_lines& stored) {
+    for (const auto& from : older) {
+      release_line own{switch_prefix + std::to_string(from.first)};
+      if (const auto why = thrown_by([&] { own.value = switch_from(from.first, from.second); }))
+        differences_ += path_ + ": " + own.key + ": the state machine threw: " + *why + "\n";
+      else if (const auto* line = find_line(stored, own.key))
+        compare(*line, "the snapshot", line->value, own.value);
+      switches_.push_back(std::move(own));
+    }
+  }
+
+  /// Appends the layouts, switches and samples that `stored` lacks. Call it after the checks.
+  void extend(release_lines& stored) {
+    for (const auto* lines : {&layouts_, &switches_})
+      for (const auto& own : *lines)
+        if (!find_line(stored, own.key))
+          stored.push_back(own);
+    for (const auto& own : requests_)
+      if (!find_line(stored, own.key)) {
+        const auto reply = run(own, *from_hex(own.value));
+        stored.push_back({own.key, own.value + " " + reply + " " + snapshot_of(*machine_)});
+      }
+  }
+
+private:
+  static constexpr const char* switch_prefix = "switch from version ";
+
+  [[nodiscard]] static bool is_sample(const release_line& line) {
+    return line.key.starts_with("sample ");
+  }
+
+  [[nodiscard]] static std::string snapshot_of(const machine_port& machine) {
+    wire::output_archive to;
+    if (const auto frozen = machine.freeze())
+      frozen(to);
+    else
+      machine.save(to);
+    return to_hex(to.take());
+  }
+
+  [[nodiscard]] std::unique_ptr<machine_port> fresh(std::uint32_t version) const {
+    auto machine = build_.blank->copy();
+    if (version > 1)
+      machine->use_version(version);
+    return machine;
+  }
+
+  /// Loads a snapshot of version `older`, and switches as a replica does. Returns the new snapshot.
+  [[nodiscard]] std::string switch_from(std::uint32_t older, const bytes& snapshot) const {
+    auto machine = fresh(older);
+    wire::input_archive from{snapshot.view()};
+    machine->load(from);
+    reset_unused_fields(machine, *build_.blank, older);
+    machine->use_version(version_);
+    return snapshot_of(*machine);
+  }
+
+  /// Returns the reply to a sample, or its error, as one word. Each sample takes one second.
+  [[nodiscard]] std::string run(const release_line& line, const bytes& request) {
+    ++at_.index;
+    at_.stamp = at_.stamp + std::chrono::seconds{1};
+    const auto reply = line.key.starts_with("sample query ")
+                           ? machine_->answer(request, {at_.index, at_.stamp})
+                           : machine_->apply(request, at_);
+    if (reply)
+      return to_hex(*reply);
+    return std::string{to_string(reply.error().code)} + ":" + to_hex(bytes{reply.error().detail});
+  }
+
+  void replay(const release_line& line) {
+    std::string request, reply, snapshot, extra;
+    std::istringstream{line.value} >> request >> reply >> snapshot >> extra;
+    const auto request_bytes = from_hex(request);
+    const auto snapshot_bytes = from_hex(snapshot);
+    if (!request_bytes || !snapshot_bytes || !extra.empty())
+      return report(line, "expected a request, a reply and a snapshot in hexadecimal");
+    if (const auto* own = find_line(requests_, line.key))
+      compare(line, "the request", request, own->value);
+    compare(line, "the reply", reply, run(line, *request_bytes));
+    compare(line, "the snapshot", snapshot, snapshot_of(*machine_));
+    const auto restored = fresh(version_);
+    const auto read = wire::read_all(snapshot_bytes->view(), "cannot read the snapshot",
+                                     [&](wire::input_archive& from) { restored->load(from); });
+    if (!read)
+      return report(line, read.error().detail);
+    compare(line, "the restored snapshot", snapshot, snapshot_of(*restored));
+  }
+
+  void compare(const release_line& line, const std::string& what, const std::string& stored,
+               const std::string& own) {
+    if (stored != own)
+      report(line, what + " was `" + stored + "`, and is `" + own + "` in this build");
+  }
+
+  void report(const release_line& line, const std::string& what) {
+    differences_
+        += path_ + ":" + std::to_string(line.number) + ": " + line.key + ": " + what + "\n";
+  }
+
+  const build& build_;
+  std::uint32_t version_;
+  std::string path_;
+  std::unique_ptr<machine_port> machine_;
+  release_lines layouts_;
+  release_lines switches_;
+  release_lines requests_;
+  applied_at at_{.term = {1}, .session = {1}};
+  std::string differences_;
+};
+
+UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
+                                              const build& current) {
+  const auto path_of = [&](std::uint32_t v) { return (directory / file_name_of(v)).string(); };
+  const auto known = current.blank->kind().version;
+  const auto versions = versions_in(directory);
+  if (!versions)
+    return tl::unexpected{versions.error()};
+  comparison newest{current, known, path_of(known)};
+  release_lines newest_lines;
+  last_snapshots snapshots;
+  std::string differences;
+  for (const auto version : *versions) {
+    auto stored = read_release_file(path_of(version));
+    if (!stored)
+      return tl::unexpected{stored.error()};
+    if (version < known) {
+      comparison older{current, version, path_of(version)};
+      older.check_file(*stored);
+      older.check_switches(snapshots, *stored);
+      differences += older.differences();
+      if (older.differences().empty())
+        snapshots.emplace(version, older.last_snapshot());
+    } else if (version == known) {
+      newest.check_file(*stored);
+      newest_lines = std::move(*stored);
+    } else {
+      differences += path_of(version) + ": machine_version is only " + std::to_string(known) + "\n";
+    }
+  }
+  newest.check_switches(snapshots, newest_lines);
+  differences += newest.differences();
+  if (!differences.empty())
+    return fail(errc::version_unsupported,
+                differences
+                    + "Undo the change, or raise machine_version and use added_in or since");
+  const auto before = newest_lines.size();
+  newest.extend(newest_lines);
+  if (newest_lines.size() == before)
+    return compatibility{*versions, false};
+  return write_release_file(path_of(known), newest_lines).map([&] {
+    return compatibility{*versions, true};
+  });
+}
+
+UNDERSTUDY_SEAM std::string short_name(const std::type_info& type) {
+  std::string name;
+  int depth = 0; // of template arguments
+  for (const char c : understudy::detail::readable_name(type)) {
+    depth += (c == '<') - (c == '>');
+    if (c == ':' && depth == 0)
+      name.clear();
+    else
+      name += c;
+  }
+  return name;
+}
+
+} // namespace understudy::testing::releases

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/recovered_state.hpp>
+#include <understudy/testing/random.hpp>
+#include <understudy/testing/simulator/file_disk.hpp>
+#include <understudy/testing/simulator/node_counters.hpp>
+#include <understudy/testing/simulator/node_disk.hpp>
+#include <understudy/testing/simulator/simulated_disk.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+namespace understudy::testing {
+
+/// The options of one start of a node, in addition to the shared `simulation_options`.
+struct start_order {
+  bool found = false;
+  std::uint32_t expect = 0; ///< as in `monitor_options`
+  std::optional<own_record> returning = {};
+  cluster_id cluster = {}; ///< the only cluster that the node may enter; none: any
+  std::vector<member_id> contacts = {};
+};
+
+/// Returns an address that does not change with the process of a node.
+[[nodiscard]] inline member_id address_of(const std::string& name) {
+  return {digest_of(std::as_bytes(std::span{name})) | 1};
+}
+
+/// Returns the start options for each of several nodes that found a cluster together.
+[[nodiscard]] inline start_order expected_with(const std::vector<std::string>& names) {
+  start_order how{.expect = static_cast<std::uint32_t>(names.size())};
+  for (const auto& name : names)
+    how.contacts.push_back(address_of(name));
+  return how;
+}
+
+/// The identity and the disk of a node, which outlive its process. Successive processes can use the
+/// same id as long as the disk exists.
+struct incarnation {
+  member self = {};
+  std::shared_ptr<node_disk> disk = std::make_shared<simulated_disk>();
+  std::optional<own_record> returns_as = {}; ///< set once its process has ended
+
+  start_order order = {}; ///< the start options of its first process
+
+  bool retired = false;  ///< the id is no longer used; the next id starts with its log
+  bool on_files = false; ///< it keeps its log in a durable store
+
+  /// Gives a durable node a durable store with this segment size. Call it before the first start.
+  void use_files(std::uint64_t segment_bytes) {
+    on_files = self.durable && segment_bytes > 0;
+    if (on_files)
+      disk = std::make_shared<file_disk>(
+          storage::file_owner{.node = self.id, .start = self.start},
+          storage::log_layout{.segment_bytes = segment_bytes, .seed = self.start});
+  }
+
+  /// Returns true if another process could resume from the disk if this process ended now.
+  [[nodiscard]] bool keeps_log() const {
+    return self.durable && find_own_record(disk->certain(), self.id);
+  }
+
+  /// Returns the start options for the next process, which contacts `nodes`. A node that founds its
+  /// cluster with other nodes has only their addresses until there is a cluster.
+  [[nodiscard]] start_order next_order(std::vector<member_id> nodes, bool has_cluster) {
+    start_order next{.expect = order.expect,
+                     .returning = std::exchange(returns_as, std::nullopt),
+                     .contacts = order.contacts};
+    if (order.expect == 0)
+      next.contacts = std::move(nodes);
+    else if (has_cluster)
+      next.contacts.insert(next.contacts.end(), nodes.begin(), nodes.end());
+    return next;
+  }
+
+  /// Crashes the disk after the process has ended, and counts the damage.
+  void crash(random_stream& random, node_counters& counters) {
+    counters.writes_lost += disk->crash(random) ? 1 : 0;
+    counters.reopened += on_files ? 1 : 0;
+    const auto left = disk->remains();
+    counters.torn += left.torn ? 1 : 0;
+    counters.unmarked += left.unmarked ? 1 : 0;
+    if (self.durable && !retired)
+      returns_as = find_own_record(disk->recover(), self.id);
+  }
+
+  /// Starts with the log of a retired id, like a node that has lost its membership. Returns the
+  /// cluster of that log, or none if no log is taken over.
+  cluster_id take_over(const incarnation& before) {
+    auto begin = before.disk->recover();
+    const auto known = newest_configuration(begin).content;
+    if (!self.durable || !before.retired || !known)
+      return {};
+    begin.vote = {std::max(begin.vote.term, last_term(begin)), {}};
+    disk->begin_with(begin);
+    return known->cluster;
+  }
+
+  /// Erases the disk, so that no process can resume under this id.
+  void wipe() {
+    disk = std::make_shared<simulated_disk>();
+    on_files = false;
+    returns_as.reset();
+  }
+
+private:
+  [[nodiscard]] static term_number last_term(const recovered_state& in) {
+    if (!in.entries.empty())
+      return in.entries.back().term;
+    return in.base ? in.base->at.term : term_number{};
+  }
+};
+
+} // namespace understudy::testing

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks configurations and their changes.
+///
+/// These rules are deliberately a second implementation, written from the design alone. Shared code
+/// would hide mistakes in roster/ or membership/. Each rule returns the violation, or nothing.
+/// Ids such as I6: docs/testing.md. U1: tests/scenarios/README.md.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/testing/simulator/eviction_book.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace understudy::testing {
+
+/// The description of a violation, or nothing if the rule holds.
+using complaint = std::optional<std::string>;
+
+namespace detail {
+
+[[nodiscard]] inline bool contains(const std::vector<member_id>& ids, member_id id) {
+  return std::ranges::find(ids, id) != ids.end();
+}
+
+/// Returns true if `id` votes in either half.
+[[nodiscard]] inline bool votes_in(const configuration& in, member_id id) {
+  return contains(in.voters, id) || contains(in.outgoing, id);
+}
+
+[[nodiscard]] inline const member* look_up(const configuration& in, member_id id) {
+  for (const auto& m : in.members)
+    if (m.id == id)
+      return &m;
+  return nullptr;
+}
+
+/// Returns the members that have a rank, in rank order.
+[[nodiscard]] inline std::vector<member_id> ranked(const configuration& in) {
+  std::vector<member_id> order;
+  for (const auto& m : in.members)
+    if (m.status == standing::present && !m.pinned)
+      order.push_back(m.id);
+  return order;
+}
+
+/// Returns the number of seats: the claims in `order`, rounded down to an odd number, or 0.
+[[nodiscard]] inline std::size_t seat_count(const std::vector<member_id>& order,
+                                            const configuration& in) {
+  const auto claims = std::min<std::size_t>(order.size(), in.rules.max_voters);
+  return claims % 2 == 0 && claims > 0 ? claims - 1 : claims;
+}
+
+} // namespace detail
+
+/// Returns true if both configurations have the same voters in each half.
+[[nodiscard]] inline bool same_voters(const configuration& a, const configuration& b) {
+  return a.voters == b.voters && a.outgoing == b.outgoing;
+}
+
+/// Returns true if `yes` holds for a majority of each half.
+template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& in, Predicate yes) {
+  const auto majority_says = [&](const std::vector<member_id>& half) {
+    std::size_t count = 0;
+    for (const auto id : half)
+      count += yes(id) ? 1u : 0u;
+    return 2 * count > half.size();
+  };
+  return majority_says(in.voters) && (in.outgoing.empty() || majority_says(in.outgoing));
+}
+
+/// I6: there is at least one voter, all voters are in the roster, and no member is listed twice.
+/// Every member that is not evicted supports the state machine version in use (U1).
+[[nodiscard]] inline complaint wrong_by_itself(const configuration& in) {
+  if (in.voters.empty())
+    return "the configuration has no voters";
+  std::set<member_id> seen;
+  for (const auto& m : in.members)
+    if (!seen.insert(m.id).second)
+      return "a member is in the roster twice";
+  for (const auto& m : in.members)
+    if (m.status != standing::evicted && m.machine_version < in.machine_version)
+      return "a member does not know the state machine version in use";
+  for (const auto* half : {&in.voters, &in.outgoing}) {
+    std::set<member_id> once;
+    for (const auto id : *half)
+      if (!seen.contains(id) || !once.insert(id).second)
+        return "a voter is not in the roster, or is listed twice";
+  }
+  return std::nullopt;
+}
+
+/// I2b and I12: checks the change of voters from one configuration entry to the next.
+[[nodiscard]] inline complaint wrong_voter_change(const configuration& from,
+                                                  const configuration& to) {
+  if (from.joint()) {
+    if (to.joint() || (to.voters != from.voters && to.voters != from.outgoing))
+      return "neither half of a joint configuration follows it";
+    return std::nullopt;
+  }
+  if (to.outgoing != from.voters)
+    return "the voters change without a joint configuration";
+  if (to.voters.size() > to.rules.max_voters)
+    return "there are more voters than max_voters";
+
+  const auto order = detail::ranked(from);
+  const auto seats = detail::seat_count(order, from);
+  std::vector<member_id> sitting;
+  for (const auto id : from.voters)
+    if (detail::contains(order, id))
+      sitting.push_back(id);
+  const auto limit = to.rules.max_voters - (to.rules.max_voters % 2 == 0 ? 1 : 0);
+  if (sitting.size() <= limit)
+    for (const auto id : sitting)
+      if (!detail::contains(to.voters, id))
+        return "a voter with a rank loses its seat";
+  std::size_t added = 0;
+  for (const auto id : to.voters) {
+    if (detail::contains(from.voters, id))
+      continue;
+    ++added;
+    // The leader may have skipped ranked members that did not catch up in time.
+    if (!detail::contains(order, id))
+      return "a new voter has no rank";
+  }
+  const bool vacant = sitting.size() < from.voters.size();
+  if (!vacant && added > 0 && to.voters.size() % 2 == 0)
+    return "the group grows to an even number of voters";
+  if (added + sitting.size() > std::max(seats, sitting.size()))
+    return "there are more new voters than free seats";
+  return std::nullopt;
+}
+
+/// I12: checks the eviction of a running voter. It requires a successor for which `holds_data` is
+/// true, or more voters than seats.
+template <class Predicate>
+[[nodiscard]] complaint wrong_eviction(const configuration& in, member_id whom,
+                                       Predicate holds_data) {
+  const auto order = detail::ranked(in);
+  const auto sit
+      = std::ranges::count_if(order, [&](member_id id) { return detail::contains(in.voters, id); });
+  if (!detail::contains(in.voters, whom)
+      || static_cast<std::size_t>(sit) > detail::seat_count(order, in))
+    return std::nullopt;
+  const bool heir = std::ranges::any_of(order, [&](member_id id) {
+    return id != whom && !detail::contains(in.voters, id) && holds_data(id);
+  });
+  return heir ? std::nullopt : complaint{"a voter is evicted without a successor"};
+}
+
+/// I12: checks the members that a leader marks as evicted from one configuration entry to the next.
+template <class Predicate>
+[[nodiscard]] complaint wrong_marks(const configuration& from, const configuration& to,
+                                    const eviction_book& why, Predicate holds_data) {
+  for (const auto& m : to.members) {
+    const auto* before = detail::look_up(from, m.id);
+    const bool marked
+        = before && before->status != standing::evicted && m.status == standing::evicted;
+    if (marked && why.needs_heir(m.id))
+      if (auto wrong = wrong_eviction(from, m.id, holds_data))
+        return wrong;
+  }
+  return std::nullopt;
+}
+
+/// I12: checks the roster change from one committed configuration to the next. `ever` contains the
+/// members of all committed configurations so far.
+[[nodiscard]] inline complaint wrong_roster_change(const configuration& from,
+                                                   const configuration& to,
+                                                   const std::set<member_id>& ever) {
+  if (to.machine_version < from.machine_version)
+    return "the state machine version in use goes back";
+  auto next = from.members.begin();
+  bool newcomers = false;
+  for (const auto& m : to.members) {
+    const auto* before = detail::look_up(from, m.id);
+    if (!before) {
+      if (ever.contains(m.id))
+        return "a former member returns under its old id";
+      newcomers = true;
+      continue;
+    }
+    if (m.status < before->status) { // the member now ranks last, like a new member
+      if (!detail::votes_in(from, m.id))
+        return "a member without a vote loses its mark";
+      newcomers = true;
+      continue;
+    }
+    if (newcomers)
+      return "a new member is not at the end of the roster";
+    const auto at
+        = std::find_if(next, from.members.end(), [&](const member& old) { return old.id == m.id; });
+    if (at == from.members.end())
+      return "a member moves ahead of an earlier one";
+    next = std::next(at);
+    if (m.start != before->start)
+      return "a member changes to another incarnation";
+  }
+  return std::nullopt;
+}
+
+} // namespace understudy::testing

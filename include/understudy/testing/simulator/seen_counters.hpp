@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/testing/simulator/membership_rules.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace understudy::testing {
+
+/// Counts the situations that the checker observed in a run.
+struct seen_counters {
+  std::uint64_t elections = 0;          ///< terms that had a leader
+  std::uint64_t contested = 0;          ///< terms with several candidates
+  std::uint64_t truncations = 0;        ///< logs that lost an uncommitted tail
+  std::uint64_t installs = 0;           ///< logs that a snapshot replaced
+  std::uint64_t joint = 0;              ///< committed joint configurations
+  std::uint64_t growth = 0;             ///< voter changes that removed no voter
+  std::uint64_t swaps = 0;              ///< voter changes that removed and added voters
+  std::uint64_t shrinking = 0;          ///< voter changes that only removed voters
+  std::uint64_t abandoned = 0;          ///< voter changes that were abandoned halfway
+  std::uint64_t listener_elections = 0; ///< terms won by a node without a vote
+  std::uint64_t listener_campaigns = 0; ///< campaigns of nodes without a vote
+  std::uint64_t steps_for_dead = 0;     ///< swaps in which an evicted member lost its vote
+  std::uint64_t steps_for_leaving = 0;  ///< swaps in which a leaving member lost its vote
+  std::uint64_t steps_for_pinned = 0;   ///< swaps in which a pinned member lost its vote
+  std::uint64_t leaders_seated = 0;     ///< leaders that had no vote and received one
+  std::uint64_t windows_full = 0;       ///< observations of a full window to a peer
+  std::uint64_t replicas_busy = 0;      ///< observations of a full apply window
+  std::uint64_t versions = 0;           ///< committed changes to a newer state machine version
+  std::uint64_t lease_reads = 0;        ///< reads that a leader served under its lease
+
+  /// Counts the change between two consecutive committed configurations under `leader`.
+  void count_change(const configuration& from, const configuration& to, member_id leader) {
+    joint += to.joint() && !from.joint() ? 1 : 0;
+    versions += to.machine_version > from.machine_version ? 1 : 0;
+    if (!from.joint() || to.joint())
+      return;
+    if (to.voters == from.outgoing) {
+      ++abandoned;
+      return;
+    }
+    const auto lacks = [](const std::vector<member_id>& some, const std::vector<member_id>& in) {
+      return std::ranges::any_of(some, [&](member_id id) { return !detail::contains(in, id); });
+    };
+    const bool gained = lacks(to.voters, from.outgoing);
+    const bool lost = lacks(from.outgoing, to.voters);
+    ++(!lost ? growth : gained ? swaps : shrinking);
+    leaders_seated
+        += detail::contains(to.voters, leader) && !detail::contains(from.outgoing, leader) ? 1 : 0;
+    if (gained && lost)
+      count_step_in(from, to);
+  }
+
+  /// Counts the voters replaced between the joint configuration `from` and `to`, by reason.
+  void count_step_in(const configuration& from, const configuration& to) {
+    for (const auto& m : to.members) {
+      if (!detail::contains(from.outgoing, m.id) || detail::contains(to.voters, m.id))
+        continue;
+      steps_for_dead += m.status == standing::evicted ? 1 : 0;
+      steps_for_leaving += m.status == standing::leaving ? 1 : 0;
+      steps_for_pinned += m.pinned ? 1 : 0;
+    }
+  }
+
+  seen_counters& operator+=(const seen_counters& other) {
+    elections += other.elections;
+    contested += other.contested;
+    truncations += other.truncations;
+    installs += other.installs;
+    joint += other.joint;
+    growth += other.growth;
+    swaps += other.swaps;
+    shrinking += other.shrinking;
+    abandoned += other.abandoned;
+    listener_elections += other.listener_elections;
+    listener_campaigns += other.listener_campaigns;
+    steps_for_dead += other.steps_for_dead;
+    steps_for_leaving += other.steps_for_leaving;
+    steps_for_pinned += other.steps_for_pinned;
+    leaders_seated += other.leaders_seated;
+    windows_full += other.windows_full;
+    replicas_busy += other.replicas_busy;
+    versions += other.versions;
+    lease_reads += other.lease_reads;
+    return *this;
+  }
+};
+
+} // namespace understudy::testing

@@ -1,0 +1,407 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The cluster behind a `simulation`, for state machines of every type.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/testing/simulator/asking.hpp>
+#include <understudy/testing/simulator/event_notes.hpp>
+#include <understudy/testing/simulator/incarnation.hpp>
+#include <understudy/testing/simulator/invariants.hpp>
+#include <understudy/testing/simulator/name_book.hpp>
+#include <understudy/testing/simulator/node_counters.hpp>
+#include <understudy/testing/simulator/ordering.hpp>
+#include <understudy/testing/simulator/overview.hpp>
+#include <understudy/testing/simulator/resting_nodes.hpp>
+#include <understudy/testing/simulator/run_failed.hpp>
+#include <understudy/testing/simulator/simulated_node.hpp>
+#include <understudy/testing/simulator/simulation_hooks.hpp>
+#include <understudy/testing/simulator/simulation_options.hpp>
+#include <understudy/testing/simulator/world.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace understudy::testing {
+
+/// The part of a `simulation` that is independent of the state machine's type.
+class simulated_cluster : private world<simulated_cluster, node_host, client_host>,
+                          public asking<simulated_cluster>,
+                          public ordering<simulated_cluster>,
+                          public overview<simulated_cluster>,
+                          public resting_nodes<simulated_cluster>,
+                          public simulation_hooks {
+  using base = world<simulated_cluster, node_host, client_host>;
+  using party = base::party;
+  friend base;
+
+public:
+  /// Creates the state machine of a node that starts.
+  using machine_maker = std::function<std::unique_ptr<machine_port>(member_id)>;
+
+  simulated_cluster(simulation_options options, std::uint64_t seed, machine_maker make_machine)
+      : base{options.links, seed, options.events_kept}, options_{std::move(options)},
+        make_machine_{std::move(make_machine)}, seed_{seed},
+        random_{random_stream{seed}.fork("simulation")} {
+    if (const auto wrong = complaints(options_.parts); !wrong.empty())
+      throw run_failed{"part", "parts: " + wrong.front()};
+  }
+
+  using base::forge;
+  using base::net;
+  using base::now;
+  using base::release;
+  using base::schedule;
+  using base::trace;
+
+  // -- nodes and clients -----------------------------------------------------------------------
+
+  /// Starts a node that founds a cluster.
+  member_id found(const std::string& name, std::vector<member_id> contacts = {}) {
+    return start(name, {.found = true, .contacts = std::move(contacts)});
+  }
+
+  /// Starts a node that founds a cluster together with the other nodes in `names`. Their addresses
+  /// are its contacts, also after a restart.
+  member_id expect(const std::string& name, const std::vector<std::string>& names) {
+    return start(name, expected_with(names));
+  }
+
+  /// Starts a node that enters the cluster of `contacts`. The default is all running nodes.
+  member_id enter(const std::string& name, std::vector<member_id> contacts = {}) {
+    return start(name, {.contacts = contacts.empty() ? nodes() : std::move(contacts)});
+  }
+
+  /// Starts a caller outside the cluster. It is notified of every node that starts later, unless
+  /// `follow_members` is set.
+  member_id add_client(const std::string& name) {
+    const auto id = names_.add(name, random_);
+    guarded([&] {
+      client_host host{client{options_.client, nodes(), random_source{random_.next()}}};
+      base::add(id, name, std::move(host), draw_pace(options_, random_));
+    });
+    return id;
+  }
+
+  /// Ends a node's process. The node loses its memory and a random part of its unsynced writes.
+  void crash(member_id node) {
+    ++counters_.crashes;
+    const bool silent = !random_.chance(options_.crash_noticed);
+    counters_.crashes_unnoticed += silent ? 1 : 0;
+    end_process(node, silent ? 0.0 : 1.0);
+    guarded([&] { lives_.at(node).crash(random_, counters_); });
+  }
+
+  /// Restarts a node, and crashes it first if it still runs. A durable node keeps its id and its
+  /// log. Any other node becomes a new incarnation with the old name.
+  member_id restart(member_id node) {
+    if (party_of(node).alive)
+      crash(node);
+    auto& own = lives_.at(node);
+    auto how = own.next_order(nodes(), !rules_.clusters().empty());
+    if (!how.returning)
+      return start(names_.plain(node), std::move(how), &own);
+    ++counters_.returns;
+    rules_.returned(node);
+    return launch(own, std::move(how));
+  }
+
+  /// Erases the disk of a stopped node, which then restarts as a new incarnation.
+  void wipe(member_id node) {
+    UNDERSTUDY_ASSERT(!runs(node), "only the disk of a stopped node can be wiped");
+    counters_.wipes += this->sleeps(node) ? 1 : 0;
+    lives_.at(node).wipe();
+  }
+
+  void pause(member_id node) {
+    ++counters_.pauses;
+    base::pause(party_of(node));
+  }
+  void resume(member_id node) { base::resume(party_of(node)); }
+
+  /// Stalls one component of a node. Models a hanging disk or a busy state machine.
+  void stall(member_id node, place_of part, interval how_long) {
+    base::stall(party_of(node), static_cast<std::size_t>(part), how_long);
+  }
+
+  /// Fills a node's disk so that its log cannot grow, or frees the space again.
+  void fill_disk(member_id node, bool full) { lives_.at(node).disk->be_full(full); }
+
+  /// Sets the rate of a node's clock. 1,000 is exact.
+  void set_clock(member_id node, std::int64_t permille) {
+    base::change_clock(party_of(node), [&](pace& p) { p.go_at(permille, now()); });
+  }
+  void reset_clock(member_id node) {
+    base::change_clock(party_of(node), [&](pace& p) { p.go_as_before(now()); });
+  }
+  void jump_clock(member_id node, interval ahead) {
+    base::change_clock(party_of(node), [&](pace& p) { p.jump(ahead, now()); });
+  }
+
+  /// Delivers a notice to a node or client, as its driver would.
+  void tell(member_id to, sibling_message what) {
+    guarded([&] { base::tell(party_of(to), std::move(what)); });
+  }
+
+  /// Records a requested eviction. Called by `ordering`.
+  void sends_away(member_id whom) { rules_.evictions().ordered(whom); }
+
+  // -- the network ------------------------------------------------------------------------------
+
+  void cut(member_id a, member_id b) { net().cut(a, b), net().cut(b, a); }
+  void partition(const std::vector<std::vector<member_id>>& sets) { net().partition(sets); }
+  void heal() { net().heal(); }
+
+  // -- time -------------------------------------------------------------------------------------
+
+  void run_for(interval time) {
+    guarded([&] { base::advance_until(now() + time); });
+  }
+
+  /// Lets time pass until `done`, for at most `limit`. Returns false on timeout.
+  template <class Predicate> bool run_until(Predicate done, interval limit) {
+    bool result = false;
+    guarded([&] { result = base::advance_until(done, limit); });
+    return result;
+  }
+
+  // -- inspection -------------------------------------------------------------------------------
+
+  /// Returns the running nodes, in the order in which they were started.
+  [[nodiscard]] std::vector<member_id> nodes() const {
+    std::vector<member_id> running;
+    for (const auto& p : base::parties())
+      if (p->as<node_host>())
+        running.push_back(p->id);
+    return running;
+  }
+
+  /// For `resting_nodes`.
+  [[nodiscard]] const std::map<member_id, incarnation>& lives() const { return lives_; }
+
+  /// Returns true if a running node would restart under its id after a crash now.
+  [[nodiscard]] bool keeps_log(member_id node) {
+    bool keeps = false;
+    guarded([&] { keeps = lives_.at(node).keeps_log(); });
+    return keeps;
+  }
+
+  [[nodiscard]] bool runs(member_id node) { return base::find(node) && base::find(node)->alive; }
+  [[nodiscard]] bool paused(member_id node) { return party_of(node).paused; }
+
+  [[nodiscard]] observation look(member_id node) {
+    auto& p = party_of(node);
+    return observe(*p.as<node_host>(), node, p.name, false);
+  }
+
+  /// Returns a component of a running node.
+  template <class C> [[nodiscard]] const C& part(member_id node) {
+    return party_of(node).as<node_host>()->get<C>();
+  }
+
+  /// Compares the logs, states and configurations of all nodes. Call it when the nodes have
+  /// settled.
+  void check_all() {
+    guarded([&] {
+      for (const auto id : nodes()) {
+        auto& p = party_of(id);
+        const auto o = observe(*p.as<node_host>(), id, p.name, true);
+        rules_.verify(o);
+        rules_.compare_states(o);
+      }
+    });
+  }
+
+  /// Returns one row for each node: see `status_line`.
+  [[nodiscard]] std::vector<std::string> status() {
+    const auto name = [this](member_id id) { return name_of(id); };
+    std::vector<std::string> rows;
+    for (const auto& p : base::parties()) {
+      if (std::holds_alternative<std::unique_ptr<client_host>>(p->parts))
+        continue;
+      auto* host = p->as<node_host>();
+      if (base::find(p->id) != p.get())
+        continue; // a previous incarnation
+      if (!host) {
+        rows.push_back("x " + p->name);
+        continue;
+      }
+      const auto o = observe(*host, p->id, p->name, false);
+      rows.push_back(status_line(o, p->paused ? 'z' : glyph_of(o), name));
+    }
+    return rows;
+  }
+
+  [[nodiscard]] const invariants& rules() const { return rules_; }
+  [[nodiscard]] const node_counters& counters() const { return counters_; }
+  [[nodiscard]] const simulation_options& options() const { return options_; }
+
+  /// Returns the last reason that a node reported for failing to enter.
+  [[nodiscard]] errc obstacle(member_id node) const { return notes_.obstacle(node); }
+
+  [[nodiscard]] std::string name_of(member_id id) const { return names_.of(id); }
+
+  /// Ends the run with a report.
+  [[noreturn]] void fail_run(const std::string& rule, const std::string& seen) {
+    auto report = "seed " + std::to_string(seed_) + ": " + seen + "\n";
+    report += "last events:\n";
+    for (const auto& line : trace().last([this](member_id id) { return name_of(id); }))
+      report += "  " + line + "\n";
+    report += "nodes:\n";
+    for (const auto& line : status())
+      report += "  " + line + "\n";
+    throw run_failed{rule, report};
+  }
+
+private:
+  // -- called by the world ----------------------------------------------------------------------
+
+  /// Checks the rules after a step of the core, the log writer or the replica, and after any step
+  /// that sent letters.
+  void stepped(party& p, std::size_t component, std::span<const letter> sent) {
+    auto* node = p.as<node_host>();
+    if (!node || (component > static_cast<std::size_t>(place_of::replica) && sent.empty()))
+      return;
+    const bool look_inside
+        = component == static_cast<std::size_t>(place_of::replica) && is_due(p.id, *node);
+    rules_.check(observe(*node, p.id, p.name, look_inside, p.pace.local(base::now())), sent);
+  }
+
+  /// Lets the disk begin a write that a busy log writer takes only later.
+  void postponed(party& p, std::size_t component, const sibling_message& what) {
+    const auto* write = std::get_if<store_write>(&what);
+    if (write && component == static_cast<std::size_t>(place_of::writer))
+      lives_.at(p.id).disk->begin(*write);
+  }
+
+  void observed(party& p, sibling_message&& what) {
+    if (auto* a = std::get_if<local_answer>(&what); a && !is_part_ticket(a->id))
+      calls_.close(a->id, std::move(a->result));
+    else if (auto* e = std::get_if<node_event>(&what))
+      note(p, *e);
+    else if (auto* done = std::get_if<order_done>(&what))
+      ++(done->result ? counters_.orders : counters_.orders_refused);
+    else if (auto* ended = std::get_if<leave_ended>(&what))
+      base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
+  }
+
+  /// Ends the process of a node that has left or stopped, and notifies all other nodes.
+  void see_off(party& p, leave_outcome how) {
+    if (!p.alive)
+      return; // another process may run under its id by now
+    if (how == leave_outcome::timed_out && this->may_end && !this->may_end(p.id))
+      return base::schedule(std::chrono::milliseconds{100}, [=, &p, this] { see_off(p, how); });
+    counters_.count(how);
+    auto& own = lives_.at(p.id);
+    own.retired = own.retired || how == leave_outcome::left;
+    end_process(p.id, 1);
+    guarded([&] { own.crash(random_, counters_); });
+  }
+
+  /// `noticed` is the probability that each other node is notified.
+  void end_process(member_id node, double noticed) {
+    guarded([&] { base::kill(party_of(node), noticed); });
+    notes_.ended(node);
+    calls_.lose(node);
+  }
+
+  void note(party& p, const node_event& e) {
+    base::note(p.id, to_string(e.what), e.detail);
+    lives_.at(p.id).retired |= e.what == node_event::kind::evicted;
+    if (notes_.note(p.id, e, counters_))
+      rules_.evictions().decided(e.who, runs(e.who));
+  }
+
+  /// Returns true if the node's state is due for comparison with other nodes.
+  bool is_due(member_id id, node_host& node) {
+    const auto applied = node.get<replica>().applied();
+    return applied.value % options_.digest_every == 0
+           && std::exchange(digested_[id], applied) != applied;
+  }
+
+  // -- the rest ---------------------------------------------------------------------------------
+
+  /// Runs `f`, and turns a broken rule into `run_failed` with a report.
+  template <class F> void guarded(F&& f) {
+    try {
+      f();
+    } catch (const invariant_violated& broken) {
+      fail_run(broken.id(), std::string{broken.what()} + " (" + name_of(broken.who()) + ")");
+    } catch (const invariant_broken& broken) {
+      fail_run("assertion", broken.what());
+    } catch (const part_failed& broken) {
+      fail_run("part", broken.what());
+    }
+  }
+
+  party& party_of(member_id id) {
+    auto* p = base::find(id);
+    UNDERSTUDY_ASSERT(p, "the simulator knows the node");
+    return *p;
+  }
+
+  member_id start(const std::string& name, start_order how, const incarnation* before = nullptr) {
+    const auto id = names_.add(name, random_);
+    auto& own = lives_[id];
+    own.self = {.id = id, .name = name, .address = name, .start = random_.next()};
+    own.self.durable = random_.chance(options_.durable);
+    own.order = before ? before->order : how;
+    guarded([&] {
+      own.use_files(options_.segment_bytes);
+      how.cluster = before ? own.take_over(*before) : cluster_id{};
+    });
+    return launch(own, std::move(how));
+  }
+
+  member_id launch(incarnation& own, start_order how) {
+    const auto id = own.self.id;
+    auto machine = make_machine_(id);
+    if (this->build)
+      own.self.machine_version = this->build(id, own.disk->recover());
+    guarded([&] { // both calls draw, so separate statements fix their order on every compiler
+      auto host = make_node(options_, own, std::move(how), std::move(machine), random_);
+      base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
+    });
+    introduce(own);
+    for (const auto& p : base::parties())
+      if (auto* c = p->as<client_host>(); c && !options_.client.follow_members)
+        c->get<client>().update_nodes(nodes());
+    return id;
+  }
+
+  /// Notifies nodes that found a cluster together of the ids at each other's addresses.
+  void introduce(const incarnation& own) {
+    base::answer_at(address_of(own.self.name), own.self.id);
+    for (const auto id : nodes())
+      if (const auto& other = lives_.at(id); own.order.expect > 0 && other.order.expect > 0) {
+        tell(id, seed_met{address_of(own.self.name), own.self.id});
+        tell(own.self.id, seed_met{address_of(other.self.name), id});
+      }
+  }
+
+  simulation_options options_;
+  machine_maker make_machine_;
+  std::uint64_t seed_;
+  random_stream random_;
+  invariants rules_;
+  node_counters counters_;
+  name_book names_;
+  std::map<member_id, incarnation> lives_;
+  event_notes notes_;
+  std::unordered_map<member_id, log_index> digested_; ///< index of each node's last comparison
+};
+
+} // namespace understudy::testing

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Builds simulated nodes and clients from the same components that run in actors.
+
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/recovered_members.hpp>
+#include <understudy/forwarding/client.hpp>
+#include <understudy/forwarding/forwarder.hpp>
+#include <understudy/listener/puller.hpp>
+#include <understudy/membership/monitor.hpp>
+#include <understudy/parts/part_checks.hpp>
+#include <understudy/parts/with_part.hpp>
+#include <understudy/raft/core.hpp>
+#include <understudy/replica/replica.hpp>
+#include <understudy/storage/log_writer.hpp>
+#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/testing/random.hpp>
+#include <understudy/testing/simulator/added_parts.hpp>
+#include <understudy/testing/simulator/host.hpp>
+#include <understudy/testing/simulator/incarnation.hpp>
+#include <understudy/testing/simulator/node_disk.hpp>
+#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/testing/simulator/place_of.hpp>
+#include <understudy/testing/simulator/simulation_options.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::testing {
+
+/// All components of a node, the raft core first.
+using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<puller>,
+                       with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
+
+/// Returns a node that has just started or restarted.
+[[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
+                                         start_order how, std::unique_ptr<machine_port> machine,
+                                         random_stream& random) {
+  const auto id = own.self.id;
+  const auto life = how.returning ? node_life::resumed : node_life::first;
+  options.core.volatile_log = options.core.volatile_log && !own.self.durable;
+  options.core.asks_to_lead_alone = true;
+  if (!options.parts.empty())
+    options.forwarder.check = machine->kind().check;
+  auto& membership = options.membership;
+  membership.self = own.self;
+  membership.rules = options.rules;
+  membership.found = how.found;
+  membership.expect = how.expect;
+  membership.cluster = how.cluster;
+  membership.returning = std::move(how.returning);
+  membership.contacts = std::move(how.contacts);
+  auto found = own.disk->recover();
+  for (const auto& m : members_named_in(found)) // a real durable node also contacts these members
+    if (m.id != id && membership.contacts.size() < contacts_limit
+        && std::ranges::find(membership.contacts, m.id) == membership.contacts.end())
+      membership.contacts.push_back(m.id);
+  const auto instance_of = [&](const node_part& recipe) {
+    return running_part{recipe,
+                        {own.self, random.next(), options.puller, membership, options.forwarder}};
+  };
+  const auto instance_at = [&](part_place place) {
+    const auto* recipe = part_at(options.parts, place);
+    return recipe ? std::make_unique<running_part>(instance_of(*recipe)) : nullptr;
+  };
+  added_parts additions;
+  for (std::size_t i = 0; i < options.parts.size(); ++i)
+    if (options.parts[i].place == part_place::added)
+      additions.add({instance_of(options.parts[i]), i});
+  return node_host{
+      raft_core{id, options.core, random.next(), std::move(found)},
+      log_writer<disk_store>{disk_store{own.disk}},
+      replica{std::move(machine), {}, own.self.machine_version},
+      {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
+      {monitor{membership, random_source{random.next()}}, instance_at(part_place::monitor)},
+      {forwarder{id, options.forwarder, random_source{random.next()}, life},
+       instance_at(part_place::forwarder)},
+      snapshot_writer{own.disk->stager()},
+      std::move(additions)};
+}
+
+/// A caller outside the cluster.
+using client_host = host<client>;
+
+/// Returns the sizes and limits of a node's internal tables, which messages do not reveal.
+[[nodiscard]] inline std::array<holding, 4> holdings_of(node_host& node) {
+  const auto& core = node.get<raft_core>();
+  const auto pullers_max = core.state().options.pullers_max;
+  const auto& door = node.get<forwarder>();
+  return {{{"waiting pull requests", core.desk().waiting(), pullers_max},
+           {"known pullers", core.desk().remembered(), pullers_max},
+           {"waiting queries", node.get<replica>().waiting(), replica::waiting_max},
+           {"open calls", door.waited_for(), door.options().calls.calls_max}}};
+}
+
+/// Returns the checker's view of a node. The digest is optional, because it reads the whole state.
+/// `at` is the time on the node's clock, for checking its read lease.
+[[nodiscard]] inline observation observe(node_host& node, member_id id, std::string_view name,
+                                         bool with_digest, instant at = {}) {
+  const auto& core = node.get<raft_core>();
+  const auto& state = node.get<replica>();
+  const auto seen = [](const placed_configuration& c) {
+    return seen_configuration{c.index, c.content.get()};
+  };
+  observation o{.id = id,
+                .name = name,
+                .vote = core.vote(),
+                .log = log_view{core.log()},
+                .durable = core.durable(),
+                .commit = core.commit(),
+                .handed = core.handed(),
+                .applied = state.applied(),
+                .machine_version = state.knows(),
+                .leads = core.leads(),
+                .campaigning = core.campaigning_now(),
+                .leased = at != instant{} && core.leadership()
+                          && core.leadership()->leased(core.state(), at),
+                .lease_reads = core.state().counts.lease_reads,
+                .newest = seen(core.newest()),
+                .committed = seen(core.committed()),
+                .confirmed = core.state().confirmed(),
+                .image = core.image().get(),
+                .peers = core.leads() ? &core.leadership()->peers() : nullptr,
+                .limits = &core.state().options,
+                .holdings = holdings_of(node)};
+  if (!core.state().options.volatile_log)
+    o.stored = node.get<log_writer<disk_store>>().store().stored();
+  if (with_digest && state.sound())
+    o.applied_digest = state.digest();
+  return o;
+}
+
+} // namespace understudy::testing

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The callers of a random run. Each increments its own counter, reads it at every consistency
+/// level, and records the replies. All callers also share one counter, whose history must be
+/// linearizable.
+///
+/// Ids such as I7: docs/testing.md.
+
+#include <understudy/testing/checker/machine_model.hpp>
+#include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/testing/linearizability.hpp>
+#include <understudy/testing/random.hpp>
+#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/testing/sweeps/run_summary.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::testing {
+
+/// Sends requests until it is stopped. Throws `invariant_violated` on a wrong reply.
+class random_load {
+public:
+  random_load(const run_plan& plan, typed_cluster<tally>& run, random_stream random)
+      : plan_{plan}, run_{run}, random_{random} {}
+
+  random_load(const random_load&) = delete;
+  random_load& operator=(const random_load&) = delete;
+
+  void begin() {
+    for (std::size_t i = 0; i < plan_.callers; ++i) {
+      const bool outside = random_.chance(0.5);
+      auto& c = add_caller();
+      c.node = random_.below(8);
+      c.client = outside ? run_.add_client("c" + std::to_string(c.who)) : member_id{};
+      think(c);
+    }
+  }
+
+  /// Stops the random requests. `ask` still works.
+  void stop() { stopped_ = true; }
+
+  /// Sends a command and a query to each of these nodes.
+  void ask(const std::vector<member_id>& nodes) {
+    for (const auto id : nodes) {
+      auto& c = add_caller();
+      c.persists = true;
+      bump(c, id);
+      count(c, id, consistency::linearizable);
+    }
+  }
+
+  /// Describes the first caller of `ask` that was not served. Empty if all were served.
+  [[nodiscard]] std::string unserved() const {
+    for (const auto& c : callers_)
+      if (c.persists && (c.ledger.acknowledged() == 0 || !c.looked))
+        return "caller " + std::to_string(c.who) + " was not served: " + c.refusal;
+    return {};
+  }
+
+  /// Describes a wrong counter in the final state of `machine`. Empty if all are right.
+  [[nodiscard]] std::string wrong_in(const tally& machine) const {
+    for (const auto& c : callers_)
+      if (const auto wrong = c.ledger.wrong_in_the_end(machine.query(tally::count{c.who})))
+        return "caller " + std::to_string(c.who) + ": " + *wrong;
+    return {};
+  }
+
+  /// Describes why the history of the shared counter is not linearizable (I7). Empty if it is
+  /// linearizable or too large to check.
+  [[nodiscard]] std::string unexplained() {
+    const auto judged = check_linearizable(machine_model<tally>{}, shared_.history(), limits);
+    too_large_ = judged.found == linearity::unknown;
+    judged_ = too_large_ ? 0 : shared_.history().size();
+    if (judged.found != linearity::not_linearizable)
+      return {};
+    const auto place = judged.culprit.value_or(0);
+    return "what caller " + std::to_string(shared_.history().at(place).process)
+           + " was told of the counter that all share, by operation " + std::to_string(place)
+           + ", fits nothing that may have happened";
+  }
+
+  void add_to(run_summary& s) const {
+    s.judged = judged_;
+    s.not_judged = too_large_ ? 1 : 0;
+    s.reads = reads_;
+    s.local_reads = local_reads_;
+    s.session_reads = session_reads_;
+    s.overloaded = overloaded_;
+    for (const auto& c : callers_) {
+      s.acknowledged += c.ledger.acknowledged();
+      s.uncertain += c.ledger.uncertain();
+      s.refused += c.ledger.refused();
+    }
+  }
+
+private:
+  /// The log index of the last local read at a node.
+  struct local_view {
+    std::uint64_t returns = 0; ///< restarts of all nodes so far; a restart resets the view
+    log_index index = {};
+  };
+
+  struct caller {
+    std::uint64_t who = 0;
+    std::size_t node = 0; ///< selects a running node to call, unless `client` is set
+    member_id client = {};
+    bool persists = false; ///< retries when a node is overloaded or a command is refused
+    tally_ledger ledger = {};
+    log_index newest = {};     ///< highest index of the caller's commands
+    std::uint64_t counted = 0; ///< reply to the command at `newest`
+    bool looked = false;       ///< a query of this caller succeeded
+    std::string refusal = {};  ///< error of the last failed call
+    std::map<member_id, local_view> seen = {};
+  };
+
+  /// Limits for checking a history. They are rarely reached.
+  static constexpr search_limits limits{.configurations_max = 300'000,
+                                        .memory_max = std::size_t{256} << 20};
+
+  /// The key of the shared counter.
+  static constexpr std::uint64_t everybody = 0;
+
+  /// Maximum number of open calls for one counter.
+  static constexpr std::uint64_t open_max = 16;
+
+  caller& add_caller() { return callers_.emplace_back(caller{.who = callers_.size() + 1}); }
+
+  void think(caller& c) {
+    run_.schedule(random_.between(interval{0}, plan_.think_max), [this, &c] { act(c); });
+  }
+
+  void act(caller& c) {
+    if (stopped_)
+      return;
+    const auto at = door_of(c);
+    if (at && random_.chance(0.3))
+      share(c, at);
+    else if (at && c.ledger.open() < open_max)
+      random_.chance(0.2) ? count(c, at, some_consistency()) : bump(c, at);
+    think(c);
+  }
+
+  /// Increments or reads the shared counter.
+  void share(caller& c, member_id at) {
+    using model = machine_model<tally>;
+    if (shared_open_ >= open_max)
+      return;
+    ++shared_open_;
+    const bool looks = random_.chance(0.3);
+    const auto id = shared_.invoke(c.who,
+                                   looks ? model::query(tally::count{everybody})
+                                         : model::command(tally::bump{everybody, {}}),
+                                   run_.now());
+    const auto then = [this, id](const expected<reply>& r) {
+      --shared_open_;
+      if (r)
+        shared_.complete(id, r->body, run_.now());
+      else if (!is_uncertain(r.error().code))
+        shared_.fail(id, run_.now());
+    };
+    looks ? run_.ask(at, tally::count{everybody}, consistency::linearizable, then)
+          : run_.submit(at, tally::bump{everybody, {}}, then);
+  }
+
+  consistency some_consistency() {
+    return random_.chance(0.6)   ? consistency::linearizable
+           : random_.chance(0.5) ? consistency::local
+                                 : consistency::session;
+  }
+
+  /// Returns the target of a caller's requests: its client, or a node.
+  member_id door_of(const caller& c) {
+    if (c.client)
+      return c.client;
+    const auto nodes = run_.nodes();
+    return nodes.empty() ? member_id{} : nodes[c.node % nodes.size()];
+  }
+
+  void bump(caller& c, member_id at) {
+    const auto floor = c.ledger.asked_to_bump();
+    tally::bump what{c.who, std::string(random_.below(plan_.ballast_max + 1), 'b')};
+    if (what.ballast.size() % 4 == 3)
+      what.ballast.back() = 'r';
+    run_.submit(at, what, [this, &c, floor, at](const expected<reply>& r) {
+      auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
+      if (const auto wrong = c.ledger.bumped(floor, count))
+        throw invariant_violated{"I8", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
+      if (!r && c.persists
+          && (r.error().code == errc::overloaded || r.error().code == errc::rejected))
+        run_.schedule(std::chrono::milliseconds{50}, [this, &c, at] { bump(c, at); });
+      if (!r)
+        refused(c, r.error());
+      else if (r->index > c.newest) {
+        c.newest = r->index;
+        c.counted = *count;
+      }
+    });
+  }
+
+  void refused(caller& c, const failure& why) {
+    overloaded_ += why.code == errc::overloaded ? 1 : 0;
+    c.refusal = std::string{to_string(why.code)} + " " + why.detail;
+  }
+
+  /// Returns the caller's last local read at the node `at` (I11).
+  local_view& seen_at(caller& c, member_id at) {
+    auto& view = c.seen[at];
+    if (view.returns != run_.counters().returns)
+      view = {run_.counters().returns, {}};
+    return view;
+  }
+
+  /// Reads the caller's counter. A linearizable read must include everything known before it was
+  /// sent (I7), and a session read the caller's completed commands. A local read must not invent
+  /// data, or go back at the same node (I11).
+  void count(caller& c, member_id at, consistency how) {
+    const auto floor = how == consistency::linearizable ? c.ledger.asked_to_count()
+                       : how == consistency::session    ? c.counted
+                                                        : std::uint64_t{0};
+    const query what{.body = encode_query<tally>(tally::count{c.who}),
+                     .consistency = how,
+                     .at_least = how == consistency::session ? c.newest : log_index{}};
+    const bool local = how == consistency::local && !c.client;
+    const auto before = local ? seen_at(c, at) : local_view{};
+    run_.call(at, what, [this, &c, floor, how, at, local, before](const expected<reply>& r) {
+      if (!r) {
+        refused(c, r.error());
+        if (c.persists && r.error().code == errc::overloaded)
+          run_.schedule(std::chrono::milliseconds{50}, [this, &c, at, how] { count(c, at, how); });
+        return;
+      }
+      c.looked = true;
+      ++(how == consistency::linearizable ? reads_
+         : how == consistency::session    ? session_reads_
+                                          : local_reads_);
+      if (local)
+        look_back(c, at, before, r->index);
+      const auto seen = decode_reply<tally::count>(r->body).value_or(0);
+      if (const auto wrong = c.ledger.counted(floor, seen))
+        throw invariant_violated{"I7", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
+    });
+  }
+
+  /// Checks that a local read at `at` is no older than `before`, the view when it was sent.
+  void look_back(caller& c, member_id at, const local_view& before, log_index now) {
+    auto& last = seen_at(c, at);
+    if (before.returns == last.returns && now < before.index)
+      throw invariant_violated{"I11", at,
+                               "a local read shows entry " + std::to_string(now.value)
+                                   + ", and one before it showed "
+                                   + std::to_string(before.index.value)};
+    last.index = std::max(last.index, now);
+  }
+
+  const run_plan& plan_;
+  typed_cluster<tally>& run_;
+  random_stream random_;
+  std::deque<caller> callers_; ///< a deque, because callbacks hold references
+  operation_recorder<machine_model<tally>> shared_;
+  std::uint64_t shared_open_ = 0;
+  std::uint64_t judged_ = 0;
+  bool too_large_ = false; ///< the history was too large to check
+  bool stopped_ = false;
+  std::uint64_t reads_ = 0;
+  std::uint64_t local_reads_ = 0;
+  std::uint64_t session_reads_ = 0;
+  std::uint64_t overloaded_ = 0;
+};
+
+} // namespace understudy::testing

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// A whole run from one seed. Grows a cluster under faults and load, and then ends the faults.
+/// Checks that the cluster converges, serves requests, and has applied each acknowledged command
+/// exactly once.
+///
+/// Ids such as L1: docs/testing.md.
+
+#include <understudy/membership/alone.hpp>
+#include <understudy/testing/random.hpp>
+#include <understudy/testing/simulator/rest.hpp>
+#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/operator_trials.hpp>
+#include <understudy/testing/sweeps/random_faults.hpp>
+#include <understudy/testing/sweeps/random_load.hpp>
+#include <understudy/testing/sweeps/random_trials.hpp>
+#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/testing/sweeps/run_summary.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+
+namespace understudy::testing {
+
+/// One run. A broken rule throws `run_failed`.
+class random_run {
+public:
+  explicit random_run(run_plan plan)
+      : plan_{std::move(plan)}, random_{random_stream{plan_.seed}.fork("pauses")},
+        run_{plan_.options, plan_.seed},
+        faults_{plan_, run_, random_stream{plan_.seed}.fork("faults")},
+        load_{plan_, run_, random_stream{plan_.seed}.fork("work")},
+        trials_{run_, random_stream{plan_.seed}.fork("trials")},
+        operator_{run_, random_stream{plan_.seed}.fork("orders")} {}
+
+  random_run(const random_run&) = delete;
+  random_run& operator=(const random_run&) = delete;
+
+  run_summary execute() {
+    faults_.begin();
+    plan_.trouble += run_.now() - instant{}; // begins when there is a cluster
+    load_.begin();
+    live_in_trouble();
+    calm_down();
+    converge();
+    serve();
+    converge();
+    stay();
+    stand_trials();
+    check_end();
+    return summary();
+  }
+
+  /// Returns the simulated cluster, for inspection.
+  [[nodiscard]] typed_cluster<tally>& run() { return run_; }
+
+private:
+  /// Checks safety: no fault may break a rule.
+  void live_in_trouble() {
+    while (run_.now() < instant{} + plan_.trouble) {
+      const auto end = run_.now() + random_.between(std::chrono::milliseconds{1}, plan_.pause_max);
+      const bool changing = random_.chance(0.5) && wait_for_voter_change(end);
+      if (!changing)
+        run_.run_for(end - run_.now());
+      if (!ended())
+        changing ? faults_.strike_voter_change() : faults_.next();
+    }
+  }
+
+  /// Waits until a leader begins a change of the voters, and for up to two round trips more.
+  /// Returns false if none begins before `end`. A change is so short that randomly timed faults
+  /// rarely hit it.
+  bool wait_for_voter_change(instant end) {
+    const auto& clusters = run_.rules().clusters();
+    const auto begun = [&] {
+      return clusters.empty() ? 0 : run_.rules().past(clusters.front()).voter_changes();
+    };
+    const auto before = begun();
+    if (!run_.run_until([&] { return begun() != before; }, end - run_.now()))
+      return false;
+    if (random_.chance(0.5))
+      run_.run_for(random_.between(interval{0}, 4 * plan_.options.links.delay_max));
+    return true;
+  }
+
+  /// Checks liveness: once all faults are over, there must soon be a leader (L1).
+  void calm_down() {
+    load_.stop();
+    faults_.stop();
+    const auto limit = patience() * 10 + lone_voter::patience;
+    if (!wait_for([this] { return ended() || is_led(run_); }, limit))
+      run_.fail_run("L1", "no leader is known to a majority");
+    // Lets messages in flight arrive, admin requests included, and lets leaving nodes finish.
+    run_.run_for(std::max(patience() * 16, plan_.options.links.straggle_max));
+    if (!ended())
+      faults_.unpin_all();
+  }
+
+  /// Waits until the cluster is at rest, and helps as an operator would (L2, L4).
+  void converge() {
+    const auto over = [this] { return ended() || unfinished().empty(); };
+    // Most cases that need an operator show at once. But with the smallest limits a new node pulls
+    // one entry per round trip, and thousands take minutes.
+    const auto enough = [](int rounds) -> interval {
+      return rounds == 0 ? std::chrono::seconds{15} : std::chrono::minutes{4};
+    };
+    for (int rounds = 0; !wait_for(over, enough(rounds)); ++rounds) {
+      if (rounds == rounds_max)
+        run_.fail_run("L2", unfinished());
+      faults_.lend_a_hand();
+      // An evicted or dead member may be needed until it has a successor.
+      if (rounds > 1)
+        faults_.send_a_helper();
+    }
+  }
+
+  /// Checks that a cluster at rest keeps its leader and its configuration (L1, L5).
+  void stay() {
+    if (ended())
+      return;
+    const auto leader = run_.leader();
+    const auto term = run_.look(leader).vote.term;
+    const auto newest = run_.look(leader).newest;
+    // A dead member may still be evicted.
+    const bool whole = std::ranges::all_of(newest.content->members,
+                                           [this](const member& m) { return run_.runs(m.id); });
+    run_.run_for(patience() * plan_.calm);
+    if (run_.leader() != leader || run_.look(leader).vote.term != term)
+      run_.fail_run("L5", "the leader changed, and nothing had happened");
+    if (whole && run_.look(leader).newest.index != newest.index)
+      run_.fail_run("L5", "the configuration changed, and nothing had happened");
+  }
+
+  /// Checks that every node replies to a command and a query.
+  void serve() {
+    if (ended())
+      return;
+    load_.ask(run_.nodes());
+    const auto served = [this] { return load_.unserved().empty(); };
+    if (!wait_for(served, std::chrono::minutes{1}))
+      run_.fail_run("L2", load_.unserved() + ", and there was no fault");
+  }
+
+  /// Runs the trials that the plan selects. Most take a part of the cluster away (L3, L4).
+  void stand_trials() {
+    if (!ended() && plan_.thins_out)
+      thin_out();
+    if (!ended() && plan_.replaces)
+      if (const auto victim = trials_.replace_a_voter()) {
+        if (random_.chance(0.5))
+          faults_.start_again(*victim);
+        converge();
+      }
+    if (!ended() && plan_.refounds)
+      trials_.found_another();
+    if (!ended() && plan_.holds) {
+      trials_.hold_the_majority();
+      converge();
+    }
+    if (!ended() && plan_.meets_strangers) {
+      trials_.meet_strangers();
+      converge();
+    }
+    if (!ended() && plan_.obeys)
+      obey();
+  }
+
+  /// Carries out admin requests, and then loses the evicted nodes and one voter (L6).
+  void obey() {
+    operator_.give_orders();
+    if (ended())
+      return;
+    for (const auto id : operator_.switch_off())
+      faults_.start_again(id);
+    faults_.unpin_all();
+    converge();
+  }
+
+  /// Cuts links, and checks that the connected majority keeps serving.
+  void thin_out() {
+    const auto core = trials_.thin_out();
+    if (core.empty())
+      return;
+    load_.ask(core);
+    trials_.stay_led(patience() * 20);
+    if (const auto wrong = load_.unserved(); !wrong.empty())
+      run_.fail_run("L3", wrong + ", by a connected majority");
+    run_.heal();
+    run_.run_for(patience()); // a cut-off node may be evicted until it is in contact again
+    converge();
+  }
+
+  void check_end() {
+    run_.check_all();
+    if (const auto wrong = load_.unexplained(); !wrong.empty())
+      run_.fail_run("I7", wrong);
+    if (ended())
+      return;
+    for (const auto id : run_.nodes())
+      if (const auto wrong = load_.wrong_in(run_.machine(id)); !wrong.empty())
+        run_.fail_run("I8", run_.name_of(id) + ", " + wrong);
+  }
+
+  /// Returns true if the last member has left, which ends the cluster.
+  [[nodiscard]] bool ended() const { return run_.counters().last_members > 0; }
+
+  [[nodiscard]] interval patience() const { return plan_.options.core.election_timeout_max; }
+
+  /// Runs until `done`, for about `limit` at most. Polls at intervals, because inspecting the whole
+  /// cluster costs as much as a few events.
+  template <class Predicate> bool wait_for(Predicate done, interval limit) {
+    for (const auto end = run_.now() + limit; !done(); run_.run_for(patience() / 16))
+      if (run_.now() > end)
+        return false;
+    return true;
+  }
+
+  /// Returns the reason why the run cannot end yet. Empty if it can.
+  std::string unfinished() {
+    if (run_.open_calls() > 0)
+      return std::to_string(run_.open_calls()) + " calls are open";
+    if (auto wrong = unrest(run_); !wrong.empty())
+      return wrong;
+    // A pin may hold back a change, which would begin when the request to unpin arrives.
+    for (const auto& m : run_.look(run_.leader()).newest.content->members)
+      if (run_.runs(m.id) && (m.pinned || faults_.is_misrepresented(m)))
+        return run_.name_of(m.id) + (m.pinned ? " is pinned" : " is shown as another build");
+    for (const auto id : run_.nodes())
+      if (const auto due = compaction_due(run_.part<raft_core>(id)); !due.empty())
+        return run_.name_of(id) + " has " + due;
+    return {};
+  }
+
+  run_summary summary() {
+    run_summary s{.seed = plan_.seed,
+                  .hash = run_.trace().hash(),
+                  .events = run_.trace().count(),
+                  .simulated = run_.now() - instant{},
+                  .faults = faults_.done(),
+                  .seen = run_.rules().counters(),
+                  .nodes = run_.counters(),
+                  .orders = run_.orders_given(),
+                  .network = run_.net().counters()};
+    load_.add_to(s);
+    s.trials = trials_.done();
+    s.trials.switched_off = operator_.switched_off();
+    s.hands = faults_.hands();
+    s.voter_changes_struck = faults_.voter_changes_struck();
+    return s;
+  }
+
+  /// Maximum number of rounds of operator help before the run fails.
+  static constexpr int rounds_max = 7;
+
+  run_plan plan_;
+  random_stream random_;
+  typed_cluster<tally> run_;
+  random_faults faults_;
+  random_load load_;
+  random_trials trials_;
+  operator_trials operator_;
+};
+
+} // namespace understudy::testing
