@@ -14,7 +14,8 @@ set(node_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
 set(nodectl_needs ${node_needs})
 set(sqlite_store_needs SQLite::SQLite3)
 
-file(GLOB examples CONFIGURE_DEPENDS *.cpp)
+# The programs of tools/ are built here too, so that one directory has all programs.
+file(GLOB examples CONFIGURE_DEPENDS *.cpp "${PROJECT_SOURCE_DIR}/tools/programs/*.cpp")
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   # What does without CAF must stay so: the simulator's programs, the checker's, and the operator's.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
 // Whole runs from seeds. UNDERSTUDY_SEED is the first seed (default 1), and UNDERSTUDY_SEEDS the
-// number of runs (default 2,000). examples/simulate.cpp runs any number, on all cores.
+// number of runs (default 2,000). tools/programs/simulate.cpp runs any number, on all cores.
 
 #include <understudy/testing/sweep.hpp>
 
