@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(fixture, "B13: a node told to found where a cluster answers en
   CHECK(value(nodes[0].submit(inventory::restock{"apple", 1})) == 1);
 }
 
-TEST_CASE_FIXTURE(node_fixture, "the longest timeout is not in the past") {
+TEST_CASE_FIXTURE(fixture, "the longest timeout is not in the past") {
   found();
   const auto second = join("b");
   auto reply = second.submit(inventory::restock{"apple", 1}, interval::max());

@@ -144,7 +144,7 @@ class failing_file_system {
 public:
   explicit failing_file_system(const scratch& in)
       : image_{in.path("image")}, path_{in.make("mounted")} {
-    std::ofstream{image_};
+    std::ofstream{image_}.close();
     std::filesystem::resize_file(image_, std::uintmax_t{16} << 20);
     is_there_ = runs("mkfs.ext4 -qF '" + image_ + "'") && mount();
     if (!is_there_)

@@ -169,12 +169,11 @@ private:
     auto mask = notice_routes<Components...>[what.index()];
     if (mask == 0)
       return driver.observed(std::move(what));
-    while (mask != 0) {
-      const auto which = static_cast<std::size_t>(std::countr_zero(mask));
-      mask &= mask - 1;
-      // A receiver may move from the notice, so all but the last get a copy.
-      queue(which, mask == 0 ? std::move(what) : sibling_message{what}, driver);
-    }
+    const auto first = [&] { return static_cast<std::size_t>(std::countr_zero(mask)); };
+    // A receiver may move from the notice, so all but the last get a copy.
+    for (; !std::has_single_bit(mask); mask &= mask - 1)
+      queue(first(), sibling_message{what}, driver);
+    queue(first(), std::move(what), driver);
   }
 
   template <class C, class Driver> void copy_to(const sibling_message& what, Driver& driver) {

@@ -99,7 +99,8 @@ public:
       } else {
         ++counters_.duplicated;
         arrive(arrival(what.from, what.to, now), what);
-        arrive(arrival(what.from, what.to, now), std::move(what));
+        const auto second = arrival(what.from, what.to, now);
+        arrive(second, std::move(what));
       }
       return;
     }
