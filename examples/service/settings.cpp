@@ -2,6 +2,7 @@
 //
 // Reads the cluster's settings, changes one setting, and lists all of them.
 
+#include <understudy/core/setting_table.hpp>
 #include <understudy/understudy.hpp>
 
 #include <chrono>

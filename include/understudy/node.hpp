@@ -22,7 +22,6 @@
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/setting_table.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/membership/forecast.hpp>

@@ -71,7 +71,7 @@ TEST_CASE("a full history either has all changes from an index on, or reports th
 }
 
 TEST_CASE("a change that is larger than the history can still be read") {
-  change_history all{0};
+  change_history all{1};
   all.add({.index = {7}, .body = bytes{std::string(100'000, 'x')}});
   CHECK(read(all, {1}, 10).value().changes.at(0).body.size() == 100'000);
 }

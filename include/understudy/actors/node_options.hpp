@@ -65,7 +65,7 @@ struct node_options {
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
-  /// Size of the newest changes that the node keeps in memory for watchers.
+  /// Size of the newest changes that the node keeps in memory for watchers; 0: no watchers.
   std::size_t watch_bytes = watch_bytes_default;
 
   /// Receives every change of the state machine: see `applied_hook`, and `on_change` for types.

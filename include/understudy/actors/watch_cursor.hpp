@@ -5,7 +5,6 @@
 #include <understudy/actors/result_slot.hpp>
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/seam.hpp>
-#include <understudy/wire/watch.hpp>
 
 #include <atomic>
 #include <functional>
@@ -13,6 +12,10 @@
 #include <vector>
 
 namespace understudy {
+
+namespace wire {
+class watch_reader;
+} // namespace wire
 
 /// The position of a `watcher`, and its requests. Thread-safe.
 class watch_cursor : public std::enable_shared_from_this<watch_cursor> {
@@ -42,8 +45,8 @@ private:
   const std::weak_ptr<const node_body> body_; ///< an open request must not keep the node running
   const std::shared_ptr<backstage> stage_;
   caf::actor_system& system_;
-  wire::watch_reader replies_;
-  std::atomic<log_index> position_; ///< copy of `replies_.position()` for other threads
+  const std::unique_ptr<wire::watch_reader> replies_;
+  std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads
   std::atomic<bool> busy_ = false;
 };
 

@@ -15,7 +15,8 @@ namespace understudy {
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
                                            log_index from)
-    : body_{body}, stage_{body->stage}, system_{body->system}, replies_{from}, position_{from} {
+    : body_{body}, stage_{body->stage}, system_{body->system},
+      replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
   ++stage_->watchers;
 }
 
@@ -45,17 +46,17 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
   if (const auto body = body_.lock())
-    body->call(replies_.request(wait, replies_bytes_max / stage_->watchers), wait + grace,
+    body->call(replies_->request(wait, replies_bytes_max / stage_->watchers), wait + grace,
                std::move(slot));
 }
 
 UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to) {
   const auto count = read(std::move(result), to);
-  position_ = replies_.position();
+  position_ = replies_->position();
   const auto code = count ? errc::none : count.error().code;
   const bool may_come
       = count == 0U || code == errc::stale || code == errc::no_leader || code == errc::timed_out;
-  if ((count && replies_.has_part()) || (may_come && system_.clock().now() < until))
+  if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))
     return ask(until, std::move(to));
   busy_ = false;
   to.done(count.map([](std::size_t) {}));
@@ -71,13 +72,13 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
     return fail(errc::stale, "the watcher begins at index " + std::to_string(position().value)
                                  + ", but the node has only applied up to "
                                  + std::to_string(result->index.value));
-  const auto batch = replies_.read(result->body);
+  const auto batch = replies_->read(result->body);
   if (!batch)
     return tl::unexpected{batch.error()};
   std::size_t count = 0;
   for (const auto& one : *batch) {
     if (const auto added = to.add(one); !added) {
-      replies_ = wire::watch_reader{one.index};
+      *replies_ = wire::watch_reader{one.index};
       if (count > 0)
         return count;
       return fail(added.error().code,

@@ -11,7 +11,11 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -22,17 +26,15 @@ namespace understudy {
 /// change has its own block, and travels in parts.
 class change_history {
 public:
-  /// Keeps about `bytes_max`, and at least one block.
+  /// Keeps about `bytes_max`, and at least one block. With 0 it keeps nothing.
   explicit change_history(std::size_t bytes_max) : bytes_max_{bytes_max} {}
 
   void add(const applied_command& change) {
+    if (bytes_max_ == 0)
+      return;
     const bool is_large = change.body.size() + change.reply.size() > block_bytes;
     if (is_large)
       close_block();
-    if (!open_) {
-      open_ = std::make_unique<wire::output_archive>();
-      open_->reserve(2 * block_bytes);
-    }
     (*open_)(change);
     newest_ = change.index;
     if (open_->size() >= block_bytes)
@@ -45,11 +47,15 @@ public:
     lost_through_ = newest_ = through;
   }
 
-  /// Returns the index of the newest change or snapshot.
-  [[nodiscard]] log_index newest() const { return newest_; }
+  /// Returns the index of the newest change or snapshot. A request up to it needs no wait.
+  [[nodiscard]] log_index newest() const {
+    return bytes_max_ == 0 ? log_index{UINT64_MAX} : newest_;
+  }
 
   /// Returns the encoded reply, or `history_lost`.
   [[nodiscard]] expected<bytes> read(const wire::watch_request& asked, log_index applied) {
+    if (bytes_max_ == 0)
+      return fail(errc::history_lost, "this node serves no watchers, because watch_bytes is 0");
     const auto from = std::max(asked.from, log_index{1});
     const auto bytes_max = std::clamp<std::uint64_t>(asked.bytes_max, block_bytes, 1 << 20);
     close_block();
@@ -62,9 +68,10 @@ public:
     const auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last);
     wire::output_archive reply;
     if (first != blocks_.end() && first->large_digest && first->changes.size() > bytes_max) {
-      const auto part = first->changes.part(asked.received, bytes_max);
+      const auto begin = std::min<std::uint64_t>(asked.received, first->changes.size());
       reply(wire::watch_head{first->last, first->changes.size(), *first->large_digest});
-      reply.write(part.view().data(), part.size());
+      reply.write(first->changes.data() + begin,
+                  std::min(bytes_max, first->changes.size() - begin));
       return reply.take();
     }
     auto end = first;
@@ -75,7 +82,7 @@ public:
     reply(wire::watch_head{end == blocks_.end() ? std::max(from, applied.next())
                                                 : std::prev(end)->last.next()});
     for (auto i = first; i != end; ++i)
-      reply.write(i->changes.view().data(), i->changes.size());
+      reply.write(i->changes.data(), i->changes.size());
     return reply.take();
   }
 
@@ -84,30 +91,37 @@ private:
 
   struct block {
     log_index last = {};
-    bytes changes = {};
+    std::vector<std::byte> changes = {};
     std::optional<std::uint64_t> large_digest = {}; ///< set if the block is one large change
 
-    [[nodiscard]] std::size_t weight_bytes() const { return changes.size() + 64; }
+    [[nodiscard]] std::size_t weight_bytes() const { return changes.capacity() + 64; }
   };
 
   void close_block(bool is_large = false) {
-    if (!open_)
+    const auto written = open_->flush();
+    if (written.empty())
       return;
-    blocks_.push_back({newest_, bytes{open_->take().view()}}); // the copy has no spare capacity
-    open_.reset();
+    auto memory = std::exchange(spare_, {});
+    if (memory.capacity() > 2 * written.size())
+      memory = std::vector<std::byte>{};
+    memory.assign(written.begin(), written.end());
+    blocks_.push_back({newest_, std::move(memory)});
     if (is_large)
-      blocks_.back().large_digest = digest_of(blocks_.back().changes.view());
+      blocks_.back().large_digest = digest_of(blocks_.back().changes);
     for (size_ += blocks_.back().weight_bytes(); size_ > bytes_max_ && blocks_.size() > 1;
          blocks_.pop_front()) {
       size_ -= blocks_.front().weight_bytes();
       lost_through_ = blocks_.front().last;
+      spare_ = std::move(blocks_.front().changes);
     }
   }
 
   std::size_t bytes_max_;
   std::deque<block> blocks_;
-  std::size_t size_ = 0;                       ///< weight of `blocks_`
-  std::unique_ptr<wire::output_archive> open_; ///< changes after the last block
+  std::size_t size_ = 0;         ///< weight of `blocks_`
+  std::vector<std::byte> spare_; ///< memory of the last dropped block, for the next block
+  /// The changes after the last block.
+  std::unique_ptr<wire::output_archive> open_ = std::make_unique<wire::output_archive>();
   log_index lost_through_;
   log_index newest_;
 };

@@ -185,6 +185,9 @@ public:
   /// Returns the number of bytes written.
   [[nodiscard]] std::size_t size() const { return size_; }
 
+  /// Returns the written bytes, which are valid until the next write. That write reuses the buffer.
+  [[nodiscard]] std::span<const std::byte> flush() { return {data_, std::exchange(size_, 0)}; }
+
   /// Returns the written bytes. Do not use the archive afterwards.
   [[nodiscard]] bytes take() {
     if (large_)

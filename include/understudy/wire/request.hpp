@@ -41,6 +41,20 @@ namespace detail {
   return request_parts{(digit(0) & 0x7f) | digit(1) << 7, encoded.subspan(2)};
 }
 
+/// Splits the bytes after `versioned_tag`. This rare case would keep `split_request` from being
+/// inlined.
+[[nodiscard, gnu::cold]] inline std::optional<request_parts>
+split_version(std::span<const std::byte> rest) {
+  std::uint32_t version = 0;
+  if (rest.size() < sizeof version)
+    return std::nullopt;
+  input_archive{rest}(version);
+  const auto inner = split_tag(rest.subspan(sizeof version));
+  if (!inner || version < 2)
+    return std::nullopt;
+  return request_parts{inner->tag, inner->body, version};
+}
+
 } // namespace detail
 
 /// Returns the bytes of a request. `known` is the newest version of its state machine.
@@ -62,14 +76,7 @@ split_request(std::span<const std::byte> encoded) {
   const auto outer = detail::split_tag(encoded);
   if (!outer || outer->tag != versioned_tag)
     return outer;
-  std::uint32_t version = 0;
-  if (outer->body.size() < sizeof version)
-    return std::nullopt;
-  input_archive{outer->body}(version);
-  const auto inner = detail::split_tag(outer->body.subspan(sizeof version));
-  if (!inner || version < 2)
-    return std::nullopt;
-  return request_parts{inner->tag, inner->body, version};
+  return detail::split_version(outer->body);
 }
 
 } // namespace understudy::wire
