@@ -93,12 +93,9 @@ private:
   [[nodiscard]] static response as_response(expected<std::string> json) {
     if (json)
       return {.body = std::move(*json)};
-    const auto describe = [&why = json.error()](ui::json_writer& to) {
-      to.field("error", std::string{to_string(why.code)});
-      to.field("detail", why.detail);
-    };
-    return {.status = json.error().code == errc::invalid_option ? 404 : 503,
-            .body = ui::json_writer::text_of(describe)};
+    const auto& why = json.error();
+    return {.status = why.code == errc::invalid_option ? 404 : 503,
+            .body = ui::as_line({{"error", to_string(why.code)}, {"detail", why.detail}})};
   }
 
   [[nodiscard]] response events() const {

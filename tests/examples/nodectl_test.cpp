@@ -510,7 +510,8 @@ TEST_CASE("restore passes all arguments after the file to the node program") {
         == passed);
   CHECK(read({"restore", "f", "--", "--admin", "[::1]:0", "--name", "top"}).options.node_options
         == passed);
-  CHECK(says(become_founder({.program = "no/such"}).detail, "cannot run 'no/such'"));
+  CHECK(says(become_founder({.program = "no/such", .node_options = {"--data=d"}}).detail,
+             "cannot run 'no/such'"));
 }
 
 TEST_CASE_FIXTURE(fixture, "top repeats the table with the unreachable nodes, as plain text") {

@@ -34,7 +34,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
-  "libcaf-dev, libcereal-dev, libexpected-dev, libssl-dev, libxxhash-dev")
+  "libcaf-dev, libcereal-dev, libexpected-dev, libssl-dev, libxxhash-dev, nlohmann-json3-dev")
 
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME understudy)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SECTION database)

@@ -8,60 +8,22 @@
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/setting_table.hpp>
 
-#include <cereal/archives/json.hpp>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace understudy::ui {
 
-/// Builds a JSON object on one line.
-class json_writer {
-public:
-  /// Returns the object with the fields that `write(json_writer&)` adds.
-  template <class Write> [[nodiscard]] static std::string text_of(Write write) {
-    std::ostringstream text;
-    {
-      json_writer to{text}; // its destructor closes the object
-      write(to);
-    }
-    auto line = std::move(text).str();
-    std::erase(line, '\n');
-    return line;
-  }
+using json = nlohmann::ordered_json;
 
-  /// In an array, `name` is null.
-  template <class T> void field(const char* name, const T& value) {
-    archive_.setNextName(name);
-    archive_(value);
-  }
-  void field(const char* name, member_id id) { field(name, std::to_string(id.value)); }
-
-  template <class Write> void object(const char* name, Write write) {
-    archive_.setNextName(name);
-    archive_.startNode();
-    write();
-    archive_.finishNode();
-  }
-
-  template <class Items, class Write>
-  void array(const char* name, const Items& items, Write write) {
-    object(name, [&] {
-      archive_.makeArray();
-      std::ranges::for_each(items, write);
-    });
-  }
-
-private:
-  explicit json_writer(std::ostream& to)
-      : archive_{to, cereal::JSONOutputArchive::Options::NoIndent()} {}
-
-  cereal::JSONOutputArchive archive_;
-};
+/// Returns JSON on one line. Replaces invalid UTF-8, which a name may contain.
+[[nodiscard]] inline std::string as_line(const json& what) {
+  return what.dump(-1, ' ', false, json::error_handler_t::replace);
+}
 
 /// Returns `ready`, or the member's problem.
 [[nodiscard]] inline std::string health_of(const member_status& m, const cluster_survey& all) {
@@ -80,30 +42,30 @@ private:
   return m.role;
 }
 
-inline void write_member(json_writer& to, const member_status& m, const cluster_survey& all,
-                         bool admin) {
+[[nodiscard]] inline json member_json(const member_status& m, const cluster_survey& all,
+                                      bool admin) {
   const bool replies = all.reports.contains(m.id);
   const auto report = replies ? all.reports.at(m.id) : member_report{};
   const auto health = health_of(m, all);
-  to.field("id", m.id);
-  to.field("name", name_among(all.own.members, m.id));
-  to.field("role", std::string{to_string(role_of(m, all))});
-  to.field("votes", std::ranges::count(all.own.voters, m.id) > 0);
-  to.field("rank", m.rank);
-  to.field("pinned", m.pinned);
-  to.field("machine_version", m.machine_version);
-  to.field("replies", replies);
-  to.field("can_report", all.can_report(m));
-  to.field("health", health);
-  to.field("why_not_voter", replies ? report.why_not_voter : health);
   auto commit = report.applied;
   for (const auto& other : all.reports)
     commit = std::max(commit, other.second.commit);
-  to.field("lag", replies ? commit - report.applied : 0);
-  to.field("page", admin ? report.pages.admin : report.pages.open);
-  to.field("requests", report.requests);
-  to.field("commits", report.commits);
-  to.field("commit_seconds", report.commit_seconds);
+  return {{"id", std::to_string(m.id.value)},
+          {"name", name_among(all.own.members, m.id)},
+          {"role", to_string(role_of(m, all))},
+          {"votes", std::ranges::count(all.own.voters, m.id) > 0},
+          {"rank", m.rank},
+          {"pinned", m.pinned},
+          {"machine_version", m.machine_version},
+          {"replies", replies},
+          {"can_report", all.can_report(m)},
+          {"health", health},
+          {"why_not_voter", replies ? report.why_not_voter : health},
+          {"lag", replies ? commit - report.applied : 0},
+          {"page", admin ? report.pages.admin : report.pages.open},
+          {"requests", report.requests},
+          {"commits", report.commits},
+          {"commit_seconds", report.commit_seconds}};
 }
 
 /// Returns the newest decisions of all members, newest first.
@@ -125,27 +87,21 @@ inline void write_member(json_writer& to, const member_status& m, const cluster_
   using seconds = std::chrono::duration<double>;
   const seconds time = begun.time_since_epoch();
   const auto& own = all.own;
-  return json_writer::text_of([&](json_writer& to) {
-    to.field("time", time.count());
-    to.field("id", own.id);
-    to.field("name", name_among(own.members, own.id, own.name));
-    to.field("term", own.term.value);
-    to.field("machine_version", own.machine_version);
-    to.field("admin", admin);
-    to.object("settings", [&] {
-      for (const auto& row : setting_table)
-        to.field(std::string{row.name}.c_str(), row.value_in(own.rules));
-    });
-    to.array("members", own.members, [&](const member_status& m) {
-      to.object(nullptr, [&] { write_member(to, m, all, admin); });
-    });
-    to.array("decisions", decisions_of(all), [&](const reported_decision& d) {
-      to.object(nullptr, [&] {
-        to.field("time", seconds{time - d.age}.count());
-        to.field("text", d.text);
-      });
-    });
-  });
+  json state{{"time", time.count()},
+             {"id", std::to_string(own.id.value)},
+             {"name", name_among(own.members, own.id, own.name)},
+             {"term", own.term.value},
+             {"machine_version", own.machine_version},
+             {"admin", admin},
+             {"members", json::array()},
+             {"decisions", json::array()}};
+  for (const auto& row : setting_table)
+    state["settings"][std::string{row.name}] = row.value_in(own.rules);
+  for (const auto& m : own.members)
+    state["members"].push_back(member_json(m, all, admin));
+  for (const auto& d : decisions_of(all))
+    state["decisions"].push_back({{"time", seconds{time - d.age}.count()}, {"text", d.text}});
+  return as_line(state);
 }
 
 /// Returns the forecast of the leader with the highest term.
@@ -157,10 +113,10 @@ inline void write_member(json_writer& to, const member_status& m, const cluster_
   if (!leader)
     return fail(errc::no_leader,
                 "there is no forecast: the leader is missing, or runs an older release");
-  return json_writer::text_of([&](json_writer& to) {
-    to.array("voters", leader->forecast->voters, [&](member_id id) { to.field(nullptr, id); });
-    to.field("majority", leader->forecast->majority);
-  });
+  auto voters = json::array();
+  for (const auto id : leader->forecast->voters)
+    voters.push_back(std::to_string(id.value));
+  return as_line({{"voters", voters}, {"majority", leader->forecast->majority}});
 }
 
 } // namespace understudy::ui
