@@ -8,9 +8,9 @@
 
 namespace understudy::testing {
 
-/// Ends a node as `kill -9` would. It sends no goodbye, and its waiting messages are lost. Its
-/// peers detect that its actors have ended. Callers in this process still get a result, which is
-/// `outcome_unknown` for a command in flight.
+/// Terminates a node's actors immediately, like `kill -9`, and discards their queued messages.
+/// Other nodes detect the termination. Every open call gets a result: a command in flight fails
+/// with `outcome_unknown`.
 template <class Node> void crash(const Node& node) {
   node.body().crash();
 }

@@ -84,7 +84,7 @@ public:
       end_.wake(now, out.said);
   }
 
-  /// Queues a goodbye frame with a human-readable reason.
+  /// Closes the connection, and queues a last frame with the reason for the peer.
   void close(const std::string& why) { end_.close(why); }
   void close(const failure& why) { end_.close(why); }
 

@@ -140,7 +140,7 @@ public:
     }
   }
 
-  /// Queues a goodbye frame with a human-readable reason.
+  /// Closes the connection, and queues a last frame with the reason for the peer.
   void close(const std::string& why) {
     if (ended_)
       return;

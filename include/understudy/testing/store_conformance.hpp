@@ -97,7 +97,7 @@ private:
     return done.has_value();
   }
 
-  /// Checks that a store opens empty and with a new identity after `retire`, and with `anew`.
+  /// Checks that a store opens empty and with a new identity once its old data is retired.
   void end_of_a_life() {
     if (auto store = open("the last start", {.newcomer = later()})) {
       if (!went_well(store->retire(), "retire") || !went_well(store->close(), "close"))
