@@ -446,6 +446,30 @@ TEST_CASE("however connections cross and break, one is left, and it works") {
   }
 }
 
+TEST_CASE("slow nodes that know each other as seed and as member keep one connection") {
+  const auto first = test_support::number_from("UNDERSTUDY_SEED", 1);
+  for (auto seed = first; seed < first + 40; ++seed) {
+    CAPTURE(seed);
+    exchange_hall hall{seed};
+    hall.event_time = random_source{seed}.between(1ms, 40ms);
+    const auto& one = hall.open(1).board.counters();
+    const auto& two = hall.open(2).board.counters();
+    for (const std::uint64_t from : {1u, 2u}) {
+      hall.send(from, exchange_hall::seed_at(3 - from));
+      hall.send(from, exchange_hall::address_of(3 - from));
+    }
+    hall.run_for(10s);
+    const auto before = one.dialed + two.dialed;
+    CHECK(before <= 12);
+    hall.cut(1);
+    hall.run_for(10s);
+    CHECK(one.dialed + two.dialed - before <= 4);
+    CHECK(one.open == 1);
+    CHECK(two.open == 1);
+    CHECK(hall.at(1).board.is_connected(member_id{2}));
+  }
+}
+
 TEST_CASE("a member that has moved is tried at its new address until the roster has it") {
   exchange_hall hall{1};
   auto& one = hall.open(1);

@@ -7,6 +7,9 @@
 /// A message is addressed to an endpoint: a seed, or a member with its address in the roster. A
 /// member may have moved since. So the plan tries the address that the member itself has reported
 /// last, and the one in the roster, in turn.
+///
+/// Several endpoints can lead to one node, but only one attempt to reach it runs at a time. Of two
+/// parallel connections each peer could close a different one, and both would connect again.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
@@ -56,6 +59,12 @@ public:
     routes_.try_emplace(to, planned{route{options_}}).first->second.to.want(std::move(what), now);
   }
 
+  /// Records that the expected node has answered at `where`.
+  void succeeded(const endpoint& where) {
+    if (const auto found = routes_.find(where); found != routes_.end())
+      found->second.to.succeeded();
+  }
+
   /// Records that the expected node did not answer at `where`. Returns true if there was a
   /// connection before; none if there was no attempt.
   std::optional<bool> failed(const endpoint& where, instant now, random_source& random) {
@@ -101,7 +110,7 @@ public:
       if (!std::exchange(is_begun, true))
         all.push_back({where, where});
     for (auto& [where, way] : routes_)
-      if (who_is(where) != self_ && way.to.is_due(now, wake)) {
+      if (who_is(where) != self_ && way.to.is_due(now, wake) && !is_dialing(who_is(where))) {
         way.to.begin();
         all.push_back({where, choose(where, reported(where.who), way)});
       }
@@ -122,6 +131,12 @@ private:
     route to;
     bool is_next_listed = false; ///< the next attempt goes to the address in the roster
   };
+
+  [[nodiscard]] bool is_dialing(member_id who) const {
+    return who && std::ranges::any_of(routes_, [&](const auto& one) {
+             return one.second.to.is_dialing() && who_is(one.first) == who;
+           });
+  }
 
   [[nodiscard]] static endpoint choose(const endpoint& where,
                                        const std::optional<endpoint>& reported, planned& by) {

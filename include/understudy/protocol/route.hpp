@@ -49,11 +49,13 @@ public:
     return false;
   }
 
+  /// Begins an attempt, which lasts until `succeeded` or `failed`.
   void begin() { is_dialing_ = true; }
+  void succeeded() { is_dialing_ = false; }
+  [[nodiscard]] bool is_dialing() const { return is_dialing_; }
 
-  /// Records a new connection. Returns the frames that waited for it.
+  /// Records a new connection, whichever side opened it. Returns the frames that waited for it.
   [[nodiscard]] std::vector<frame> connected() {
-    is_dialing_ = false;
     is_connected_ = was_connected_ = true;
     backoff_.reset();
     next_try_ = {};

@@ -235,13 +235,16 @@ private:
       out.met.emplace_back(*l.dialed, theirs.id);
     }
     const auto before = line_to({.who = theirs.id});
-    const auto recent = now - options_.connection.silence_max;
+    const auto recent = l.since - options_.connection.silence_max;
     if (before && outlives(lines_.at(*before), l, own_.id < theirs.id, recent)) {
       hand_over_held(theirs.id, *before);
       refuse(id, l, "the peers are already connected", now, out);
       return false;
     }
+    if (l.dialed)
+      plan_.succeeded(*l.dialed);
     l.peer = theirs.id;
+    l.since = now;
     peers_[theirs.id] = id;
     contacts_.accepted(theirs.id);
     out.introduced.push_back(theirs.id);
@@ -360,12 +363,12 @@ private:
   }
 
   void remove(line_id id, instant now, switchboard_outbox& out) {
-    const auto peer = lines_.at(id).peer;
-    const auto dialed = lines_.at(id).dialed;
+    const auto& l = lines_.at(id);
+    const auto peer = l.peer;
+    if (!peer && l.dialed && !l.is_probe)
+      static_cast<void>(plan_.failed(*l.dialed, now, random_));
     contacts_.closed(id);
     lines_.remove(id);
-    if (!peer && dialed && !line_to(*dialed))
-      static_cast<void>(plan_.failed(*dialed, now, random_));
     if (const auto known = peers_.find(peer); known != peers_.end() && known->second == id) {
       peers_.erase(known);
       const auto* listed = roster_.find(peer);

@@ -128,6 +128,7 @@ public:
   }
 
   bool deaf = false; ///< all sent data is silently lost
+  understudy::interval event_time = std::chrono::microseconds{20}; ///< duration of each event
 
 private:
   struct plug {
@@ -196,11 +197,13 @@ private:
         }
   }
 
-  /// Runs one random pending event, or else the next alarm. Returns false if none is due by `end`.
+  /// Runs a due alarm, a random pending event or the next alarm. Returns false at `end`.
   bool step(understudy::instant end) {
-    now_ += std::chrono::microseconds{20};
+    now_ += event_time;
     if (now_ >= end)
       return false;
+    if (wake_next(now_))
+      return true;
     if (!calls_.empty() && random_.below(2) == 0)
       return connect(), true;
     std::vector<std::pair<wire*, int>> ready;
