@@ -320,7 +320,10 @@ struct reading_room {
 
 TEST_CASE("64 MiB of replies arrive at a client over a connection of 20 MiB a second") {
   const test_support::scratch disk;
+  // Node and client share a thread, which a busy host can hold up for more than a second.
+  // connection_test.cpp covers the default limits in virtual time.
   tcp_options network;
+  network.limits.connection.silence_max = network.limits.connection.stall_max = 30s;
   SUBCASE("without TLS") {}
   SUBCASE("with TLS") {
     const test_support::authority ours;
