@@ -12,8 +12,10 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -136,6 +138,13 @@ namespace detail {
          && payload_digest({storage.get(), size}, salt, offset) == header.payload_digest;
 }
 
+/// Returns true if all bytes are zero, as in the unused part of a segment.
+[[nodiscard]] inline bool is_blank(std::span<const std::byte> data) {
+  return data.empty()
+         || (data.front() == std::byte{0}
+             && std::memcmp(data.data(), data.data() + 1, data.size() - 1) == 0);
+}
+
 } // namespace detail
 
 /// Searches `from` between `start` and `limit` for records. The next record should begin at
@@ -151,7 +160,8 @@ namespace detail {
     const auto got = from.read(base, {window.get(), wanted});
     if (!got)
       return tl::unexpected<failure>{got.error()};
-    for (std::size_t at = 0; at + 8 <= *got; at += 8) {
+    const auto used = detail::is_blank({window.get(), *got}) ? 0 : *got;
+    for (std::size_t at = 0; at + 8 <= used; at += 8) {
       const auto* here = window.get() + at;
       if (get<std::uint64_t>(here) == 0) // a record never begins with zeros
         continue;
