@@ -345,6 +345,7 @@ TEST_CASE("SEC3: a proof that is given back to whom it came from is none") {
 
 TEST_CASE("SEC3: a proof of one connection is none on another") {
   std::vector<std::byte> heard;
+  std::vector<std::byte> replied;
   const auto opener = fresh(1);
   end a{opener, keyed('k')};
   end b{fresh(2), keyed('k'), side::acceptor};
@@ -352,21 +353,17 @@ TEST_CASE("SEC3: a proof of one connection is none on another") {
     const auto said = a.take_output();
     heard.insert(heard.end(), said.begin(), said.end());
     b.receive(said);
-    a.receive(b.take_output());
+    const auto reply = b.take_output();
+    replied.insert(replied.end(), reply.begin(), reply.end());
+    a.receive(reply);
   }
   REQUIRE(b.met);
   end later{fresh(2), keyed('k'), side::acceptor};
   later.receive(heard);
   CHECK(has_refused(later));
-  // A new opener does not accept the acceptor's reply to the replayed bytes either.
   end again{fresh(1), keyed('k')};
-  again.take_output();
-  end other{fresh(2), keyed('k'), side::acceptor};
-  const auto hello_of_other = other.take_output();
-  again.receive(hello_of_other);
-  other.receive(heard);
-  again.receive(other.take_output());
-  CHECK_FALSE(again.met);
+  again.receive(replied);
+  CHECK(has_refused(again));
 }
 
 TEST_CASE("SEC3: a proof by who says that it is the other end is none") {
