@@ -10,7 +10,7 @@ list(JOIN understudy_version "." understudy_version)
 project(understudy VERSION ${understudy_version} LANGUAGES CXX
   DESCRIPTION "A Raft group with listeners that step in, as CAF actors")
 
-option(UNDERSTUDY_CAF "Offer the rooms that need CAF; without them the rest works alone" ON)
+option(UNDERSTUDY_CAF "Provide the modules that need CAF" ON)
 option(UNDERSTUDY_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(UNDERSTUDY_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(UNDERSTUDY_BENCHMARKS "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})

@@ -118,7 +118,7 @@ public:
     for (const auto& p : all_)
       if (p.node.status().role == understudy::role::leader)
         return p;
-    throw std::runtime_error{"nobody leads: " + text()};
+    throw std::runtime_error{"no node leads: " + text()};
   }
 
   /// Returns the voters that do not lead, in join order.

@@ -42,11 +42,11 @@ public:
     socklen_t size = sizeof at;
     if (!door || ::bind(door.get(), as_address(at), size) != 0 || ::listen(door.get(), 1'024) != 0
         || ::getsockname(door.get(), as_address(at), &size) != 0)
-      throw std::runtime_error{"the echo can not listen"};
+      throw std::runtime_error{"the echo cannot listen"};
     port_ = ntohs(at.sin_port);
     process_ = ::fork();
     if (process_ < 0)
-      throw std::runtime_error{"the echo can not be forked"};
+      throw std::runtime_error{"the echo cannot be forked"};
     if (process_ == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL); // the child ends whenever its parent ends
       echo(door.get(), take);
@@ -63,7 +63,7 @@ public:
     understudy::descriptor line{::socket(AF_INET, SOCK_STREAM, 0)};
     sockaddr_in at = loopback(port_);
     if (!line || ::connect(line.get(), as_address(at), sizeof at) != 0)
-      throw std::runtime_error{"the echo can not be reached"};
+      throw std::runtime_error{"the echo cannot be reached"};
     keep_small(line.get());
     return line;
   }

@@ -60,7 +60,7 @@ public:
 
   std::size_t leader() override {
     std::size_t found = 0;
-    await("nobody leads", [&] {
+    await("no node leads", [&] {
       for (found = 0; found < nodes_.size(); ++found) {
         const auto seen = status_of(nodes_[found]);
         if (seen.is_object() && seen["id"] == seen["leader"])

@@ -254,7 +254,7 @@ void bring_about(happening what, const changing_group& nodes, const parts& who) 
     return nodes.heal(who.leader);
   case happening::leader_freezes:
     understudy::testing::freeze(who.leader.node);
-    return nodes.await("nobody leads", [&] {
+    return nodes.await("no node leads", [&] {
       const auto now = who.stays.node.status();
       return now.leader && now.leader != who.leader.node.id();
     });

@@ -60,7 +60,7 @@ public:
     for (const auto& n : nodes_)
       if (n.status().role == wanted)
         return n.actor();
-    throw std::runtime_error{"nobody leads"};
+    throw std::runtime_error{"no node leads"};
   }
 
 private:

@@ -115,6 +115,13 @@ foreach(row IN LISTS understudy_rooms)
   endif()
 endforeach()
 
+# This test throws thousands of exceptions. After each, ASan would search all its copies of stack
+# frames, which takes three quarters of the time.
+if(TEST wire.codec)
+  set_tests_properties(wire.codec PROPERTIES
+    ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
+endif()
+
 # The sweeps take long, and run twenty times as fast when optimized. They link the simulator's
 # compiled library.
 file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
@@ -325,7 +332,7 @@ if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
     file(GLOB_RECURSE caf_headers RELATIVE "${dir}" "${dir}/caf/*.hpp")
     foreach(header IN LISTS caf_headers)
       file(CONFIGURE OUTPUT "${stubs}/${header}"
-        CONTENT "#error \"a room without CAF includes ${header}\"\n" @ONLY)
+        CONTENT "#error \"a module without CAF includes ${header}\"\n" @ONLY)
     endforeach()
   endforeach()
   understudy_include_all("${stubs}/pure_headers.cpp" ${understudy_pure_headers})

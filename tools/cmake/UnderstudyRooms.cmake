@@ -10,7 +10,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
 set(understudy_rooms "")
 foreach(_row IN LISTS _rows)
   if(NOT _row MATCHES "^([a-z_.]+) +(pure|caf)( |$)")
-    message(FATAL_ERROR "tools/cmake/rooms.txt: not 'room pure|caf rooms...': ${_row}")
+    message(FATAL_ERROR "tools/cmake/rooms.txt: not 'module pure|caf modules...': ${_row}")
   endif()
   list(APPEND understudy_rooms ${CMAKE_MATCH_1})
   set(understudy_${CMAKE_MATCH_1}_kind ${CMAKE_MATCH_2})
