@@ -6,6 +6,8 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/recovered_state.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/testing/simulator/asking.hpp>
 #include <understudy/testing/simulator/event_notes.hpp>
@@ -14,11 +16,8 @@
 #include <understudy/testing/simulator/name_book.hpp>
 #include <understudy/testing/simulator/node_counters.hpp>
 #include <understudy/testing/simulator/ordering.hpp>
-#include <understudy/testing/simulator/overview.hpp>
-#include <understudy/testing/simulator/resting_nodes.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
 #include <understudy/testing/simulator/simulated_node.hpp>
-#include <understudy/testing/simulator/simulation_hooks.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 #include <understudy/testing/simulator/world.hpp>
 
@@ -40,10 +39,7 @@ namespace understudy::testing {
 /// The part of a `simulation` that is independent of the state machine's type.
 class simulated_cluster : private world<simulated_cluster, node_host, client_host>,
                           public asking<simulated_cluster>,
-                          public ordering<simulated_cluster>,
-                          public overview<simulated_cluster>,
-                          public resting_nodes<simulated_cluster>,
-                          public simulation_hooks {
+                          public ordering<simulated_cluster> {
   using base = world<simulated_cluster, node_host, client_host>;
   using party = base::party;
   friend base;
@@ -66,6 +62,13 @@ public:
   using base::release;
   using base::schedule;
   using base::trace;
+
+  /// Returns true if a node whose leave timed out may end now. If unset, it ends at once.
+  std::function<bool(member_id)> may_end = {};
+
+  /// Returns the newest state machine version that a starting node knows, given the content of its
+  /// disk. If unset, the version is 1.
+  std::function<std::uint32_t(member_id, const recovered_state&)> build = {};
 
   // -- nodes and clients -----------------------------------------------------------------------
 
@@ -122,7 +125,7 @@ public:
   /// Erases the disk of a stopped node, which then restarts as a new incarnation.
   void wipe(member_id node) {
     UNDERSTUDY_ASSERT(!runs(node), "only the disk of a stopped node can be wiped");
-    counters_.wipes += this->sleeps(node) ? 1 : 0;
+    counters_.wipes += sleeps(node) ? 1 : 0;
     lives_.at(node).wipe();
   }
 
@@ -189,8 +192,49 @@ public:
     return running;
   }
 
-  /// For `resting_nodes`.
-  [[nodiscard]] const std::map<member_id, incarnation>& lives() const { return lives_; }
+  /// Returns the leader with the highest term, or none if no node leads.
+  [[nodiscard]] member_id leader() {
+    member_id found;
+    term_number highest;
+    for (const auto id : nodes())
+      if (const auto o = look(id); o.leads && o.vote.term >= highest) {
+        found = id;
+        highest = o.vote.term;
+      }
+    return found;
+  }
+
+  /// Returns true if there is one leader, and all nodes have committed and applied its whole log.
+  [[nodiscard]] bool settled() {
+    const auto first = leader();
+    if (!first)
+      return false;
+    const auto lead = look(first);
+    for (const auto id : nodes()) {
+      const auto o = look(id);
+      if (o.leads != (id == first) || o.log.last() != lead.log.last()
+          || o.commit != o.log.last().index || o.applied != o.commit)
+        return false;
+    }
+    return true;
+  }
+
+  /// Returns true if a stopped node would restart under its id.
+  [[nodiscard]] bool sleeps(member_id node) const { return lives_.at(node).returns_as.has_value(); }
+
+  /// Returns true if the log of a node names members that it can contact.
+  [[nodiscard]] bool knows_others(member_id node) const {
+    return !members_named_in(lives_.at(node).disk->recover()).empty();
+  }
+
+  /// Returns the stopped nodes that would restart under their ids.
+  [[nodiscard]] std::vector<member_id> sleepers() const {
+    std::vector<member_id> found;
+    for (const auto& [id, own] : lives_)
+      if (own.returns_as)
+        found.push_back(id);
+    return found;
+  }
 
   /// Returns true if a running node would restart under its id after a crash now.
   [[nodiscard]] bool keeps_log(member_id node) {
@@ -302,7 +346,7 @@ private:
   void see_off(party& p, leave_outcome how) {
     if (!p.alive)
       return; // another process may run under its id by now
-    if (how == leave_outcome::timed_out && this->may_end && !this->may_end(p.id))
+    if (how == leave_outcome::timed_out && may_end && !may_end(p.id))
       return base::schedule(std::chrono::milliseconds{100}, [=, &p, this] { see_off(p, how); });
     counters_.count(how);
     auto& own = lives_.at(p.id);
@@ -369,8 +413,8 @@ private:
   member_id launch(incarnation& own, start_order how) {
     const auto id = own.self.id;
     auto machine = make_machine_(id);
-    if (this->build)
-      own.self.machine_version = this->build(id, own.disk->recover());
+    if (build)
+      own.self.machine_version = build(id, own.disk->recover());
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
       auto host = make_node(options_, own, std::move(how), std::move(machine), random_);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));

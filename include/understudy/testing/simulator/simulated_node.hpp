@@ -95,11 +95,11 @@ using client_host = host<client>;
 [[nodiscard]] inline std::array<holding, 4> holdings_of(node_host& node) {
   const auto& core = node.get<raft_core>();
   const auto pullers_max = core.state().options.pullers_max;
-  const auto& door = node.get<forwarder>();
+  const auto& calls = node.get<forwarder>();
   return {{{"waiting pull requests", core.desk().waiting(), pullers_max},
            {"known pullers", core.desk().remembered(), pullers_max},
            {"waiting queries", node.get<replica>().waiting(), replica::waiting_max},
-           {"open calls", door.waited_for(), door.options().calls.calls_max}}};
+           {"open calls", calls.waited_for(), calls.options().calls.calls_max}}};
 }
 
 /// Returns the checker's view of a node. The digest is optional, because it reads the whole state.
