@@ -47,7 +47,7 @@ struct greeter {
   int settled = 0;
 };
 
-using greeter_host = host<greeter>;
+using greeter_host = ensemble<greeter>;
 
 struct town : world<town, greeter_host> {
   using world::world;

@@ -13,11 +13,12 @@
 /// that arrives alone needs no `batch_over`.
 
 #include <understudy/actors/backstage.hpp>
+#include <understudy/actors/batch_output.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/ensemble.hpp>
 #include <understudy/actors/interface.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/report.hpp>
+#include <understudy/core/ensemble.hpp>
 
 #include <concepts>
 #include <cstddef>
@@ -55,6 +56,7 @@ public:
   void release() {
     derived().ending();
     parts_.reset();
+    output_ = {};
     sheet_.reset();
     stage_->exits.leave();
   }
@@ -80,7 +82,7 @@ protected:
   /// Hands a notice to the components.
   void tell(sibling_message&& what) {
     work([&] {
-      if (!derived().overhear(what) && !parts_->tell(std::move(what), now()))
+      if (!derived().overhear(what) && !parts_->tell(std::move(what), now(), output_))
         report_unexpected();
     });
   }
@@ -94,7 +96,7 @@ protected:
 
   /// Calls `step(component, now, outbox)` as a part of the current batch.
   template <class Component, class Step> void use_in_batch(Step step) {
-    work([&] { parts_->template use<Component>(step, now()); });
+    work([&] { parts_->template use<Component>(step, now(), output_); });
   }
 
   /// Sends a letter directly, bypassing the components.
@@ -120,6 +122,9 @@ protected:
   void ending() {}
 
 private:
+  /// Maximum rounds in which the components settle. A real batch needs far fewer.
+  static constexpr int rounds_max = 10'000;
+
   Derived& derived() { return static_cast<Derived&>(*this); }
 
   // -- incoming messages --------------------------------------------------------------------------
@@ -128,7 +133,7 @@ private:
     work([&] {
       meet(from, what);
       derived().screen(from, what);
-      if (!parts_->receive(from, std::move(what), now()))
+      if (!parts_->receive(from, what, now(), output_))
         report_unexpected();
     });
   }
@@ -145,7 +150,7 @@ private:
     else if (auto* to = what.as<connect_siblings>())
       connect(std::move(to->sheet));
     else if (what.as<begin_work>())
-      work([&] { parts_->begin(now()); });
+      work([&] { parts_->start(now(), output_); });
     else if (what.as<close_front>())
       derived().closing();
     else if (what.as<finish_work>())
@@ -178,13 +183,13 @@ private:
     for (std::size_t i = 0; i < taken_outside.size(); ++i)
       for (const auto& who : sheet_->notices[i])
         taken_outside[i] = taken_outside[i] || who != self;
-    parts_->share(taken_outside);
+    output_.taken_outside = taken_outside;
   }
 
   /// The timer wakes the components as part of a batch, like everything else.
   void ring() {
     timers_.pop_back();
-    work([&] { parts_->wake(now()); });
+    work([&] { parts_->wake(now(), output_); });
   }
 
   // -- the end of a batch -------------------------------------------------------------------------
@@ -193,7 +198,7 @@ private:
     in_batch_ = false;
     if (!frozen())
       guarded([&] {
-        parts_->settle(now());
+        parts_->settle(now(), output_, rounds_max);
         carry_out();
         derived().settled();
       });
@@ -203,7 +208,7 @@ private:
   /// directory.
   void carry_out() {
     const auto from = origin_of(self_);
-    auto& out = parts_->outside();
+    auto& out = output_.outgoing;
     for (auto& notice : out.notices) {
       look_at(notice, from);
       if (!derived().take(notice) && sheet_)
@@ -276,6 +281,7 @@ private:
   caf::event_based_actor& self_;
   std::shared_ptr<backstage> stage_;
   std::shared_ptr<const call_sheet> sheet_;
+  batch_output<Components...> output_;
   std::optional<ensemble<Components...>> parts_; ///< until the actor ends
   std::vector<instant> timers_;                  ///< set and not yet received, the earliest last
   bool in_batch_ = false;                        ///< a `batch_over` is in the mailbox

@@ -119,9 +119,12 @@ public:
     });
   }
 
-  // -- called by the host -------------------------------------------------------------------------
+  // -- called by the ensemble ---------------------------------------------------------------------
 
-  void send(letter&& what) { letters_.push_back(std::move(what)); }
+  void collect(outbox& out) {
+    for (auto& one : out.letters)
+      letters_.push_back(std::move(one));
+  }
   void stepped(std::size_t) {}
 
   void observed(sibling_message&& what) {

@@ -4,6 +4,7 @@
 /// \file
 /// Builds simulated nodes and clients from the same components that run in actors.
 
+#include <understudy/core/ensemble.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -18,7 +19,6 @@
 #include <understudy/storage/snapshot_writer.hpp>
 #include <understudy/testing/random.hpp>
 #include <understudy/testing/simulator/added_parts.hpp>
-#include <understudy/testing/simulator/host.hpp>
 #include <understudy/testing/simulator/incarnation.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>
 #include <understudy/testing/simulator/observation.hpp>
@@ -38,8 +38,8 @@
 namespace understudy::testing {
 
 /// All components of a node, the raft core first.
-using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<puller>,
-                       with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
+using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part<puller>,
+                           with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
 
 /// Returns a node that has just started or restarted.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
@@ -89,7 +89,7 @@ using node_host = host<raft_core, log_writer<disk_store>, replica, with_part<pul
 }
 
 /// A caller outside the cluster.
-using client_host = host<client>;
+using client_host = ensemble<client>;
 
 /// Returns the sizes and limits of a node's internal tables, which messages do not reveal.
 [[nodiscard]] inline std::array<holding, 4> holdings_of(node_host& node) {

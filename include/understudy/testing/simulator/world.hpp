@@ -8,9 +8,9 @@
 /// for bit. The components are the real ones. Only their environment is simulated.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/ensemble.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/testing/random.hpp>
-#include <understudy/testing/simulator/host.hpp>
 #include <understudy/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/pace.hpp>
 #include <understudy/testing/simulator/timeline.hpp>
@@ -32,7 +32,7 @@
 
 namespace understudy::testing {
 
-/// Timeline, network and hosts of the kinds `Hosts`. `Self` derives from it and has
+/// Timeline, network and hosts. Each of `Hosts` is an `ensemble`. `Self` derives from it and has
 /// - `stepped(party&, std::size_t component, std::span<const letter>)`: called after every call of
 ///   a component, with what it sent; throws to end the run;
 /// - `postponed(party&, std::size_t component, const sibling_message&)`: called when a component
@@ -239,7 +239,10 @@ private:
     party& who;
     std::size_t seen = 0; ///< number of letters already passed to `stepped`
 
-    void send(letter&& what) { around.sent_.push_back(std::move(what)); }
+    void collect(outbox& out) {
+      for (auto& one : out.letters)
+        around.sent_.push_back(std::move(one));
+    }
     void observed(sibling_message&& what) {
       around.trace_.add({around.now(), step::event, who.id, {}, summary_of(what)});
       static_cast<Self&>(around).observed(who, std::move(what));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/host.hpp>
+#include <understudy/core/ensemble.hpp>
 
 #include <doctest/doctest.h>
 
@@ -11,10 +11,9 @@
 #include <variant>
 #include <vector>
 
-namespace host_test {
+namespace ensemble_test {
 
 using namespace understudy;
-using namespace understudy::testing;
 using namespace std::chrono_literals;
 
 namespace {
@@ -80,7 +79,10 @@ struct witness {
 };
 
 struct driver {
-  void send(letter&& what) { sent.push_back(std::move(what)); }
+  void collect(outbox& out) {
+    for (auto& one : out.letters)
+      sent.push_back(std::move(one));
+  }
   void observed(sibling_message&& what) { seen.push_back(std::move(what)); }
   void stepped(std::size_t) { ++steps; }
   bool postponed(std::size_t component, sibling_message& what) {
@@ -100,7 +102,7 @@ struct driver {
 struct bench {
   journal log;
   driver d;
-  host<front, back, witness> node{front{&log}, back{&log}, witness{&log}};
+  ensemble<front, back, witness> node{front{&log}, back{&log}, witness{&log}};
 
   bool receive(peer_message what) { return node.receive(member_id{9}, what, instant{}, d); }
 };
@@ -177,4 +179,4 @@ TEST_CASE("what is postponed for one component is handed over later, and to it a
   CHECK(x.log == journal{"witness took late", "back took late"});
 }
 
-} // namespace host_test
+} // namespace ensemble_test

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/ensemble.hpp>
+#include <understudy/actors/batch_output.hpp>
+#include <understudy/core/ensemble.hpp>
 
 #include <doctest/doctest.h>
 
@@ -7,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace ensemble_test {
+namespace batch_output_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -85,87 +86,92 @@ constexpr instant noon{1h};
 TEST_CASE("components of one actor talk without leaving it, and settle until all is quiet") {
   const auto notes = new_diary();
   ensemble both{asker{notes}, writer{notes}};
-  request_vote first{.term = {1}};
-  request_vote second{.term = {2}};
-  both.receive(member_id{7}, first, noon);
-  both.receive(member_id{7}, second, noon);
+  batch_output<asker, writer> output;
+  peer_message first = request_vote{.term = {1}};
+  peer_message second = request_vote{.term = {2}};
+  both.receive(member_id{7}, first, noon, output);
+  both.receive(member_id{7}, second, noon, output);
   CHECK(*notes == std::vector<std::string>{"asked", "got 1", "asked", "got 2"});
-  CHECK(both.outside().letters.empty());
+  CHECK(output.outgoing.letters.empty());
 
   notes->clear();
-  both.settle(noon);
+  both.settle(noon, output);
   CHECK(*notes
         == std::vector<std::string>{"asker settled", "writer settled", "told 2", "asker settled"});
-  REQUIRE(both.outside().letters.size() == 1);
-  CHECK(both.outside().letters[0].to == member_id{7});
-  CHECK(std::get<vote_reply>(both.outside().letters[0].what).term == term_number{2});
-  CHECK(both.outside().notices.empty());
+  REQUIRE(output.outgoing.letters.size() == 1);
+  CHECK(output.outgoing.letters[0].to == member_id{7});
+  CHECK(std::get<vote_reply>(output.outgoing.letters[0].what).term == term_number{2});
+  CHECK(output.outgoing.notices.empty());
 
   notes->clear();
-  both.settle(noon);
+  both.settle(noon, output);
   CHECK(notes->empty());
 }
 
 TEST_CASE("a notice goes to every component that takes it") {
   const auto notes = new_diary();
   ensemble both{asker{notes}, writer{notes}};
+  batch_output<asker, writer> output;
   peer_lost lost{member_id{3}};
-  both.tell(lost, noon);
+  both.tell(lost, noon, output);
   CHECK(*notes == std::vector<std::string>{"asker lost a peer", "writer lost a peer"});
 }
 
 TEST_CASE("what nobody inside takes is left outside, and what others want too is left as well") {
   const auto notes = new_diary();
   ensemble alone{asker{notes}};
-  request_vote m{.term = {4}};
-  alone.receive(member_id{7}, m, noon);
-  REQUIRE(alone.outside().notices.size() == 1);
-  CHECK(std::holds_alternative<store_write>(alone.outside().notices[0]));
+  batch_output<asker> of_one;
+  peer_message m = request_vote{.term = {4}};
+  alone.receive(member_id{7}, m, noon, of_one);
+  REQUIRE(of_one.outgoing.notices.size() == 1);
+  CHECK(std::holds_alternative<store_write>(of_one.outgoing.notices[0]));
 
   ensemble both{asker{notes}, writer{notes}};
-  notice_set shared;
-  shared.set(sibling_message{store_write{}}.index());
-  both.share(shared);
+  batch_output<asker, writer> output;
+  output.taken_outside.set(sibling_message{store_write{}}.index());
   notes->clear();
-  both.receive(member_id{7}, m, noon);
+  both.receive(member_id{7}, m, noon, output);
   CHECK(*notes == std::vector<std::string>{"asked", "got 4"});
-  REQUIRE(both.outside().notices.size() == 1);
-  CHECK(std::get<store_write>(both.outside().notices[0]).write == generation{4});
+  REQUIRE(output.outgoing.notices.size() == 1);
+  CHECK(std::get<store_write>(output.outgoing.notices[0]).write == generation{4});
 }
 
 TEST_CASE("each component is woken at its own time, and once at the beginning") {
   const auto notes = new_diary();
   ensemble both{asker{notes}, writer{notes}};
+  batch_output<asker, writer> output;
   CHECK(both.next_wake() == std::nullopt);
-  both.begin(noon);
+  both.start(noon, output);
   CHECK(*notes == std::vector<std::string>{"asker woke", "writer woke"});
   CHECK(both.next_wake() == noon + 3ms);
 
   notes->clear();
-  both.wake(noon + 2ms);
+  both.wake(noon + 2ms, output);
   CHECK(notes->empty());
-  both.wake(noon + 4ms);
+  both.wake(noon + 4ms, output);
   CHECK(*notes == std::vector<std::string>{"writer woke"});
   CHECK(both.next_wake() == noon + 7ms);
 
   notes->clear();
-  both.wake(noon + 20ms);
+  both.wake(noon + 20ms, output);
   CHECK(*notes == std::vector<std::string>{"asker woke", "writer woke"});
 }
 
 TEST_CASE("a step that is neither message nor notice is settled like one") {
   const auto notes = new_diary();
   ensemble both{asker{notes}, writer{notes}};
-  both.use<writer>([](writer& w, instant, outbox&) { w.newest = generation{9}; }, noon);
-  both.settle(noon);
+  batch_output<asker, writer> output;
+  both.use<writer>([](writer& w, instant, outbox&) { w.newest = generation{9}; }, noon, output);
+  both.settle(noon, output);
   CHECK(*notes == std::vector<std::string>{"writer settled", "told 9", "asker settled"});
 }
 
 TEST_CASE("components that never come to rest are a broken invariant") {
   ensemble alone{restless{}};
+  batch_output<restless> of_one;
   take_snapshot m;
-  alone.tell(m, noon);
-  CHECK_THROWS_AS(alone.settle(noon), invariant_broken);
+  alone.tell(m, noon, of_one);
+  CHECK_THROWS_AS(alone.settle(noon, of_one, 100), invariant_broken);
 }
 
-} // namespace ensemble_test
+} // namespace batch_output_test
