@@ -22,7 +22,7 @@ template <class... Ts>
 constexpr bool is_declared<std::variant<Ts...>>
     = (caf::allowed_unsafe_message_type<Ts>::value && ...);
 static_assert(is_declared<sibling_message> && is_declared<peer_message>,
-              "add the new message to actors/component_messages.hpp");
+              "add the new notice to actors/component_messages.hpp");
 
 struct actor_fixture : node_fixture {
   /// Returns the source of an actor with `handlers`. The test receives its handle and its link.

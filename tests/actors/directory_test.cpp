@@ -56,7 +56,7 @@ member member_at(std::uint64_t id, std::string address) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "members of the roster are found at each desk") {
+TEST_CASE_FIXTURE(fixture, "each actor of the roster's members is found") {
   const auto a = publish(4'000'000);
   const auto b = publish(4'000'004);
   auto news = peers.learn(nullptr, roster({member_at(1, a), member_at(2, b)}));
@@ -64,16 +64,16 @@ TEST_CASE_FIXTURE(fixture, "members of the roster are found at each desk") {
   CHECK(news.to_watch[0].first == member_id{1});
   CHECK(news.to_watch[0].second == owned[0]);
   CHECK(news.gone.empty());
-  CHECK(peers.find({1}, desk::core) == owned[0]);
-  CHECK(peers.find({1}, desk::puller) == owned[1]);
-  CHECK(peers.find({2}, desk::monitor) == owned[6]);
-  CHECK(peers.find({2}, desk::front) == owned[7]);
-  CHECK(peers.find({3}, desk::core) == nullptr);
+  CHECK(peers.find({1}, actor_kind::core) == owned[0]);
+  CHECK(peers.find({1}, actor_kind::puller) == owned[1]);
+  CHECK(peers.find({2}, actor_kind::monitor) == owned[6]);
+  CHECK(peers.find({2}, actor_kind::forwarder) == owned[7]);
+  CHECK(peers.find({3}, actor_kind::core) == nullptr);
 
   // A member stays known while the committed configuration lists it.
   news = peers.learn(roster({member_at(1, a), member_at(2, b)}), roster({member_at(1, a)}));
   CHECK(news.to_watch.empty());
-  CHECK(peers.find({2}, desk::core) != nullptr);
+  CHECK(peers.find({2}, actor_kind::core) != nullptr);
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -84,12 +84,12 @@ TEST_CASE_FIXTURE(fixture,
   const auto one = roster({member_at(1, a)});
   CHECK(peers.learn(both, both).to_watch.size() == 2);
   CHECK(peers.learn(one, one).to_watch.empty());
-  CHECK(peers.find({2}, desk::monitor) == owned[6]);
+  CHECK(peers.find({2}, actor_kind::monitor) == owned[6]);
   CHECK(peers.learn(both, both).to_watch.empty()); // an uncommitted entry is restored
   CHECK(peers.learn(one, one).to_watch.empty());
   CHECK(peers.size() == 2);
   CHECK(peers.lose({2}));
-  CHECK(peers.find({2}, desk::monitor) == nullptr);
+  CHECK(peers.find({2}, actor_kind::monitor) == nullptr);
   CHECK(peers.size() == 1);
 }
 
@@ -110,7 +110,7 @@ TEST_CASE_FIXTURE(fixture, "a member behind whose address nobody is counts as go
     CHECK(one.learn(first, first).gone == std::vector<member_id>{{1}});
     const auto second = roster({member_at(1, address), member_at(2, address)});
     CHECK(one.learn(second, second).gone == std::vector<member_id>{{2}});
-    CHECK(one.find({1}, desk::core) == nullptr);
+    CHECK(one.find({1}, actor_kind::core) == nullptr);
   }
 }
 
@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(fixture, "what another node's roster says is not forgotten ove
   CHECK(peers.learn_from_afar(*roster({member_at(1, a), member_at(2, b)})).to_watch.size() == 2);
   const auto old = roster({member_at(1, a)});
   CHECK(peers.learn(old, old).to_watch.empty());
-  CHECK(peers.find({2}, desk::core) != nullptr);
+  CHECK(peers.find({2}, actor_kind::core) != nullptr);
   const auto later = roster({member_at(1, a), member_at(2, b)});
   CHECK(peers.learn(later, later).to_watch.empty());
   CHECK(peers.learn(old, old).to_watch.empty());
@@ -133,9 +133,9 @@ TEST_CASE_FIXTURE(fixture, "of whom a client has heard is looked up again when i
   CHECK(peers.learn(std::vector<member_place>{{{1}, a}, {{2}, b}}).to_watch.size() == 2);
   CHECK(peers.lose({2}));
   publish(4'000'004); // it restarts without notifying the client
-  CHECK(peers.find({2}, desk::front) != nullptr);
+  CHECK(peers.find({2}, actor_kind::forwarder) != nullptr);
   CHECK(peers.learn(std::vector<member_place>{{{2}, b}}).gone.empty());
-  CHECK(peers.find({2}, desk::front) != nullptr);
+  CHECK(peers.find({2}, actor_kind::forwarder) != nullptr);
 }
 
 TEST_CASE_FIXTURE(fixture, "a later roster from afar takes the place of an earlier one") {
@@ -144,33 +144,33 @@ TEST_CASE_FIXTURE(fixture, "a later roster from afar takes the place of an earli
   const auto c = member_at(3, "");
   CHECK(peers.learn_from_afar(*roster({a, b, c})).gone == std::vector<member_id>{{3}});
   CHECK(peers.learn_from_afar(*roster({b})).to_watch.empty());
-  CHECK(peers.find({1}, desk::core) == nullptr);
-  CHECK(peers.find({2}, desk::core) != nullptr);
+  CHECK(peers.find({1}, actor_kind::core) == nullptr);
+  CHECK(peers.find({2}, actor_kind::core) != nullptr);
   CHECK(peers.size() == 1);
 }
 
 TEST_CASE_FIXTURE(fixture, "a guest is answered where it wrote from, and becomes a member") {
   const auto guest = spawn();
-  CHECK(peers.meet({9}, desk::monitor, guest));
-  CHECK_FALSE(peers.meet({9}, desk::monitor, guest));
-  CHECK_FALSE(peers.meet({8}, desk::monitor, nullptr));
-  CHECK(peers.find({9}, desk::monitor) == guest);
-  CHECK(peers.find({9}, desk::core) == nullptr);
+  CHECK(peers.meet({9}, actor_kind::monitor, guest));
+  CHECK_FALSE(peers.meet({9}, actor_kind::monitor, guest));
+  CHECK_FALSE(peers.meet({8}, actor_kind::monitor, nullptr));
+  CHECK(peers.find({9}, actor_kind::monitor) == guest);
+  CHECK(peers.find({9}, actor_kind::core) == nullptr);
 
   const auto address = publish(4'000'000);
   const auto with_it = roster({member_at(9, address)});
   CHECK(peers.learn(with_it, with_it).to_watch.size() == 1);
-  CHECK(peers.find({9}, desk::monitor) == owned[3]);
-  CHECK(peers.find({9}, desk::core) == owned[1]);
+  CHECK(peers.find({9}, actor_kind::monitor) == owned[3]);
+  CHECK(peers.find({9}, actor_kind::core) == owned[1]);
 }
 
 TEST_CASE_FIXTURE(fixture, "a guest too many pushes the oldest out") {
   const auto guest = spawn();
   for (std::uint64_t id = 1; id <= directory::guests_max + 1; ++id)
-    CHECK(peers.meet({id}, desk::front, guest));
+    CHECK(peers.meet({id}, actor_kind::forwarder, guest));
   CHECK(peers.size() == directory::guests_max);
-  CHECK(peers.find({1}, desk::front) == nullptr);
-  CHECK(peers.find({2}, desk::front) == guest);
+  CHECK(peers.find({1}, actor_kind::forwarder) == nullptr);
+  CHECK(peers.find({2}, actor_kind::forwarder) == guest);
 }
 
 TEST_CASE_FIXTURE(fixture, "who left the roster is a guest as any other, and may be pushed out") {
@@ -180,32 +180,32 @@ TEST_CASE_FIXTURE(fixture, "who left the roster is a guest as any other, and may
   CHECK(peers.learn(one, one).gone.empty());
   const auto guest = spawn();
   for (std::uint64_t id = 11; id <= directory::guests_max + 10; ++id)
-    CHECK(peers.meet({id}, desk::front, guest));
-  CHECK(peers.find({2}, desk::core) == nullptr);
-  CHECK(peers.find({1}, desk::core) == owned[0]);
+    CHECK(peers.meet({id}, actor_kind::forwarder, guest));
+  CHECK(peers.find({2}, actor_kind::core) == nullptr);
+  CHECK(peers.find({1}, actor_kind::core) == owned[0]);
 }
 
 TEST_CASE_FIXTURE(fixture, "whoever is lost is found no more, and a seed stays one") {
   const auto a = publish(4'000'000);
   CHECK(peers.add_seed({1}, a).to_watch.size() == 1);
-  CHECK(peers.meet({9}, desk::front, spawn()));
+  CHECK(peers.meet({9}, actor_kind::forwarder, spawn()));
   CHECK(peers.lose({1}));
   CHECK_FALSE(peers.lose({1}));
   CHECK(peers.lose({9}));
   CHECK_FALSE(peers.lose({7}));
-  CHECK(peers.find({1}, desk::core) == nullptr);
-  CHECK(peers.find({9}, desk::front) == nullptr);
+  CHECK(peers.find({1}, actor_kind::core) == nullptr);
+  CHECK(peers.find({9}, actor_kind::forwarder) == nullptr);
   CHECK(peers.size() == 1);
-  CHECK_FALSE(peers.meet({1}, desk::core, owned[0]));
+  CHECK_FALSE(peers.meet({1}, actor_kind::core, owned[0]));
 }
 
 TEST_CASE_FIXTURE(fixture, "a closed directory knows nobody and learns nothing") {
   const auto a = publish(4'000'000);
   CHECK(peers.learn_address({1}, a).to_watch.size() == 1);
   peers.close();
-  CHECK(peers.find({1}, desk::core) == nullptr);
+  CHECK(peers.find({1}, actor_kind::core) == nullptr);
   CHECK(peers.learn_address({1}, a).to_watch.empty());
-  CHECK_FALSE(peers.meet({1}, desk::core, owned[0]));
+  CHECK_FALSE(peers.meet({1}, actor_kind::core, owned[0]));
   CHECK(peers.size() == 0);
 }
 
@@ -223,12 +223,12 @@ TEST_CASE("a restarted node is still found when the actors of its previous incar
   test_support::deterministic_system world;
   const auto address = local_links::new_address(4'000'000);
   const auto start = [&] {
-    member_desks actors;
+    member_actors actors;
     std::ranges::generate(actors, [&] { return forget_type(world.system.spawn(idle)); });
     local_links::publish(world.system, address, actors);
     return actors;
   };
-  const auto end = [&](const member_desks& actors) {
+  const auto end = [&](const member_actors& actors) {
     for (const auto& actor : actors)
       kill(actor);
     world.run();
@@ -250,20 +250,20 @@ TEST_CASE_FIXTURE(fixture, "a node that comes back under its id is found again")
   REQUIRE(peers.lose({1}));
   CHECK(publish(4'000'000) == a);
   SUBCASE("by its first word") {
-    CHECK(peers.meet({1}, desk::monitor, owned[6]));
-    CHECK(peers.find({1}, desk::core) == owned[4]);
-    CHECK_FALSE(peers.meet({1}, desk::core, owned[4]));
+    CHECK(peers.meet({1}, actor_kind::monitor, owned[6]));
+    CHECK(peers.find({1}, actor_kind::core) == owned[4]);
+    CHECK_FALSE(peers.meet({1}, actor_kind::core, owned[4]));
   }
   SUBCASE("by whoever writes to it") {
     CHECK(peers.take_news().to_watch.empty());
-    CHECK(peers.find({1}, desk::core) == owned[4]);
+    CHECK(peers.find({1}, actor_kind::core) == owned[4]);
     const auto news = peers.take_news();
     REQUIRE(news.to_watch.size() == 1);
     CHECK(news.to_watch[0].second == owned[4]);
     CHECK(peers.take_news().to_watch.empty());
   }
   SUBCASE("and not by a late one of its earlier life") {
-    CHECK_FALSE(peers.meet({1}, desk::core, before));
+    CHECK_FALSE(peers.meet({1}, actor_kind::core, before));
   }
 }
 
@@ -271,8 +271,8 @@ TEST_CASE_FIXTURE(fixture, "a node's directory leaves out the node itself") {
   const auto own = publish(4'000'000);
   const auto both = roster({member_at(100'000, own), member_at(1, publish(4'000'004))});
   CHECK(peers.learn(both, both).to_watch.size() == 1);
-  CHECK(peers.find({100'000}, desk::core) == nullptr);
-  CHECK_FALSE(peers.meet({100'000}, desk::core, owned[0]));
+  CHECK(peers.find({100'000}, actor_kind::core) == nullptr);
+  CHECK_FALSE(peers.meet({100'000}, actor_kind::core, owned[0]));
   CHECK(peers.size() == 1);
 }
 

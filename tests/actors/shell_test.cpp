@@ -98,8 +98,8 @@ struct toy_writer {
   void settle(instant, outbox&) {}
 };
 
-/// A component that only fills a `desk`.
-struct toy_desk {
+/// A component that only fills an entry of `member_actors`.
+struct toy_filler {
   using peer_messages = type_list<>;
   using notices = type_list<>;
   void wake(instant, outbox&) {}
@@ -125,8 +125,8 @@ struct toy_node {
       all.enlist<toy_core>(first);
       all.enlist<toy_writer>(spawn_actor<shell<toy_writer>>(system, false, stage, toy_writer{}));
     }
-    const auto other = spawn_actor<shell<toy_desk>>(system, false, stage, toy_desk{});
-    all.enlist<toy_desk>(other);
+    const auto other = spawn_actor<shell<toy_filler>>(system, false, stage, toy_filler{});
+    all.enlist<toy_filler>(other);
     local_links::publish(system, stage->address, {first, other, other, other});
     body_ = std::make_unique<node_body>(stage, all, system, node_doors{.front = other});
     all.raise_curtain({});
@@ -186,7 +186,7 @@ TEST_CASE_FIXTURE(fixture, "C3: a batch that a pause interrupts ends at the time
   end(node);
 }
 
-TEST_CASE_FIXTURE(fixture, "a letter is answered at the desk it came from, roster or not") {
+TEST_CASE_FIXTURE(fixture, "a letter is answered at the actor it came from, roster or not") {
   const diary heard = std::make_shared<std::vector<std::string>>();
   toy_node one{system, 1, {notes}};
   toy_node two{system, 2, {.notes = heard, .peers = {{1}}}};
@@ -195,11 +195,11 @@ TEST_CASE_FIXTURE(fixture, "a letter is answered at the desk it came from, roste
   post_from_outside(two.core(), from_sibling{take_snapshot{}});
   run();
   CHECK(count(heard, "vote of 1 in 1") == 1);
-  CHECK(one.stage->peers.find({2}, desk::core) == two.core());
+  CHECK(one.stage->peers.find({2}, actor_kind::core) == two.core());
   end(two);
   // Node 1 knows its guest only from the letter, and still detects that the guest has ended.
   CHECK(count(notes, "lost 2") == 1);
-  CHECK(one.stage->peers.find({2}, desk::core) == nullptr);
+  CHECK(one.stage->peers.find({2}, actor_kind::core) == nullptr);
   end(one);
 }
 
@@ -352,15 +352,6 @@ TEST_CASE_FIXTURE(fixture, "a subscriber gets each event until it ends") {
   CHECK(heard->size() == 1);
   CHECK(node.events->size() == 2);
   end(node);
-}
-
-TEST_CASE("letters and their replies go to the desks of their components") {
-  CHECK(receiving_desk(pull_request{}) == desk::core);
-  CHECK(sending_desk(pull_request{}) == desk::puller);
-  CHECK(receiving_desk(pull_reply{}) == desk::puller);
-  CHECK(sending_desk(pull_reply{}) == desk::core);
-  CHECK(receiving_desk(enter_request{}) == desk::monitor);
-  CHECK(receiving_desk(answers{}) == desk::front);
 }
 
 } // namespace shell_test

@@ -194,7 +194,7 @@ TEST_CASE("T2: where 4 GiB are announced nothing is allocated, and nobody waits"
     for (const std::uint32_t length : {0xffff'ffffu, 0x8000'0000u, 513u})
       open.emplace_back(node.port()).say(announcing(frame_kind::hello, length));
     clients.emplace_back(node.port(), hello_of(peer_role::client, i));
-    clients.back().line().say(announcing(frame_kind::requests, 0xffff'ffffu));
+    clients.back().line().say(announcing(protocol::frame_kind_of<requests>, 0xffff'ffffu));
   }
   for (auto& one : open)
     CHECK(one.ends());
@@ -218,7 +218,8 @@ TEST_CASE(
   for (std::uint64_t i = 1; i <= 40; ++i) {
     clients.emplace_back(node.port(), hello_of(peer_role::client, i));
     // The maximum length. Untouched pages take no memory.
-    clients.back().line().say(announcing(frame_kind::requests, 8u << 20) + "and no more");
+    clients.back().line().say(announcing(protocol::frame_kind_of<requests>, 8u << 20)
+                              + "and no more");
   }
   watch others{node};
   for (auto& one : silent)

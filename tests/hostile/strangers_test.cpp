@@ -79,7 +79,7 @@ TEST_CASE("T11: clients that come and go leave nothing behind, whatever they cal
     guest client{node.port(),
                  hello_of(peer_role::client, 1'000'000 + come),
                  {protocol::encode(requests{.batch = {one}})}};
-    CHECK(client.heard().next(frame_kind::answers));
+    CHECK(client.heard().next(protocol::frame_kind_of<answers>));
   }
   others.end();
   MESSAGE(come, " clients; grown by ", others.grown_bytes_max() / mebibyte, " MiB");

@@ -311,7 +311,7 @@ TEST_CASE("SEC3: who only says that it has the key gets nothing for it") {
     liar.keyed = true;
     const frame said = protocol::encode(liar);
     for (const auto& next :
-         {frame{frame_kind::presence, {}}, frame{frame_kind::ping, {}}, said,
+         {frame{frame_kind_of<presence>, {}}, frame{frame_kind::ping, {}}, said,
           frame{frame_kind::proof, {}}, frame{frame_kind::proof, bytes{std::string(32, '\0')}},
           frame{frame_kind::proof, bytes{std::string(33, '\0')}}}) {
       end b{fresh(2), keyed('k'), which};
@@ -319,7 +319,7 @@ TEST_CASE("SEC3: who only says that it has the key gets nothing for it") {
       CHECK(has_refused(b));
     }
     end b{fresh(2), keyed('k'), which};
-    b.receive(on_the_wire({said, {frame_kind::requests, bytes{std::string(600, 'x')}}}));
+    b.receive(on_the_wire({said, {frame_kind_of<requests>, bytes{std::string(600, 'x')}}}));
     REQUIRE(b.over); // the frame size limit stays low
     CHECK(b.over->code == errc::too_large);
   }
@@ -428,12 +428,12 @@ TEST_CASE("a client that speaks as a member is shown out, and what it says is no
 }
 
 TEST_CASE("an operator asks and orders, and has no vote") {
-  CHECK(may_send(peer_role::operator_, frame_kind::order_request));
-  CHECK(may_send(peer_role::operator_, frame_kind::census_request));
-  CHECK(may_send(peer_role::operator_, frame_kind::requests));
-  CHECK_FALSE(may_send(peer_role::operator_, frame_kind::vote_reply));
-  CHECK_FALSE(may_send(peer_role::operator_, frame_kind::enter_request));
-  CHECK_FALSE(may_send(peer_role{9}, frame_kind::requests));
+  CHECK(may_send(peer_role::operator_, frame_kind_of<order_request>));
+  CHECK(may_send(peer_role::operator_, frame_kind_of<census_request>));
+  CHECK(may_send(peer_role::operator_, frame_kind_of<requests>));
+  CHECK_FALSE(may_send(peer_role::operator_, frame_kind_of<vote_reply>));
+  CHECK_FALSE(may_send(peer_role::operator_, frame_kind_of<enter_request>));
+  CHECK_FALSE(may_send(peer_role{9}, frame_kind_of<requests>));
 }
 
 TEST_CASE("where a certificate is asked for, who has shown none is refused, whatever it is") {

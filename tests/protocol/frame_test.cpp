@@ -22,9 +22,9 @@ using protocol_samples::on_the_wire;
 namespace {
 
 const std::vector<frame> some_frames{{frame_kind::ping, {}},
-                                     {frame_kind::requests, bytes{"one"}},
-                                     {frame_kind::answers, bytes{std::string(5'000, 'x')}},
-                                     {frame_kind::presence, {}}};
+                                     {frame_kind_of<requests>, bytes{"one"}},
+                                     {frame_kind_of<answers>, bytes{std::string(5'000, 'x')}},
+                                     {frame_kind_of<presence>, {}}};
 
 /// Returns the frames of `stream`, which is read in pieces of these sizes in turn.
 std::vector<frame> read_in_pieces(const std::vector<std::byte>& stream,
@@ -76,7 +76,7 @@ TEST_CASE("frames are found however the stream is cut") {
 }
 
 TEST_CASE("T1: a length beyond the limit is refused before anything is allocated for it") {
-  const auto header = header_of(frame_kind::requests, bytes{std::string(101, 'x')});
+  const auto header = header_of(frame_kind_of<requests>, bytes{std::string(101, 'x')});
   const std::vector<std::byte> only_header{header.begin(), header.end()};
   const auto why = refusal_of(only_header, 100);
   CHECK(why.code == errc::too_large);

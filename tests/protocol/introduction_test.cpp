@@ -80,9 +80,10 @@ TEST_CASE("from version 3 on both peers have to send the name of the same servic
 }
 
 TEST_CASE("what is no name of a service is refused") {
-  for (const auto& bad : {frame{frame_kind::ping, {}}, frame{frame_kind::requests, bytes{"stock"}},
-                          frame{frame_kind::service, bytes{"stock\n"}},
-                          frame{frame_kind::service, bytes{std::string(256, 's')}}}) {
+  for (const auto& bad :
+       {frame{frame_kind::ping, {}}, frame{frame_kind_of<requests>, bytes{"stock"}},
+        frame{frame_kind::service, bytes{"stock\n"}},
+        frame{frame_kind::service, bytes{std::string(256, 's')}}}) {
     introduction a{node(1), side::opener, {.service = "stock"}};
     REQUIRE(a.received(protocol::encode(node(2))));
     const auto refused = a.received(bad);

@@ -23,7 +23,7 @@ frame of(frame_kind kind, std::size_t size) {
 TEST_CASE("frames go out in the order in which they came, several at a time") {
   send_queue q{10'000};
   for (const std::size_t size : {10u, 20u, 30u, 40u})
-    CHECK(q.push(of(frame_kind::append_entries, size)));
+    CHECK(q.push(of(frame_kind_of<append_entries>, size)));
   const auto first = q.take(2 * frame_header_bytes + 30);
   REQUIRE(first.size() == 2);
   CHECK(first[1].body.size() == 20);
@@ -35,19 +35,19 @@ TEST_CASE("frames go out in the order in which they came, several at a time") {
 
 TEST_CASE("where there is no room what comes is dropped, and counted") {
   send_queue q{1'000};
-  CHECK(q.push(of(frame_kind::append_entries, 5'000))); // one frame always fits
-  CHECK_FALSE(q.push(of(frame_kind::append_entries, 10)));
-  CHECK_FALSE(q.push(of(frame_kind::request_vote, 10)));
+  CHECK(q.push(of(frame_kind_of<append_entries>, 5'000))); // one frame always fits
+  CHECK_FALSE(q.push(of(frame_kind_of<append_entries>, 10)));
+  CHECK_FALSE(q.push(of(frame_kind_of<request_vote>, 10)));
   CHECK(q.dropped() == 2);
   static_cast<void>(q.take(1));
-  CHECK(q.push(of(frame_kind::append_entries, 10)));
+  CHECK(q.push(of(frame_kind_of<append_entries>, 10)));
 }
 
 TEST_CASE("answers are kept, and the other end is not listened to while too many wait") {
   send_queue q{1'000};
   CHECK_FALSE(q.is_congested());
   for (int i = 0; i < 20; ++i)
-    CHECK(q.push(of(frame_kind::answers, 100)));
+    CHECK(q.push(of(frame_kind_of<answers>, 100)));
   CHECK(q.is_congested());
   CHECK(q.dropped() == 0);
   while (!q.empty())

@@ -7,9 +7,12 @@
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/public_messages.hpp>
+#include <understudy/core/messages.hpp>
 #include <understudy/parts/part_port.hpp>
 
 #include <cstdint>
+#include <type_traits>
+#include <variant>
 
 namespace understudy::detail {
 
@@ -19,14 +22,7 @@ inline constexpr std::uint16_t component_message_ids = public_message_ids + 200;
 
 UNDERSTUDY_MESSAGES_FROM(
     understudy_components, ::understudy::detail::component_message_ids, understudy::member_id,
-    understudy::outbound, understudy::request_vote, understudy::vote_reply,
-    understudy::append_entries, understudy::append_reply, understudy::install_snapshot,
-    understudy::snapshot_reply, understudy::timeout_now, understudy::pull_request,
-    understudy::pull_reply, understudy::census_request, understudy::census_reply,
-    understudy::enter_request, understudy::enter_reply, understudy::seat_request,
-    understudy::presence, understudy::order_request, understudy::order_reply, understudy::requests,
-    understudy::answers, understudy::members_request, understudy::members_reply,
-    understudy::founding_report, understudy::store_write, understudy::store_written,
+    understudy::outbound, understudy::store_write, understudy::store_written,
     understudy::store_failed, understudy::apply_entries, understudy::restore_snapshot,
     understudy::take_snapshot, understudy::applied_through, understudy::snapshot_taken,
     understudy::write_down, understudy::not_written, understudy::stage_snapshot,
@@ -43,5 +39,61 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::leave_cluster, understudy::leave_ended, understudy::sent_away,
     understudy::drain_calls, understudy::calls_drained, understudy::members_heard,
     understudy::seed_places, understudy::cluster_met, understudy::lead_alone,
-    understudy::seed_refused, understudy::peer_reached, understudy::found_together,
-    understudy::survey_request, understudy::survey_reply)
+    understudy::seed_refused, understudy::peer_reached, understudy::found_together)
+
+// The macro needs the name of each type. So these templates declare the rows of `message_table`.
+#if UNDERSTUDY_CAF_1
+
+namespace understudy::detail {
+
+/// The block of type ids for peer messages.
+struct peer_message_ids {
+  static constexpr caf::type_id_t begin = public_message_ids + 400;
+  static constexpr caf::type_id_t end = begin + message_table.size();
+};
+
+template <caf::type_id_t Id>
+concept is_peer_message_id = (Id >= peer_message_ids::begin && Id < peer_message_ids::end);
+
+} // namespace understudy::detail
+
+namespace caf {
+
+template <understudy::is_peer_message M> struct allowed_unsafe_message_type<M> : std::true_type {};
+
+template <understudy::is_peer_message M> struct type_id<M> {
+  static constexpr type_id_t value
+      = understudy::detail::peer_message_ids::begin + understudy::message_index_of<M>;
+};
+
+template <understudy::is_peer_message M> struct type_name<M> {
+  static constexpr auto value = understudy::message_table[understudy::message_index_of<M>].name;
+};
+
+template <type_id_t Id>
+  requires understudy::detail::is_peer_message_id<Id>
+struct type_by_id<Id> : std::variant_alternative<Id - understudy::detail::peer_message_ids::begin,
+                                                 understudy::peer_message> {};
+
+template <type_id_t Id>
+  requires understudy::detail::is_peer_message_id<Id>
+struct type_name_by_id<Id> : type_name<type_by_id_t<Id>> {};
+
+} // namespace caf
+
+namespace understudy::detail {
+
+inline const bool peer_messages_declared
+    = (caf::init_global_meta_objects<peer_message_ids>(), true);
+
+} // namespace understudy::detail
+
+#else
+
+namespace understudy_messages {
+
+template <understudy::is_peer_message M> std::true_type listed(type_tag<M>);
+
+} // namespace understudy_messages
+
+#endif

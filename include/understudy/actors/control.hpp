@@ -135,10 +135,10 @@ struct survey_from_outside {
   std::shared_ptr<result_slot<cluster_survey>> slot = nullptr;
 };
 
-/// To the actor with a node's connections: pass incoming messages to these actors, one per `desk`.
+/// To the actor with a node's connections: pass incoming messages to these actors.
 struct open_doors {
   std::shared_ptr<backstage> stage = nullptr;
-  std::vector<any_actor> desks = {};
+  std::vector<any_actor> receivers = {}; ///< indexed by `actor_kind`
 };
 
 /// Carries any control message, so that CAF compiles code for one type only.

@@ -5,8 +5,8 @@
 /// Maps member ids to actors.
 
 #include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/interface.hpp>
 #include <understudy/actors/links.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
@@ -130,7 +130,7 @@ public:
 
   /// Records that `id` has sent a message from `sender`. Returns true if `sender` needs watching,
   /// because it is new or its node has restarted with its log.
-  [[nodiscard]] bool meet(member_id id, desk from, const any_actor& sender) {
+  [[nodiscard]] bool meet(member_id id, actor_kind from, const any_actor& sender) {
     if (!sender || id == self_)
       return false;
     const std::lock_guard lock{mutex_};
@@ -153,14 +153,14 @@ public:
 
   /// Returns the actor of `id` for `at`, or null if it is unknown or gone. Looks up the address of
   /// a lost member again, because the member may have restarted without contacting this node.
-  [[nodiscard]] any_actor find(member_id id, desk at) {
+  [[nodiscard]] any_actor find(member_id id, actor_kind at) {
     const std::lock_guard lock{mutex_};
     const auto found = members_.find(id);
     if (found == members_.end())
       return nullptr;
     auto& who = found->second;
     if (who.gone && come_back(who)) {
-      news_.emplace_back(id, who.at(desk::core));
+      news_.emplace_back(id, who.at(actor_kind::core));
       has_news_ = true;
     }
     return who.at(at);
@@ -181,9 +181,9 @@ public:
     if (found == members_.end() || found->second.gone)
       return false;
     std::erase(guests_, id);
-    if (const auto& core = found->second.at(desk::core))
+    if (const auto& core = found->second.at(actor_kind::core))
       found->second.lost_core = core->id();
-    found->second.desks = {};
+    found->second.actors = {};
     found->second.guest = found->second.hearsay = false;
     found->second.gone = true;
     if (!found->second.wanted())
@@ -209,7 +209,7 @@ public:
 
 private:
   struct acquaintance {
-    member_desks desks = {};
+    member_actors actors = {};
     bool listed = false;  ///< in this node's own roster
     bool hearsay = false; ///< known from a second-hand report
     bool seed = false;
@@ -222,8 +222,8 @@ private:
 
     [[nodiscard]] bool wanted() const { return listed || hearsay || seed || place || guest; }
 
-    any_actor& at(desk d) { return desks[static_cast<std::size_t>(d)]; }
-    const any_actor& at(desk d) const { return desks[static_cast<std::size_t>(d)]; }
+    any_actor& at(actor_kind kind) { return actors[static_cast<std::size_t>(kind)]; }
+    const any_actor& at(actor_kind kind) const { return actors[static_cast<std::size_t>(kind)]; }
   };
 
   /// Clears all `listed` flags, and returns the members that had the flag.
@@ -255,9 +255,9 @@ private:
     if (std::exchange(who.resolved, true) && !who.gone)
       return &who;
     if (come_back(who)) {
-      result.to_watch.emplace_back(id, who.at(desk::core));
-    } else if (!who.gone && std::ranges::none_of(who.desks, [](const any_actor& d) {
-                 return d != nullptr;
+      result.to_watch.emplace_back(id, who.at(actor_kind::core));
+    } else if (!who.gone && std::ranges::none_of(who.actors, [](const any_actor& one) {
+                 return one != nullptr;
                })) {
       who.gone = true;
       result.gone.push_back(id);
@@ -267,12 +267,12 @@ private:
 
   /// Returns true if a durable node has restarted under its id, and its address now resolves to
   /// `sender`. Returns false for a late message from an actor that has ended.
-  bool welcome_back(acquaintance& who, desk from, const any_actor& sender) {
+  bool welcome_back(acquaintance& who, actor_kind from, const any_actor& sender) {
     if (!come_back(who))
       return false;
     if (who.at(from) == sender)
       return true;
-    who.desks = {};
+    who.actors = {};
     who.gone = true;
     return false;
   }
@@ -281,10 +281,10 @@ private:
     auto found = links_->reach(who.address);
     if (!found)
       return false;
-    const auto& core = (*found)[static_cast<std::size_t>(desk::core)];
+    const auto& core = (*found)[static_cast<std::size_t>(actor_kind::core)];
     if (core && core->id() == who.lost_core)
       return false;
-    who.desks = std::move(*found);
+    who.actors = std::move(*found);
     who.gone = false;
     return true;
   }

@@ -5,7 +5,8 @@
 /// Turns the addresses of the roster into actors to send to.
 
 #include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/interface.hpp>
+#include <understudy/actors/message_types.hpp>
+#include <understudy/core/messages.hpp>
 
 #include <algorithm>
 #include <array>
@@ -21,8 +22,8 @@
 
 namespace understudy {
 
-/// One member's actors, indexed by `desk`. Entries may be null, as a client has only `front`.
-using member_desks = std::array<any_actor, desk_count>;
+/// One member's actors, indexed by `actor_kind`. A client's entries are null, except `forwarder`.
+using member_actors = std::array<any_actor, actor_kind_count>;
 
 /// Turns an address of the roster into actors to send to.
 ///
@@ -36,7 +37,7 @@ public:
   virtual ~links() = default;
 
   /// Returns the actors at `address`, if there are any. Called from any thread.
-  [[nodiscard]] virtual std::optional<member_desks> reach(const std::string& address) = 0;
+  [[nodiscard]] virtual std::optional<member_actors> reach(const std::string& address) = 0;
 
   /// Called when the node has ended and reaches no more peers.
   virtual void close() {}
@@ -50,21 +51,21 @@ public:
 
   /// Returns an address that no other node has, made of `random`.
   [[nodiscard]] static std::string new_address(std::uint64_t random) {
-    return std::string{scheme} + std::to_string(random - random % desk_count);
+    return std::string{scheme} + std::to_string(random - random % actor_kind_count);
   }
 
   /// Registers the actors of a node under `address`, in place of those of its previous incarnation.
   static void publish(caf::actor_system& system, const std::string& address,
-                      const member_desks& desks) {
+                      const member_actors& actors) {
     const auto key = key_of(address);
     if (!key)
       return;
-    member_desks before; // released after the lock
+    member_actors before; // released after the lock
     const std::lock_guard lock{mutex_};
     before = registered(system, *key);
-    for (std::size_t i = 0; i < desk_count; ++i) {
+    for (std::size_t i = 0; i < actor_kind_count; ++i) {
       system.registry().erase(registry_name(*key + i)); // `put` keeps an entry that exists
-      system.registry().put(registry_name(*key + i), desks[i]);
+      system.registry().put(registry_name(*key + i), actors[i]);
     }
   }
 
@@ -74,15 +75,15 @@ public:
     const auto key = key_of(address);
     if (!key)
       return;
-    member_desks before; // released after the lock
+    member_actors before; // released after the lock
     const std::lock_guard lock{mutex_};
     before = registered(system, *key);
-    for (std::size_t i = 0; i < desk_count; ++i)
+    for (std::size_t i = 0; i < actor_kind_count; ++i)
       if (before[i] && std::ranges::find(actors, before[i]) != actors.end())
         system.registry().erase(registry_name(*key + i));
   }
 
-  [[nodiscard]] std::optional<member_desks> reach(const std::string& address) override {
+  [[nodiscard]] std::optional<member_actors> reach(const std::string& address) override {
     const auto key = key_of(address);
     if (!key)
       return std::nullopt;
@@ -96,9 +97,9 @@ public:
 private:
   static constexpr std::string_view scheme = "local:";
 
-  [[nodiscard]] static member_desks registered(caf::actor_system& system, std::uint64_t key) {
-    member_desks found;
-    for (std::size_t i = 0; i < desk_count; ++i)
+  [[nodiscard]] static member_actors registered(caf::actor_system& system, std::uint64_t key) {
+    member_actors found;
+    for (std::size_t i = 0; i < actor_kind_count; ++i)
       found[i] = system.registry().get(registry_name(key + i));
     return found;
   }

@@ -7,10 +7,11 @@
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/interface.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/core/routing.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -6,7 +6,8 @@
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/interface.hpp>
+#include <understudy/actors/message_types.hpp>
+#include <understudy/core/outbox.hpp>
 #include <understudy/observe/events.hpp>
 
 #include <cstddef>
@@ -31,7 +32,7 @@ inline void post_notice(const origin& from, const call_sheet& sheet, sibling_mes
 
 /// Sends a letter to another node. Drops it if the directory has no actor for the receiver.
 inline void post_letter(const origin& from, backstage& stage, letter&& what) {
-  post(from, stage.peers.find(what.to, receiving_desk(what.what)),
+  post(from, stage.peers.find(what.to, info_of(what.what).receiver),
        from_peer{stage.self, std::move(what.what)});
 }
 

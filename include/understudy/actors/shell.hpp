@@ -15,7 +15,7 @@
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/batch_output.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/interface.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/report.hpp>
 #include <understudy/core/ensemble.hpp>
@@ -250,7 +250,7 @@ private:
   /// Records the sender of a message in the directory, and the leader that the message names.
   void meet(member_id from, const peer_message& what) {
     any_actor writer = self_.current_sender();
-    if (stage_->peers.meet(from, sending_desk(what), writer))
+    if (stage_->peers.meet(from, info_of(what).sender, writer))
       post(origin_of(self_), supervisor(), node_control{watch_peers{{{from, std::move(writer)}}}});
     const auto learn = [&](const auto* reply) {
       if (reply)

@@ -44,11 +44,12 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 }
 
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
-[[nodiscard]] inline member_desks start_desks(caf::actor_system& system, node_actors& all,
-                                              const std::shared_ptr<backstage>& stage,
-                                              const node_options& options, node_start& start,
-                                              const workplaces& places, random_source& random,
-                                              machine_interface machine) {
+[[nodiscard]] inline member_actors start_member_actors(caf::actor_system& system, node_actors& all,
+                                                       const std::shared_ptr<backstage>& stage,
+                                                       const node_options& options,
+                                                       node_start& start, const workplaces& places,
+                                                       random_source& random,
+                                                       machine_interface machine) {
   const auto id = start.self.id;
   const auto membership = monitor_options_of(options, start.self, start.returning);
   const auto& parts = options.parts.all();
@@ -59,36 +60,36 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
                       own,
                       {start.self, random.next(), options.puller, membership, options.forwarder}};
   };
-  const auto start_desk = [&]<class Actor, class C>(type_list<Actor>, part_place place,
-                                                    bool calls_application, C built_in,
-                                                    auto... more) {
+  const auto start_replaceable = [&]<class Actor, class C>(type_list<Actor>, part_place place,
+                                                           bool calls_application, C built_in,
+                                                           auto... more) {
     if (const auto* own = part_at(parts, place))
       return join<C>(all,
                      options.parts.spawner().spawn(start_of(*own), std::move(built_in), more...));
-    return join<C>(all, spawn_actor<Actor>(system, places.desk(calls_application), stage,
+    return join<C>(all, spawn_actor<Actor>(system, places.replaceable(calls_application), stage,
                                            std::move(built_in), more...));
   };
 
-  member_desks desks;
-  desks[0]
+  member_actors actors;
+  actors[0]
       = join<raft_core>(all, spawn_actor<core_actor>(system, places.core(), stage,
                                                      raft_core{id, options.core, random.next(),
                                                                std::exchange(start.found, {})}));
-  desks[1] = start_desk(type_list<shell<puller>>{}, part_place::puller,
-                        options.puller.distance != nullptr,
-                        puller{id, options.puller, random.next() >> 1});
-  desks[2] = start_desk(type_list<monitor_actor<monitor>>{}, part_place::monitor,
-                        options.monitor.admission != nullptr,
-                        monitor{membership, random_source{random.next()}});
-  desks[3] = start_desk(type_list<forwarder_actor<forwarder>>{}, part_place::forwarder,
-                        machine.kind->calls_check,
-                        forwarder{id, options.forwarder, random_source{random.next()},
-                                  start.returning ? node_life::resumed : node_life::first},
-                        machine);
+  actors[1] = start_replaceable(type_list<shell<puller>>{}, part_place::puller,
+                                options.puller.distance != nullptr,
+                                puller{id, options.puller, random.next() >> 1});
+  actors[2] = start_replaceable(type_list<monitor_actor<monitor>>{}, part_place::monitor,
+                                options.monitor.admission != nullptr,
+                                monitor{membership, random_source{random.next()}});
+  actors[3] = start_replaceable(type_list<forwarder_actor<forwarder>>{}, part_place::forwarder,
+                                machine.kind->calls_check,
+                                forwarder{id, options.forwarder, random_source{random.next()},
+                                          start.returning ? node_life::resumed : node_life::first},
+                                machine);
   for (std::size_t i = 0; i < parts.size(); ++i)
     if (parts[i].place == part_place::added)
       options.parts.spawner().add(start_of(parts[i]), i);
-  return desks;
+  return actors;
 }
 
 /// Starts the state machine's actor and returns it. Also starts the writers that the node needs.
@@ -146,20 +147,20 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
 
   stage->calls.allow(options.forwarder.calls.calls_max);
   const workplaces places{options.placement, start->network.loop};
-  const auto desks = detail::start_desks(system, all, stage, options, *start, places, random,
-                                         {&kind, what.handlers});
+  const auto actors = detail::start_member_actors(system, all, stage, options, *start, places,
+                                                  random, {&kind, what.handlers});
   const auto keeper
       = detail::start_keepers(system, all, stage, options, *start, places, std::move(what));
 
   if (start->network.exchange) {
     all.enlist_exchange(start->network.exchange);
     post_from_outside(start->network.exchange,
-                      node_control{open_doors{stage, {desks.begin(), desks.end()}}});
+                      node_control{open_doors{stage, {actors.begin(), actors.end()}}});
   }
-  local_links::publish(system, self.address, desks);
+  local_links::publish(system, self.address, actors);
   all.raise_curtain(options.seeds);
   return std::make_shared<const node_body>(stage, all, system,
-                                           node_doors{desks[3], desks[2], desks[0], keeper});
+                                           node_doors{actors[3], actors[2], actors[0], keeper});
 }
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
@@ -190,13 +191,13 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   const workplaces places{placement::event_loop, opened->loop};
   const auto front = detail::join<client>(
       all, spawn_actor<forwarder_actor<client>>(
-               system, places.desk(machine.kind->calls_check), stage,
+               system, places.replaceable(machine.kind->calls_check), stage,
                client{options, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange) {
     all.enlist_exchange(opened->exchange);
-    std::vector<any_actor> desks(desk_count);
-    desks[static_cast<std::size_t>(desk::front)] = front;
-    post_from_outside(opened->exchange, node_control{open_doors{stage, std::move(desks)}});
+    std::vector<any_actor> actors(actor_kind_count);
+    actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
+    post_from_outside(opened->exchange, node_control{open_doors{stage, std::move(actors)}});
   }
   all.raise_curtain(nodes);
   return std::make_shared<const node_body>(stage, all, system, node_doors{front});

@@ -10,8 +10,8 @@
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/interface.hpp>
 #include <understudy/actors/links.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>

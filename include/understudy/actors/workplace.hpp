@@ -66,7 +66,7 @@ public:
 
   /// For the puller, the monitor and the forwarder. `calls_application`: the actor calls a function
   /// of the application.
-  [[nodiscard]] workplace desk(bool calls_application) const {
+  [[nodiscard]] workplace replaceable(bool calls_application) const {
     return {calls_application ? nullptr : loop_, false};
   }
 

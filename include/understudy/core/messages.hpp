@@ -4,6 +4,9 @@
 /// \file
 /// Every message between nodes, by the component that sends it.
 ///
+/// A message is a struct and a row of the table at the end of this file. Its `fields` lists the
+/// fields in the order of their encoding, which the files in tests/protocol/golden pin.
+///
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
 ///
@@ -17,10 +20,14 @@
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -39,6 +46,8 @@ struct request_vote {
   log_position last = {};   ///< the end of the candidate's log
   log_index entered = {};   ///< the entry that admitted the candidate: tells removed from new
   bool by_transfer = false; ///< the leader asked the candidate to campaign
+
+  void fields(auto visit) { visit(term, round, last, entered, by_transfer); }
 };
 
 /// The result of a vote request.
@@ -56,6 +65,8 @@ struct vote_reply {
   enum round round = round::vote;
   term_number asked = {}; ///< the term that was asked for
   enum verdict verdict = verdict::refused;
+
+  void fields(auto visit) { visit(term, round, asked, verdict); }
 };
 
 /// AppendEntries (§5.3); heartbeat and commit notice when it is empty.
@@ -67,6 +78,8 @@ struct append_entries {
   generation stream = {};     ///< echoed: identifies the leader's progress record of the peer (R4)
   generation attempt = {};    ///< echoed: numbers the attempts to find where the logs agree
   generation read_round = {}; ///< echoed: proves that the leader led when the round was sent
+
+  void fields(auto visit) { visit(term, previous, entries, commit, stream, attempt, read_round); }
 };
 
 /// The reply to `append_entries`. A node sends it only when the state that it confirms is durable.
@@ -81,6 +94,10 @@ struct append_reply {
   generation attempt = {};
   generation read_round = {};
   bool unfit = false; ///< the sender's state machine has stopped: it should not lead or get a seat
+
+  void fields(auto visit) {
+    visit(term, accepted, match, hint, stream, attempt, read_round, unfit);
+  }
 };
 
 /// InstallSnapshot (§7), a chunk at a time.
@@ -88,6 +105,8 @@ struct install_snapshot {
   term_number term;
   snapshot_chunk chunk = {};
   generation stream = {};
+
+  void fields(auto visit) { visit(term, chunk, stream); }
 };
 
 /// Reports the received bytes of a snapshot. `done` is set once it is durable and installed.
@@ -97,11 +116,15 @@ struct snapshot_reply {
   std::uint64_t received = 0;
   bool done = false;
   generation stream = {};
+
+  void fields(auto visit) { visit(term, key, received, done, stream); }
 };
 
 /// Asks the receiver to campaign immediately, to transfer leadership (thesis §3.10).
 struct timeout_now {
   term_number term;
+
+  void fields(auto visit) { visit(term); }
 };
 
 // -- listener puller to any raft core, and back --------------------------------------------------
@@ -115,6 +138,8 @@ struct pull_request {
   std::uint32_t bytes_max = 1 << 20;
   snapshot_key resume = {}; ///< a partly received snapshot
   std::uint64_t received = 0;
+
+  void fields(auto visit) { visit(cluster, ask, from, wait, bytes_max, resume, received); }
 };
 
 /// The kind of a `pull_reply`.
@@ -137,6 +162,10 @@ struct pull_reply {
   term_number term = {};     ///< the source's term; a hint, with no authority
   member_id leader = {};     ///< the leader, as far as the source knows
   interval leader_silent{0}; ///< time since the source's last contact with that leader
+
+  void fields(auto visit) {
+    visit(ask, verdict, previous, entries, commit, chunk, term, leader, leader_silent);
+  }
 };
 
 // -- membership monitor to membership monitor ----------------------------------------------------
@@ -144,6 +173,8 @@ struct pull_reply {
 /// Asks a seed for its cluster and the number of members, before founding or entering (S8).
 struct census_request {
   bool founding = false;
+
+  void fields(auto visit) { visit(founding); }
 };
 
 /// The reply to `census_request`. `cluster` is none if the sender knows no cluster.
@@ -154,6 +185,8 @@ struct census_reply {
   std::string leader_address = {};
   bool founding = false;    ///< the sender is still founding a cluster
   log_index committed = {}; ///< index of the sender's committed configuration; 0: none yet
+
+  void fields(auto visit) { visit(cluster, members, leader, leader_address, founding, committed); }
 };
 
 /// Asks the leader to append a new incarnation to the roster. Idempotent (B12).
@@ -163,6 +196,8 @@ struct enter_request {
   /// Index of a configuration committed before the newcomer's first request. A cluster that has
   /// forgotten later departures cannot tell a new request from a departed member's delayed request.
   log_index since = {};
+
+  void fields(auto visit) { visit(cluster, newcomer, since); }
 };
 
 /// The reply to `enter_request`. On success the roster shows the count and the newcomer's rank.
@@ -172,9 +207,11 @@ struct enter_reply {
   placed_configuration roster = {}; ///< committed, with the newcomer in it
   member_id leader = {};
   std::string leader_address = {};
+
+  void fields(auto visit) { visit(code, detail, roster, leader, leader_address); }
 };
 
-/// The state of a node that founds a cluster together with others (since protocol version 4).
+/// The state of a node that founds a cluster together with others.
 struct founding_report {
   std::uint32_t expect = 0;        ///< number of founders, the sender included
   std::uint32_t seen = 0;          ///< number of founders that the sender has contact with
@@ -183,39 +220,53 @@ struct founding_report {
   ballot vote = {};                ///< durable, like all that follows
   term_number stored = {};         ///< term of the first configuration in the log
   placed_configuration first = {}; ///< that configuration, unless the receiver has it
+
+  void fields(auto visit) { visit(expect, seen, self, claims, vote, stored, first); }
 };
 
 /// Asks the leader for a seat. The sender has a claim to vote, and holds the data (S4, S9).
 struct seat_request {
   log_position last = {};
+
+  void fields(auto visit) { visit(last); }
 };
 
 /// A heartbeat from every member to the leader, which can then tell failed from idle members.
-struct presence {};
+struct presence {
+  void fields(auto visit) { visit(); }
+};
 
 /// An admin request from a member's monitor to the leader.
 struct order_request {
   ticket id = {};
   order what = {};
+
+  void fields(auto visit) { visit(id, what); }
 };
 
 /// The result of an admin request. The leader sends it on commit, or as soon as it refuses.
 struct order_reply {
   ticket id = {};
   expected<log_index> result = {};
+
+  void fields(auto visit) { visit(id, result); }
 };
 
-// -- surveyor to surveyor, since protocol version 5 -----------------------------------------------
+// -- surveyor to surveyor ------------------------------------------------------------------------
 
 /// Asks a member for its report.
 struct survey_request {
   ticket id = {};
   member_id without = {}; ///< the leader adds a forecast for the failure of this member
+
+  void fields(auto visit) { visit(id, without); }
 };
 
 struct survey_reply {
   ticket id = {};
   std::shared_ptr<const member_report> report = {}; ///< a pointer keeps all messages small
+
+  void fields(auto visit) { visit(id, report); }
 };
 
 // -- clients and request forwarders --------------------------------------------------------------
@@ -251,6 +302,8 @@ struct request {
 struct requests {
   bool forwarded = false;
   std::vector<request> batch = {};
+
+  void fields(auto visit) { visit(forwarded, batch); }
 };
 
 /// The result of a successful request.
@@ -273,12 +326,16 @@ struct answer {
 /// Replies to `requests`, in any order.
 struct answers {
   std::vector<answer> batch = {};
+
+  void fields(auto visit) { visit(batch); }
 };
 
 /// Requests the member list. The node holds the request until it has a newer list than the sender.
 struct members_request {
   cluster_id cluster = {}; ///< the cluster that the sender knows, if any
   log_index known = {};    ///< index of the newest configuration that the sender has
+
+  void fields(auto visit) { visit(cluster, known); }
 };
 
 /// The address of a member.
@@ -294,14 +351,103 @@ struct members_reply {
   cluster_id cluster = {};
   log_index index = {}; ///< of that configuration
   std::vector<member_place> members = {};
+
+  void fields(auto visit) { visit(cluster, index, members); }
 };
 
+// -- the table -----------------------------------------------------------------------------------
+
+/// The actors of a node that exchange messages with other nodes. A client has only `forwarder`.
+enum class actor_kind : std::uint8_t { core, puller, monitor, forwarder };
+inline constexpr std::size_t actor_kind_count = 4;
+
+/// The properties of one type of message.
+struct message_info {
+  enum flag : std::uint8_t {
+    by_clients = 1,    ///< clients may send it, as well as nodes
+    by_operators = 2,  ///< operators may send it, as well as nodes
+    never_dropped = 4, ///< a full send queue keeps it
+    promise = 8,       ///< a restarted node withholds it at first (protocol/first_contacts.hpp)
+  };
+
+  std::string_view name;
+  std::uint8_t kind = 0;   ///< the number in the frame header, from 16 on; never reused
+  std::uint32_t since = 0; ///< the first protocol version that has the message
+  actor_kind sender = {};
+  actor_kind receiver = {};
+  std::uint8_t flags = 0;
+};
+
+namespace detail::message_rows {
+
+template <class M> struct row : message_info {};
+
+template <class... Ms> struct table {
+  using variant = std::variant<Ms...>;
+
+  constexpr explicit table(row<Ms>... all) : rows{all...} {}
+
+  template <class M> [[nodiscard]] static constexpr std::size_t index_of() {
+    std::size_t index = 0;
+    static_cast<void>(((std::is_same_v<M, Ms> || (++index, false)) || ...));
+    return index;
+  }
+
+  std::array<message_info, sizeof...(Ms)> rows;
+};
+
+using enum actor_kind;
+using enum message_info::flag;
+
+/// The table of messages. A new row goes to the end.
+inline constexpr table messages{
+    // name, kind, since, sender, receiver, flags
+    row<request_vote>{{"request_vote", 16, 1, core, core, promise}},
+    row<vote_reply>{{"vote_reply", 17, 1, core, core, promise}},
+    row<append_entries>{{"append_entries", 18, 1, core, core}},
+    row<append_reply>{{"append_reply", 19, 1, core, core, promise}},
+    row<install_snapshot>{{"install_snapshot", 20, 1, core, core}},
+    row<snapshot_reply>{{"snapshot_reply", 21, 1, core, core, promise}},
+    row<timeout_now>{{"timeout_now", 22, 1, core, core}},
+    row<pull_request>{{"pull_request", 23, 1, puller, core}},
+    row<pull_reply>{{"pull_reply", 24, 1, core, puller}},
+    row<census_request>{{"census_request", 25, 1, monitor, monitor, by_operators}},
+    row<census_reply>{{"census_reply", 26, 1, monitor, monitor}},
+    row<enter_request>{{"enter_request", 27, 1, monitor, monitor}},
+    row<enter_reply>{{"enter_reply", 28, 1, monitor, monitor}},
+    row<seat_request>{{"seat_request", 29, 1, monitor, monitor}},
+    row<presence>{{"presence", 30, 1, monitor, monitor}},
+    row<order_request>{{"order_request", 31, 1, monitor, monitor, by_operators}},
+    row<order_reply>{{"order_reply", 32, 1, monitor, monitor, never_dropped}},
+    row<requests>{{"requests", 33, 1, forwarder, forwarder, by_clients | by_operators}},
+    row<answers>{{"answers", 34, 1, forwarder, forwarder, never_dropped}},
+    row<members_request>{{"members_request", 35, 2, forwarder, forwarder, by_clients}},
+    row<members_reply>{{"members_reply", 36, 2, forwarder, forwarder}},
+    row<founding_report>{{"founding_report", 40, 4, monitor, monitor}},
+    row<survey_request>{{"survey_request", 41, surveys_since, monitor, monitor}},
+    row<survey_reply>{{"survey_reply", 42, surveys_since, monitor, monitor}},
+};
+
+} // namespace detail::message_rows
+
 /// Any message between nodes.
-using peer_message
-    = std::variant<request_vote, vote_reply, append_entries, append_reply, install_snapshot,
-                   snapshot_reply, timeout_now, pull_request, pull_reply, census_request,
-                   census_reply, enter_request, enter_reply, seat_request, presence, order_request,
-                   order_reply, requests, answers, members_request, members_reply, founding_report,
-                   survey_request, survey_reply>;
+using peer_message = decltype(detail::message_rows::messages)::variant;
+
+/// The properties of all messages, in the order of `peer_message`.
+inline constexpr const auto& message_table = detail::message_rows::messages.rows;
+
+/// The index of `M` in `peer_message` and `message_table`. For other types it is the table's size.
+template <class M>
+inline constexpr std::size_t message_index_of
+    = decltype(detail::message_rows::messages)::index_of<M>();
+
+template <class M>
+concept is_peer_message = (message_index_of<M> < message_table.size());
+
+/// Returns the row of `what`. It is a template so that applications do not instantiate the variant.
+template <class Variant = peer_message>
+[[nodiscard]] constexpr const message_info& info_of(const std::type_identity_t<Variant>& what) {
+  return message_table[what.index()];
+}
 
 } // namespace understudy

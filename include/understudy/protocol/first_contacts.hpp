@@ -65,8 +65,7 @@ public:
 
 private:
   [[nodiscard]] static bool is_promise(frame_kind kind) {
-    return kind == frame_kind::request_vote || kind == frame_kind::vote_reply
-           || kind == frame_kind::append_reply || kind == frame_kind::snapshot_reply;
+    return has_flag(kind, message_info::promise);
   }
 
   std::set<member_id> waiting_;

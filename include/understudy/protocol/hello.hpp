@@ -38,10 +38,9 @@ enum class peer_role : std::uint8_t {
   case peer_role::node:
     return true;
   case peer_role::client:
-    return what == frame_kind::requests || what == frame_kind::members_request;
+    return has_flag(what, message_info::by_clients);
   case peer_role::operator_:
-    return what == frame_kind::requests || what == frame_kind::order_request
-           || what == frame_kind::census_request;
+    return has_flag(what, message_info::by_operators);
   }
   return false;
 }

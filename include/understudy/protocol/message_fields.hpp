@@ -2,9 +2,9 @@
 #pragma once
 
 /// \file
-/// The fields of each message, in the order in which they are written.
+/// Encodes and checks the fields that each message lists in its `fields` (core/messages.hpp).
 ///
-/// The order is part of the protocol, and the files in tests/protocol/golden pin it. Decoding
+/// The encoding is part of the protocol, and the files in tests/protocol/golden pin it. Decoding
 /// rejects unknown enum values, except for error codes. An unknown code may come from a later
 /// release, and becomes `outcome_unknown`.
 
@@ -179,93 +179,19 @@ struct entry_run {
 
 } // namespace detail
 
-// -- raft core to raft core ----------------------------------------------------------------------
+// -- snapshots -----------------------------------------------------------------------------------
 
-template <class Archive> void serialize(Archive& archive, request_vote& m) {
-  archive(m.term);
-  detail::closed(archive, m.round, round::vote);
-  archive(m.last, m.entered, m.by_transfer);
-}
-template <class Archive> void serialize(Archive& archive, vote_reply& m) {
-  archive(m.term);
-  detail::closed(archive, m.round, round::vote);
-  archive(m.asked);
-  detail::closed(archive, m.verdict, verdict::removed);
-}
-template <class Archive> void serialize(Archive& archive, append_entries& m) {
-  archive(m.term, m.previous, detail::entry_run{m.entries}, m.commit, m.stream, m.attempt,
-          m.read_round);
-}
-template <class Archive> void serialize(Archive& archive, append_reply& m) {
-  archive(m.term, m.accepted, m.match, m.hint, m.stream, m.attempt, m.read_round, m.unfit);
-}
 template <class Archive> void serialize(Archive& archive, snapshot_chunk& c) {
   archive(c.key, c.stamp, c.members, c.size, c.offset, c.data);
-}
-template <class Archive> void serialize(Archive& archive, install_snapshot& m) {
-  archive(m.term, m.chunk, m.stream);
-}
-template <class Archive> void serialize(Archive& archive, snapshot_reply& m) {
-  archive(m.term, m.key, m.received, m.done, m.stream);
-}
-template <class Archive> void serialize(Archive& archive, timeout_now& m) {
-  archive(m.term);
-}
-
-// -- pulls ---------------------------------------------------------------------------------------
-
-template <class Archive> void serialize(Archive& archive, pull_request& m) {
-  archive(m.cluster, m.ask, m.from, m.wait, m.bytes_max, m.resume, m.received);
-}
-template <class Archive> void serialize(Archive& archive, pull_reply& m) {
-  archive(m.ask);
-  detail::closed(archive, m.verdict, pull_verdict::refused);
-  archive(m.previous, detail::entry_run{m.entries}, m.commit, m.chunk, m.term, m.leader,
-          m.leader_silent);
 }
 
 // -- membership ----------------------------------------------------------------------------------
 
-template <class Archive> void serialize(Archive& archive, census_request& m) {
-  archive(m.founding);
-}
-template <class Archive> void serialize(Archive& archive, census_reply& m) {
-  archive(m.cluster, m.members, m.leader, m.leader_address, m.founding, m.committed);
-}
-template <class Archive> void serialize(Archive& archive, enter_request& m) {
-  archive(m.cluster, m.newcomer, m.since);
-  detail::known_standing(archive, m.newcomer);
-}
-template <class Archive> void serialize(Archive& archive, enter_reply& m) {
-  archive(m.code, m.detail, m.roster, m.leader, m.leader_address);
-  detail::known_error(archive, m.code);
-}
-template <class Archive> void serialize(Archive& archive, founding_report& m) {
-  archive(m.expect, m.seen, m.self, m.claims, m.vote, m.stored, m.first);
-  detail::known_standing(archive, m.self);
-}
-template <class Archive> void serialize(Archive& archive, seat_request& m) {
-  archive(m.last);
-}
-template <class Archive> void serialize(Archive&, presence&) {}
-
-template <class Archive> void serialize(Archive& archive, survey_request& m) {
-  archive(m.id, m.without);
-}
 template <class Archive> void serialize(Archive& archive, reported_decision& d) {
   archive(d.age, d.text);
 }
 template <class Archive> void serialize(Archive& archive, reported_forecast& f) {
   archive(f.voters, f.majority);
-}
-template <class Archive> void serialize(Archive& archive, survey_reply& m) {
-  auto r = m.report ? *m.report : member_report{};
-  archive(m.id);
-  detail::closed(archive, r.role, role::leader);
-  archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
-          r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
-  if constexpr (Archive::is_loading::value)
-    m.report = std::make_shared<const member_report>(std::move(r));
 }
 
 template <class Archive> void serialize(Archive& archive, mark_member& o) {
@@ -290,13 +216,6 @@ template <class Archive> void serialize(Archive& archive, declare_versions& o) {
 template <class Archive> void serialize(Archive& archive, use_machine_version& o) {
   archive(o.version);
 }
-template <class Archive> void serialize(Archive& archive, order_request& m) {
-  archive(m.id, m.what);
-}
-template <class Archive> void serialize(Archive& archive, order_reply& m) {
-  archive(m.id, m.result);
-  detail::known_error(archive, m.result);
-}
 
 // -- calls ---------------------------------------------------------------------------------------
 
@@ -308,9 +227,6 @@ template <class Archive> void serialize(Archive& archive, query& q) {
 template <class Archive> void serialize(Archive& archive, request& r) {
   archive(r.id, r.body, r.time_left);
 }
-template <class Archive> void serialize(Archive& archive, requests& m) {
-  archive(m.forwarded, m.batch);
-}
 template <class Archive> void serialize(Archive& archive, reply& r) {
   archive(r.body, r.index, r.copies, r.age);
 }
@@ -318,17 +234,57 @@ template <class Archive> void serialize(Archive& archive, answer& a) {
   archive(a.id, a.result, a.retry_after);
   detail::known_error(archive, a.result);
 }
-template <class Archive> void serialize(Archive& archive, answers& m) {
-  archive(m.batch);
-}
-template <class Archive> void serialize(Archive& archive, members_request& m) {
-  archive(m.cluster, m.known);
-}
 template <class Archive> void serialize(Archive& archive, member_place& p) {
   archive(p.id, p.address);
 }
-template <class Archive> void serialize(Archive& archive, members_reply& m) {
-  archive(m.cluster, m.index, m.members);
+
+// -- messages ------------------------------------------------------------------------------------
+
+namespace detail {
+
+/// Serializes one field of a message. The overloads check a type, or give it a special encoding.
+template <class Archive, class T> void message_field(Archive& archive, T& value) {
+  static_assert(!std::is_enum_v<T>, "add an overload that rejects unknown values of this enum");
+  archive(value);
+}
+template <class Archive> void message_field(Archive& archive, round& value) {
+  closed(archive, value, round::vote);
+}
+template <class Archive> void message_field(Archive& archive, verdict& value) {
+  closed(archive, value, verdict::removed);
+}
+template <class Archive> void message_field(Archive& archive, pull_verdict& value) {
+  closed(archive, value, pull_verdict::refused);
+}
+template <class Archive> void message_field(Archive& archive, errc& code) {
+  archive(code);
+  known_error(archive, code);
+}
+template <class Archive, class T> void message_field(Archive& archive, expected<T>& result) {
+  archive(result);
+  known_error(archive, result);
+}
+template <class Archive> void message_field(Archive& archive, member& who) {
+  archive(who);
+  known_standing(archive, who);
+}
+template <class Archive> void message_field(Archive& archive, std::vector<entry>& entries) {
+  archive(entry_run{entries});
+}
+template <class Archive>
+void message_field(Archive& archive, std::shared_ptr<const member_report>& report) {
+  auto r = report ? *report : member_report{};
+  closed(archive, r.role, role::leader);
+  archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
+          r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
+  if constexpr (Archive::is_loading::value)
+    report = std::make_shared<const member_report>(std::move(r));
+}
+
+} // namespace detail
+
+template <class Archive, is_peer_message M> void serialize(Archive& archive, M& message) {
+  message.fields([&](auto&... each) { (detail::message_field(archive, each), ...); });
 }
 
 } // namespace understudy

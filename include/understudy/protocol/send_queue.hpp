@@ -31,11 +31,9 @@ enum class when_full : std::uint8_t { drop, keep };
   case frame_kind::service:
   case frame_kind::start_report:
   case frame_kind::start_verdict:
-  case frame_kind::answers:
-  case frame_kind::order_reply:
     return when_full::keep;
   default:
-    return when_full::drop;
+    return has_flag(kind, message_info::never_dropped) ? when_full::keep : when_full::drop;
   }
 }
 

@@ -12,7 +12,7 @@
 
 #include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
-#include <understudy/actors/interface.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/actors/network.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/supervisor.hpp>
@@ -120,7 +120,7 @@ private:
   void open(open_doors& to) {
     stage_ = std::move(to.stage);
     stage_->exits.enter();
-    desks_ = std::move(to.desks);
+    receivers_ = std::move(to.receivers);
     if (parts_.certificates)
       stage_->board.update([&](status_notes& notes) {
         notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
@@ -325,7 +325,7 @@ private:
   void deliver(outbox::arrival& m) {
     const auto guest = guests_.find(m.from);
     const origin from{guest == guests_.end() ? nullptr : guest->second, nullptr};
-    post(from, desks_.at(static_cast<std::size_t>(receiving_desk(m.what))),
+    post(from, receivers_.at(static_cast<std::size_t>(info_of(m.what).receiver)),
          from_peer{name_of(m.from), std::move(m.what)});
   }
 
@@ -348,7 +348,7 @@ private:
   socket_table sockets_;
   detail::record_writer records_{parts_.store_records};
   std::shared_ptr<backstage> stage_;
-  std::vector<any_actor> desks_; ///< the handlers of messages, indexed by `desk`
+  std::vector<any_actor> receivers_; ///< the handlers of messages, indexed by `actor_kind`
   std::shared_ptr<const call_sheet> sheet_;
   protocol::name_book book_;              ///< the places of seeds that are given by name
   std::map<member_id, any_actor> guests_; ///< the link for replies to each peer

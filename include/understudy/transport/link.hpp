@@ -76,7 +76,7 @@ public:
 
   /// Returns a link for any valid address, until `close`. Only sending shows whether a node
   /// answers.
-  [[nodiscard]] std::optional<member_desks> reach(const std::string& address) override {
+  [[nodiscard]] std::optional<member_actors> reach(const std::string& address) override {
     auto where = protocol::endpoint_of(address);
     if (!where)
       return std::nullopt;
@@ -90,7 +90,7 @@ public:
       found = spawn_link(*system_, exchange_, std::move(*where));
       known = caf::actor_cast<caf::weak_actor_ptr>(found);
     }
-    member_desks all;
+    member_actors all;
     all.fill(found);
     return all;
   }

@@ -24,97 +24,93 @@ struct summary {
 
 namespace detail {
 
-/// Selects the fields that a trace shows for each message.
+/// Selects the fields that a trace shows for a message. An empty name stands for the name in
+/// `message_table`.
 struct peer_summaries {
+  summary operator()(const auto&) const { return {}; }
   summary operator()(const request_vote& m) const {
-    return {m.round == round::vote ? "request_vote" : "request_pre_vote",
+    return {m.round == round::pre_vote ? "request_pre_vote" : "",
             {"term", "last", "of"},
             {m.term.value, m.last.index.value, m.last.term.value}};
   }
   summary operator()(const vote_reply& m) const {
-    return {m.round == round::vote ? "vote_reply" : "pre_vote_reply",
+    return {m.round == round::pre_vote ? "pre_vote_reply" : "",
             {"term", "asked", "verdict"},
             {m.term.value, m.asked.value, static_cast<std::uint64_t>(m.verdict)}};
   }
   summary operator()(const append_entries& m) const {
-    return {"append_entries",
-            {"term", "behind", "count", "commit"},
-            {m.term.value, m.previous.index.value, m.entries.size(), m.commit.value}};
+    return {.labels = {"term", "behind", "count", "commit"},
+            .values = {m.term.value, m.previous.index.value, m.entries.size(), m.commit.value}};
   }
   summary operator()(const append_reply& m) const {
     if (m.accepted)
-      return {"append_reply", {"term", "match"}, {m.term.value, m.match.value}};
+      return {.labels = {"term", "match"}, .values = {m.term.value, m.match.value}};
     return {"append_refused", {"term", "hint"}, {m.term.value, m.hint.index.value}};
   }
   summary operator()(const install_snapshot& m) const {
-    return {"install_snapshot",
-            {"term", "at", "offset", "size"},
-            {m.term.value, m.chunk.key.at.index.value, m.chunk.offset, m.chunk.size}};
+    return {.labels = {"term", "at", "offset", "size"},
+            .values = {m.term.value, m.chunk.key.at.index.value, m.chunk.offset, m.chunk.size}};
   }
   summary operator()(const snapshot_reply& m) const {
-    return {"snapshot_reply",
-            {"term", "at", "received", "done"},
-            {m.term.value, m.key.at.index.value, m.received, m.done ? 1u : 0u}};
+    return {.labels = {"term", "at", "received", "done"},
+            .values = {m.term.value, m.key.at.index.value, m.received, m.done ? 1u : 0u}};
   }
   summary operator()(const timeout_now& m) const {
-    return {"timeout_now", {"term"}, {m.term.value}};
+    return {.labels = {"term"}, .values = {m.term.value}};
   }
   summary operator()(const pull_request& m) const {
-    return {"pull_request",
-            {"ask", "behind", "of"},
-            {m.ask.value, m.from.index.value, m.from.term.value}};
+    return {.labels = {"ask", "behind", "of"},
+            .values = {m.ask.value, m.from.index.value, m.from.term.value}};
   }
   summary operator()(const pull_reply& m) const {
-    return {"pull_reply",
-            {"ask", "verdict", "count", "commit"},
-            {m.ask.value, static_cast<std::uint64_t>(m.verdict), m.entries.size(), m.commit.value}};
+    return {.labels = {"ask", "verdict", "count", "commit"},
+            .values = {m.ask.value, static_cast<std::uint64_t>(m.verdict), m.entries.size(),
+                       m.commit.value}};
   }
   summary operator()(const census_request& m) const {
-    return {"census_request", {"founding"}, {m.founding ? 1u : 0u}};
+    return {.labels = {"founding"}, .values = {m.founding ? 1u : 0u}};
   }
   summary operator()(const census_reply& m) const {
-    return {"census_reply", {"members", "founding"}, {m.members, m.founding ? 1u : 0u}};
+    return {.labels = {"members", "founding"}, .values = {m.members, m.founding ? 1u : 0u}};
   }
-  summary operator()(const enter_request&) const { return {"enter_request", {}, {}}; }
   summary operator()(const enter_reply& m) const {
-    return {"enter_reply",
-            {"code", "roster"},
-            {static_cast<std::uint64_t>(m.code), m.roster.index.value}};
+    return {.labels = {"code", "roster"},
+            .values = {static_cast<std::uint64_t>(m.code), m.roster.index.value}};
   }
   summary operator()(const seat_request& m) const {
-    return {"seat_request", {"last"}, {m.last.index.value}};
+    return {.labels = {"last"}, .values = {m.last.index.value}};
   }
-  summary operator()(const presence&) const { return {"presence", {}, {}}; }
   summary operator()(const order_request& m) const {
-    return {"order_request", {"kind"}, {m.what.index()}};
+    return {.labels = {"kind"}, .values = {m.what.index()}};
   }
   summary operator()(const order_reply& m) const {
-    return {"order_reply", {"ok"}, {m.result ? 1u : 0u}};
+    return {.labels = {"ok"}, .values = {m.result ? 1u : 0u}};
   }
   summary operator()(const requests& m) const {
-    return {"requests", {"count", "forwarded"}, {m.batch.size(), m.forwarded ? 1u : 0u}};
+    return {.labels = {"count", "forwarded"}, .values = {m.batch.size(), m.forwarded ? 1u : 0u}};
   }
   summary operator()(const answers& m) const {
     const bool failed = !m.batch.empty() && !m.batch.front().result;
-    return {"answers",
-            {"count", "first"},
-            {m.batch.size(),
-             failed ? static_cast<std::uint64_t>(m.batch.front().result.error().code) : 0u}};
+    return {.labels = {"count", "first"},
+            .values
+            = {m.batch.size(),
+               failed ? static_cast<std::uint64_t>(m.batch.front().result.error().code) : 0u}};
   }
   summary operator()(const members_request& m) const {
-    return {"members_request", {"known"}, {m.known.value}};
+    return {.labels = {"known"}, .values = {m.known.value}};
   }
   summary operator()(const members_reply& m) const {
-    return {"members_reply", {"index", "members"}, {m.index.value, m.members.size()}};
+    return {.labels = {"index", "members"}, .values = {m.index.value, m.members.size()}};
   }
   summary operator()(const survey_request& m) const {
-    return {"survey_request", {"id"}, {m.id.value}};
+    return {.labels = {"id"}, .values = {m.id.value}};
   }
-  summary operator()(const survey_reply& m) const { return {"survey_reply", {"id"}, {m.id.value}}; }
+  summary operator()(const survey_reply& m) const {
+    return {.labels = {"id"}, .values = {m.id.value}};
+  }
   summary operator()(const founding_report& m) const {
-    return {"founding_report",
-            {"term", "claims", "stored", "seen"},
-            {m.vote.term.value, m.claims ? 1u : 0u, m.stored.value, m.seen}};
+    return {.labels = {"term", "claims", "stored", "seen"},
+            .values = {m.vote.term.value, m.claims ? 1u : 0u, m.stored.value, m.seen}};
   }
 };
 
@@ -138,7 +134,10 @@ inline constexpr std::array<std::string_view, std::variant_size_v<sibling_messag
 } // namespace detail
 
 [[nodiscard]] inline summary summary_of(const peer_message& what) {
-  return std::visit(detail::peer_summaries{}, what);
+  auto result = std::visit(detail::peer_summaries{}, what);
+  if (result.name.empty())
+    result.name = info_of(what).name;
+  return result;
 }
 
 [[nodiscard]] inline summary summary_of(const sibling_message& what) {
