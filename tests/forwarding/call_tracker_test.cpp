@@ -13,7 +13,7 @@ namespace {
 constexpr member_id a{1}, b{2};
 constexpr instant start{100s};
 
-struct desk {
+struct fixture {
   call_options options = {};
   call_tracker it{options, 300ms, 7};
   instant now = start;
@@ -47,7 +47,7 @@ errc code_of(const ended_call& e) {
 } // namespace
 
 TEST_CASE("C6: a command keeps its session and number in every attempt") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   const auto first = d.send(a);
@@ -76,7 +76,7 @@ TEST_CASE("C6: a command keeps its session and number in every attempt") {
 }
 
 TEST_CASE("each attempt in a row at the same node is given twice the time, up to eightfold") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1, 60s);
   for (const auto time : {300ms, 600ms, 1'200ms, 2'400ms, 2'400ms}) {
@@ -91,7 +91,7 @@ TEST_CASE("each attempt in a row at the same node is given twice the time, up to
 }
 
 TEST_CASE("a request is not repeated while the replies to the ones before it arrive") {
-  desk d;
+  fixture d;
   for (std::uint64_t caller = 1; caller <= 10; ++caller)
     d.it.take({.caller = {caller}, .body = query{}, .deadline = start + 60s});
   const auto sent = d.send(a);
@@ -119,14 +119,14 @@ TEST_CASE("a request is not repeated while the replies to the ones before it arr
 }
 
 TEST_CASE("an attempt is never given more time than the call has left") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1, 100ms);
   CHECK(d.send(a)[0].time_left == 100ms);
 }
 
 TEST_CASE("C4: at its deadline a call ends with what is certain") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   SUBCASE("never sent") {
     d.own(1, 1s);
@@ -166,7 +166,7 @@ TEST_CASE("C4: at its deadline a call ends with what is certain") {
 }
 
 TEST_CASE("the number of a call that was given up is passed, so that its late copy is refused") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1, 100ms);
   d.send(a);
@@ -178,8 +178,8 @@ TEST_CASE("the number of a call that was given up is passed, so that its late co
   CHECK(std::get<command>(sent[0].body).answered_below == request_number{2});
 }
 
-TEST_CASE("beyond its limits the desk is overloaded, and says when to come back") {
-  desk d{.options = {.calls_max = 2, .bytes_max = 500}};
+TEST_CASE("beyond its limits the tracker is overloaded, and says when to come back") {
+  fixture d{.options = {.calls_max = 2, .bytes_max = 500}};
   SUBCASE("calls") {
     for (std::uint64_t i = 1; i <= 3; ++i)
       d.own(i);
@@ -199,7 +199,7 @@ TEST_CASE("beyond its limits the desk is overloaded, and says when to come back"
 }
 
 TEST_CASE("with no session and nobody to send to, what waits does not grow beyond what is open") {
-  desk d{.options = {.calls_max = 10}};
+  fixture d{.options = {.calls_max = 10}};
   for (int round = 0; round < 100; ++round) {
     for (std::uint64_t i = 0; i < 10; ++i)
       d.own(i, 5ms);
@@ -212,7 +212,7 @@ TEST_CASE("with no session and nobody to send to, what waits does not grow beyon
 }
 
 TEST_CASE("commands wait for a session, which is opened once for all of them") {
-  desk d;
+  fixture d;
   d.own(1);
   d.own(2);
   d.it.want_session(d.now);
@@ -244,7 +244,7 @@ TEST_CASE("commands wait for a session, which is opened once for all of them") {
 }
 
 TEST_CASE("the window limits the commands in flight; the others wait") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   for (std::uint64_t i = 1; i <= 5; ++i)
     d.own(i);
@@ -256,7 +256,7 @@ TEST_CASE("the window limits the commands in flight; the others wait") {
 }
 
 TEST_CASE("C6: what was in doubt when its session ended is settled, and sent anew if not applied") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   d.send(a);
@@ -293,7 +293,7 @@ TEST_CASE("C6: what was in doubt when its session ended is settled, and sent ane
 }
 
 TEST_CASE("what was certainly not applied when its session ended goes under the next one") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   const auto sent = d.send(a);
@@ -304,7 +304,7 @@ TEST_CASE("what was certainly not applied when its session ended goes under the 
 }
 
 TEST_CASE("C6: when the session is left, what is certain is renewed, and what is not is settled") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   d.send(a);
@@ -325,7 +325,7 @@ TEST_CASE("C6: when the session is left, what is certain is renewed, and what is
 }
 
 TEST_CASE("what has paused is tried at once if there is a reason to") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   d.it.end_attempt(d.send(a).at(0).id, fail(errc::not_leader), 0ms, d.now);
@@ -336,8 +336,8 @@ TEST_CASE("what has paused is tried at once if there is a reason to") {
   CHECK_MESSAGE(d.send(b).empty(), "what is under way has not paused");
 }
 
-TEST_CASE("what the desk asks for itself is waited for by nobody") {
-  desk d;
+TEST_CASE("what the tracker asks for itself is waited for by nobody") {
+  fixture d;
   d.own(1, 1s);
   d.it.want_session(d.now);
   CHECK(d.it.size() == 2);
@@ -348,7 +348,7 @@ TEST_CASE("what the desk asks for itself is waited for by nobody") {
 }
 
 TEST_CASE("C4: when all is closed, only what was never out is called stopped") {
-  desk d;
+  fixture d;
   d.it.window().opened({40});
   d.own(1);
   d.send(a);
@@ -364,7 +364,7 @@ TEST_CASE("C4: when all is closed, only what was never out is called stopped") {
 }
 
 TEST_CASE("each retry counts with its reason, and only the last error is a refusal") {
-  desk d;
+  fixture d;
   d.it.take({.body = query{}, .deadline = d.now + 10s});
   d.it.end_attempt(d.send(a).at(0).id, fail(errc::not_leader), 0ms, d.now);
   d.it.resume_all();
@@ -381,7 +381,7 @@ TEST_CASE("each retry counts with its reason, and only the last error is a refus
 }
 
 TEST_CASE("the leader does not count the refusal of a call that another node forwarded") {
-  desk d;
+  fixture d;
   d.it.refuse({.origin = a, .last_hop = true}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 0);
   d.it.refuse({.origin = a}, errc::too_large, "");

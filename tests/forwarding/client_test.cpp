@@ -19,7 +19,7 @@ namespace {
 constexpr member_id a{1}, b{2}, c{3};
 
 /// A client for which the test plays the nodes.
-struct scene {
+struct fixture {
   client_options options = {};
   std::vector<member_id> nodes = {a, b, c};
   client it{options, nodes, random_source{1}};
@@ -122,7 +122,7 @@ errc code_of(const local_answer& l) {
 } // namespace
 
 TEST_CASE("a client opens its session first, and then sends its commands in it") {
-  scene s;
+  fixture s;
   s.call(1);
   s.call(2);
   s.open(50);
@@ -142,14 +142,14 @@ TEST_CASE("a client opens its session first, and then sends its commands in it")
 }
 
 TEST_CASE("a query needs no session") {
-  scene s;
+  fixture s;
   s.call(1, query{});
   const auto [to, batch] = s.sent();
   CHECK(std::holds_alternative<query>(batch.at(0).body));
 }
 
 TEST_CASE("C6: when its node fails, all goes on at another one with the same numbers") {
-  scene s;
+  fixture s;
   s.call(1);
   s.open(50);
   const auto [first, batch] = s.sent();
@@ -176,7 +176,7 @@ TEST_CASE("C6: when its node fails, all goes on at another one with the same num
 }
 
 TEST_CASE("a caller hears at once that the machines have stopped, even if it has no session yet") {
-  scene s;
+  fixture s;
   s.call(1);
   const auto [first, batch] = s.sent();
   REQUIRE(std::holds_alternative<open_session>(batch.at(0).body));
@@ -188,7 +188,7 @@ TEST_CASE("a caller hears at once that the machines have stopped, even if it has
 }
 
 TEST_CASE("the session is opened at another node if the first does not answer") {
-  scene s;
+  fixture s;
   s.call(1);
   const auto [first, batch] = s.sent();
   s.lose(first);
@@ -198,7 +198,7 @@ TEST_CASE("the session is opened at another node if the first does not answer") 
 }
 
 TEST_CASE("no more commands are in flight than the window allows") {
-  scene s{.options = {.window = 2}};
+  fixture s{.options = {.window = 2}};
   for (std::uint64_t i = 1; i <= 3; ++i)
     s.call(i);
   s.open(50);
@@ -212,7 +212,7 @@ TEST_CASE("no more commands are in flight than the window allows") {
 }
 
 TEST_CASE("C4: at its deadline a call ends with what is certain") {
-  scene s;
+  fixture s;
   SUBCASE("no node answers the open: nothing was done") {
     s.call(1, command{}, 200ms);
     s.pass(200ms);
@@ -231,7 +231,7 @@ TEST_CASE("C4: at its deadline a call ends with what is certain") {
 }
 
 TEST_CASE("an expired session is replaced; what was in doubt under it is settled") {
-  scene s;
+  fixture s;
   s.call(1);
   s.open(50);
   auto [to, batch] = s.sent();
@@ -249,7 +249,7 @@ TEST_CASE("an expired session is replaced; what was in doubt under it is settled
 }
 
 TEST_CASE("nodes that all fail are asked on at a bounded pace") {
-  scene s;
+  fixture s;
   s.call(1, query{}, 60s);
   int attempts = 0;
   for (int i = 0; i < 1'000; ++i) {
@@ -272,7 +272,7 @@ TEST_CASE("a client may begin with any node") {
 }
 
 TEST_CASE("when its nodes change, a client stays where it is if it can") {
-  scene s;
+  fixture s;
   s.lose(a);
   REQUIRE(s.it.node() == b);
   s.it.update_nodes({c, b});
@@ -289,7 +289,7 @@ TEST_CASE("when its nodes change, a client stays where it is if it can") {
 
 TEST_CASE(
     "a client that has called asks its node who is in the cluster, and one that has not, not") {
-  scene s;
+  fixture s;
   s.pass(60s);
   CHECK(s.out.letters.empty());
   s.call(1, query{});
@@ -320,7 +320,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a faulty node that always has news does not keep a client busy") {
-  scene s;
+  fixture s;
   s.call(1, query{});
   std::size_t questions = 0;
   for (std::uint64_t i = 1; i <= 1'000; ++i) {
@@ -331,7 +331,7 @@ TEST_CASE("a faulty node that always has news does not keep a client busy") {
 }
 
 TEST_CASE("news that another node has is news") {
-  scene s;
+  fixture s;
   s.call(1, query{});
   s.answer(a, s.sent().second.at(0).id, reply{});
   s.tell_ids(a, 5, {a, b, c});
@@ -345,7 +345,7 @@ TEST_CASE("news that another node has is news") {
 }
 
 TEST_CASE("where the node that is called knows no such question another one answers it") {
-  scene s{.nodes = {a, b}};
+  fixture s{.nodes = {a, b}};
   s.call(1, query{});
   s.answer(a, s.sent().second.at(0).id, reply{});
   s.tell_ids(b, 5, {a, b, {8}}); // the client has not polled node b
@@ -362,7 +362,7 @@ TEST_CASE("where the node that is called knows no such question another one answ
 TEST_CASE("clients that begin anywhere go on anywhere among the members") {
   std::set<member_id> next;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    scene s{.options = {.spread = true}, .nodes = {a, b}};
+    fixture s{.options = {.spread = true}, .nodes = {a, b}};
     s.it = client{s.options, {a, b}, random_source{seed}};
     s.call(1, query{});
     s.tell_ids(s.it.node(), 5, {{7}, {8}, {9}});
@@ -372,7 +372,7 @@ TEST_CASE("clients that begin anywhere go on anywhere among the members") {
 }
 
 TEST_CASE("what is left of the cluster of before does not call a client back") {
-  scene s;
+  fixture s;
   s.call(1, query{});
   s.tell_ids(a, 5, {a, b, c});
   s.it.update_nodes({{8}});
@@ -383,7 +383,7 @@ TEST_CASE("what is left of the cluster of before does not call a client back") {
 }
 
 TEST_CASE("a node that is of another cluster takes nobody away for good") {
-  scene s{.nodes = {a, {9}}};
+  fixture s{.nodes = {a, {9}}};
   s.call(1, query{});
   s.tell_ids(a, 5, {a, {8}});
   s.lose(a);
@@ -396,7 +396,7 @@ TEST_CASE("a node that is of another cluster takes nobody away for good") {
 }
 
 TEST_CASE("a name under which somebody answers is not left for a roster that may be old") {
-  scene s{.nodes = {{100}, {101}}};
+  fixture s{.nodes = {{100}, {101}}};
   s.call(1, query{});
   s.meet({100}, a);
   s.tell_ids({100}, 5, {a});
@@ -407,7 +407,7 @@ TEST_CASE("a name under which somebody answers is not left for a roster that may
 }
 
 TEST_CASE("nodes that say hello and end do not keep a client busy") {
-  scene s{.nodes = {{100}, {101}}};
+  fixture s{.nodes = {{100}, {101}}};
   s.call(1, query{}, 60s);
   std::size_t sent = 0;
   for (std::uint64_t i = 0; i < 1'000; ++i) {
@@ -421,7 +421,7 @@ TEST_CASE("nodes that say hello and end do not keep a client busy") {
 }
 
 TEST_CASE("a client goes on at a member that it was never told of by its application") {
-  scene s{.nodes = {a}};
+  fixture s{.nodes = {a}};
   s.call(1);
   s.open(50);
   auto [to, batch] = s.sent();
@@ -441,7 +441,7 @@ TEST_CASE("a client goes on at a member that it was never told of by its applica
 }
 
 TEST_CASE("a client leaves a node that is no member any more, and takes no older news") {
-  scene s;
+  fixture s;
   s.call(1, query{});
   s.tell_ids(a, 5, {b, c});
   CHECK(s.it.node() == b);
@@ -454,7 +454,7 @@ TEST_CASE("a client leaves a node that is no member any more, and takes no older
 }
 
 TEST_CASE("a client that is not to follow the members does not ask, and takes no answer") {
-  scene s{.options = {.follow_members = false}};
+  fixture s{.options = {.follow_members = false}};
   s.call(1, query{});
   CHECK(s.asked().empty());
   s.tell_ids(a, 5, {b});
@@ -463,7 +463,7 @@ TEST_CASE("a client that is not to follow the members does not ask, and takes no
 }
 
 TEST_CASE("what is in flight at a member is answered under the name that it has got meanwhile") {
-  scene s{.nodes = {{100}}};
+  fixture s{.nodes = {{100}}};
   s.call(1, query{});
   s.answer({100}, s.sent().second.at(0).id, reply{});
   s.told();
@@ -479,7 +479,7 @@ TEST_CASE("what is in flight at a member is answered under the name that it has 
 }
 
 TEST_CASE("a client that is closed lets its calls end, closes its session, and takes no more") {
-  scene s;
+  fixture s;
   s.call(1);
   s.open(50);
   const auto [to, batch] = s.sent();
@@ -504,7 +504,7 @@ TEST_CASE("a client that is closed lets its calls end, closes its session, and t
 }
 
 TEST_CASE("C4: a client that stops at once tells each caller what is certain") {
-  scene s{.options = {.window = 1}};
+  fixture s{.options = {.window = 1}};
   s.call(1);
   s.open(50);
   s.sent();
@@ -518,7 +518,7 @@ TEST_CASE("C4: a client that stops at once tells each caller what is certain") {
 }
 
 TEST_CASE("a client that every node refuses tells its callers why") {
-  scene s{.nodes = {a, b}};
+  fixture s{.nodes = {a, b}};
   const failure why{errc::service_mismatch, "the peer belongs to another service"};
   const auto refuse = [&](member_id contact) {
     seed_refused m{contact, why};
@@ -543,7 +543,7 @@ TEST_CASE("a client that every node refuses tells its callers why") {
 
 TEST_CASE("a name is called at its places, and what waited for it is sent there at once") {
   constexpr member_id name{100};
-  scene s{.nodes = {name}};
+  fixture s{.nodes = {name}};
   s.call(1);
   CHECK(s.sent().first == name);
   s.look_up(name, {a, b});

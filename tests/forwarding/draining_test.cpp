@@ -4,15 +4,15 @@
 #include <doctest/doctest.h>
 
 #include "fake_cluster.hpp"
-#include "forwarder_scene.hpp"
+#include "forwarder_fixture.hpp"
 
 #include <map>
 #include <string>
 
 namespace draining_test {
 
-using namespace forwarder_stage;
-using scene = forwarder_scene;
+using namespace forwarder_support;
+using fixture = forwarder_fixture;
 
 TEST_CASE("that nothing is open is told once, and not before it was asked for") {
   draining d;
@@ -28,7 +28,7 @@ TEST_CASE("that nothing is open is told once, and not before it was asked for") 
 }
 
 TEST_CASE("a node with no open call is drained as soon as it is told to drain") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.notice(drain_calls{});
   CHECK(s.told<calls_drained>().size() == 1);
@@ -38,7 +38,7 @@ TEST_CASE("a node with no open call is drained as soon as it is told to drain") 
 }
 
 TEST_CASE("C4: a node that drains answers new calls with stopped, whoever makes them") {
-  scene s;
+  fixture s;
   SUBCASE("leading") {
     s.leads();
   }
@@ -59,7 +59,7 @@ TEST_CASE("C4: a node that drains answers new calls with stopped, whoever makes 
 }
 
 TEST_CASE("open calls go on to their end, retries and all, and only then is the node drained") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   s.request_from(outsider, from_client({{{11}, portable(9, 1), 5s}}));
@@ -84,7 +84,7 @@ TEST_CASE("open calls go on to their end, retries and all, and only then is the 
 }
 
 TEST_CASE("the last answer is handed out before the node is called drained") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   const auto r = s.forwarded(a);
@@ -96,7 +96,7 @@ TEST_CASE("the last answer is handed out before the node is called drained") {
 }
 
 TEST_CASE("a session that is being opened for nobody any more keeps no node from leaving") {
-  scene s{.life = node_life::resumed};
+  fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{}, 1s);
   CHECK(std::holds_alternative<open_session>(s.forwarded(a).body));

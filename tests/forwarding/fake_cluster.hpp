@@ -164,7 +164,7 @@ public:
     ++term_;
     const auto old = std::exchange(leader_, who);
     for (auto& [id, p] : parties_) {
-      if (!p.door)
+      if (!p.forwards)
         continue;
       if (id == who) {
         p.term_led = term_;
@@ -220,12 +220,12 @@ public:
   [[nodiscard]] reconcile_counters reconciled() const {
     reconcile_counters all;
     for (const auto& [id, p] : parties_)
-      if (p.door) {
-        all.taken += p.door->reconciled().taken;
-        all.applied_before += p.door->reconciled().applied_before;
-        all.applied_after += p.door->reconciled().applied_after;
-        all.not_applied += p.door->reconciled().not_applied;
-        all.unknown += p.door->reconciled().unknown;
+      if (p.forwards) {
+        all.taken += p.forwards->reconciled().taken;
+        all.applied_before += p.forwards->reconciled().applied_before;
+        all.applied_after += p.forwards->reconciled().applied_after;
+        all.not_applied += p.forwards->reconciled().not_applied;
+        all.unknown += p.forwards->reconciled().unknown;
       }
     return all;
   }
@@ -236,7 +236,7 @@ public:
 private:
   struct party {
     member_id id = {};
-    std::unique_ptr<forwarder> door = nullptr;
+    std::unique_ptr<forwarder> forwards = nullptr;
     std::unique_ptr<client> caller = nullptr;
     outbox out = {};
     std::uint64_t term_led = 0; ///< the term in which its core acts as leader; 0: none
@@ -245,16 +245,16 @@ private:
     std::optional<instant> wake = {};
   };
 
-  void add(member_id id, std::unique_ptr<forwarder> door) {
-    parties_[id] = {.id = id, .door = std::move(door)};
+  void add(member_id id, std::unique_ptr<forwarder> forwards) {
+    parties_[id] = {.id = id, .forwards = std::move(forwards)};
   }
   void add(member_id id, std::unique_ptr<client> caller) {
     parties_[id] = {.id = id, .caller = std::move(caller)};
   }
 
   template <class F> void with(party& p, F what) {
-    if (p.door)
-      what(*p.door);
+    if (p.forwards)
+      what(*p.forwards);
     else
       what(*p.caller);
     carry_out(p);
@@ -264,8 +264,8 @@ private:
   }
 
   void settle_party(party& p) {
-    if (p.door)
-      p.door->settle(now_, p.out);
+    if (p.forwards)
+      p.forwards->settle(now_, p.out);
     else
       p.caller->settle(now_, p.out);
     carry_out(p);
@@ -301,7 +301,7 @@ private:
   void show(placed_configuration next) {
     committed_ = std::move(next);
     for (auto& [id, p] : parties_)
-      if (p.door)
+      if (p.forwards)
         later(random_.between(0ms, 50ms), [this, &p] { tell_view(p); });
   }
 

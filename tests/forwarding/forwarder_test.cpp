@@ -3,20 +3,20 @@
 
 #include <doctest/doctest.h>
 
-#include "forwarder_scene.hpp"
+#include "forwarder_fixture.hpp"
 
 #include <string>
 #include <vector>
 
 namespace forwarder_test {
 
-using namespace forwarder_stage;
-using scene = forwarder_scene;
+using namespace forwarder_support;
+using fixture = forwarder_fixture;
 
 static_assert(component<forwarder>);
 
 TEST_CASE("S7: a leader puts its own callers' commands through the log, in the node's session") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, command{.body = bytes{"x"}});
   const auto p = s.proposal();
@@ -34,7 +34,7 @@ TEST_CASE("S7: a leader puts its own callers' commands through the log, in the n
 }
 
 TEST_CASE("T6: a member's own session is nobody else's, though everybody can name it") {
-  const auto is_refused = [](scene& s, member_id from, request_body body) {
+  const auto is_refused = [](fixture& s, member_id from, request_body body) {
     s.request_from(from, from_client({{{11}, std::move(body), 1s}}));
     const auto answered = s.sent<answers>(from);
     REQUIRE(answered.size() <= 1);
@@ -43,7 +43,7 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
   const auto roster = placed(5, {{.id = self, .entered = {4}}, {.id = a, .entered = {2}}});
   const auto with = [&](auto check) {
     for (const auto& lead : {true, false}) {
-      scene s;
+      fixture s;
       s.view({.term = {3},
               .leader = lead ? self : a,
               .leads = lead,
@@ -52,13 +52,13 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
       CHECK(check(s));
     }
   };
-  with([&](scene& s) { return is_refused(s, outsider, portable(4, 1)); });
-  with([&](scene& s) { return is_refused(s, outsider, portable(2, 1)); });
-  with([&](scene& s) { return is_refused(s, b, settle{{4}, {1}}); });
-  with([&](scene& s) { return is_refused(s, outsider, close_session{{2}}); });
-  with([&](scene& s) { return !is_refused(s, a, portable(2, 1)); }); // node a owns session 2
-  with([&](scene& s) { return !is_refused(s, outsider, portable(9, 1)); });
-  with([&](scene& s) {
+  with([&](fixture& s) { return is_refused(s, outsider, portable(4, 1)); });
+  with([&](fixture& s) { return is_refused(s, outsider, portable(2, 1)); });
+  with([&](fixture& s) { return is_refused(s, b, settle{{4}, {1}}); });
+  with([&](fixture& s) { return is_refused(s, outsider, close_session{{2}}); });
+  with([&](fixture& s) { return !is_refused(s, a, portable(2, 1)); }); // node a owns session 2
+  with([&](fixture& s) { return !is_refused(s, outsider, portable(9, 1)); });
+  with([&](fixture& s) {
     s.call(1, portable(4, 1)); // the application must not number commands in the node's session
     const auto answer = s.answer_to(1);
     return !answer && answer.error().code == errc::session_unknown;
@@ -66,7 +66,7 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
 }
 
 TEST_CASE("all that came before a settle is one proposal") {
-  scene s;
+  fixture s;
   s.leads();
   requests batch;
   for (std::uint64_t i = 1; i <= 100; ++i)
@@ -79,7 +79,7 @@ TEST_CASE("all that came before a settle is one proposal") {
 }
 
 TEST_CASE("S7: a node that does not lead sends the leader one message, and hands the answers on") {
-  scene s;
+  fixture s;
   s.follows(a);
   requests batch = from_client({{{11}, portable(9, 1), 1s}, {{12}, portable(9, 2), 1s}});
   s.it.on(outsider, batch, s.now, s.out);
@@ -100,7 +100,7 @@ TEST_CASE("S7: a node that does not lead sends the leader one message, and hands
 }
 
 TEST_CASE("C5: what another node has passed on is not passed on again") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.request_from(b, from_node({{{11}, portable(9, 1), 1s}}));
   CHECK(s.sent<requests>(a).empty());
@@ -112,7 +112,7 @@ TEST_CASE("C5: what another node has passed on is not passed on again") {
 }
 
 TEST_CASE("C4: a forwarded command whose leader loses its place is unknown, not failed") {
-  scene s;
+  fixture s;
   s.leads();
   s.request_from(b, from_node({{{11}, portable(9, 1), 1s}, {{12}, query{}, 1s}}));
   const auto p = s.proposal();
@@ -131,7 +131,7 @@ TEST_CASE("C4: a forwarded command whose leader loses its place is unknown, not 
 }
 
 TEST_CASE("C6: a leader's own command goes to its successor under the same number") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, command{.body = bytes{"x"}});
   const auto p = s.proposal();
@@ -148,7 +148,7 @@ TEST_CASE("C6: a leader's own command goes to its successor under the same numbe
 }
 
 TEST_CASE("a command that stops every machine is unknown at once, and its caller hears why") {
-  scene s;
+  fixture s;
   core_view leading{.term = {3}, .leader = self, .leads = true, .term_committed = true};
   s.view(leading);
   s.call(1, command{.body = bytes{"x"}});
@@ -165,7 +165,7 @@ TEST_CASE("a command that stops every machine is unknown at once, and its caller
 }
 
 TEST_CASE("a new term of the same leader is a loss of leadership, too") {
-  scene s;
+  fixture s;
   s.leads(3);
   s.call(1, command{.body = bytes{"x"}});
   s.notice(proposed{.batch = s.proposal().batch, .first = {20}, .count = 1});
@@ -181,7 +181,7 @@ TEST_CASE("a new term of the same leader is a loss of leadership, too") {
 }
 
 TEST_CASE("C6: when the leader changes or is lost, what it had is sent to the next one") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"x"}});
   const auto first = s.forwarded(a);
@@ -211,7 +211,7 @@ TEST_CASE("C6: when the leader changes or is lost, what it had is sent to the ne
 }
 
 TEST_CASE("a node that becomes the leader serves what it had sent to the old one") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"x"}});
   const auto r = s.forwarded(a);
@@ -220,7 +220,7 @@ TEST_CASE("a node that becomes the leader serves what it had sent to the old one
 }
 
 TEST_CASE("after its link broke the same leader is asked again, but not at once") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.notice(peer_lost{a});
   s.call(1, command{});
@@ -230,7 +230,7 @@ TEST_CASE("after its link broke the same leader is asked again, but not at once"
 }
 
 TEST_CASE("M15: with no leader known a call waits, and ends by its deadline") {
-  scene s;
+  fixture s;
   s.follows({});
   s.call(1, command{}, 2s);
   CHECK(s.silent());
@@ -245,7 +245,7 @@ TEST_CASE("M15: with no leader known a call waits, and ends by its deadline") {
 }
 
 TEST_CASE("M15: who is asked and does not lead may name who does") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, fail(errc::not_leader, {}, b));
@@ -264,7 +264,7 @@ TEST_CASE("M15: who is asked and does not lead may name who does") {
 }
 
 TEST_CASE("C4: at the deadline of a call that was sent its outcome is unknown") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{}, 200ms);
   const auto r = s.forwarded(a);
@@ -276,7 +276,7 @@ TEST_CASE("C4: at the deadline of a call that was sent its outcome is unknown") 
 }
 
 TEST_CASE("the forwarder asks to be woken for what is due next") {
-  scene s;
+  fixture s;
   s.follows(a);
   CHECK(!s.out.wake_at);
   s.call(1, command{}, 200ms);
@@ -284,7 +284,7 @@ TEST_CASE("the forwarder asks to be woken for what is due next") {
 }
 
 TEST_CASE("commands wait until the node has entered, within their limit") {
-  scene s{.options = {.calls = {.calls_max = 2}}};
+  fixture s{.options = {.calls = {.calls_max = 2}}};
   s.view({.term = {3}, .leader = a, .committed = placed(3, {})});
   for (std::uint64_t i = 1; i <= 2; ++i)
     s.call(i, command{});
@@ -300,7 +300,7 @@ TEST_CASE("commands wait until the node has entered, within their limit") {
 }
 
 TEST_CASE("a node that came back under its old id opens a session of its own") {
-  scene s{.life = node_life::resumed};
+  fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{});
   const auto opening = s.forwarded(a);
@@ -310,7 +310,7 @@ TEST_CASE("a node that came back under its old id opens a session of its own") {
 }
 
 TEST_CASE("a node that was removed takes no commands of its own any more, but still passes on") {
-  scene s;
+  fixture s;
   s.follows(a);
   SUBCASE("dropped") {
     s.view({.term = {3}, .leader = a, .committed = placed(8, {})});
@@ -331,7 +331,7 @@ TEST_CASE("a node that was removed takes no commands of its own any more, but st
 }
 
 TEST_CASE("a node that is told that it was removed turns to the leader that said so") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.follows({}, 4); // the leader is gone
   s.call(1, query{});
@@ -341,7 +341,7 @@ TEST_CASE("a node that is told that it was removed turns to the leader that said
 }
 
 TEST_CASE("C6: an evicted node settles what is in doubt, and sends what was not applied anew") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"doubtful"}});
   s.forwarded(a);
@@ -374,7 +374,7 @@ TEST_CASE("C6: an evicted node settles what is in doubt, and sends what was not 
 }
 
 TEST_CASE("C6: what an evicted node has in flight ends as it ends") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"x"}});
   const auto flying = s.forwarded(a);
@@ -395,7 +395,7 @@ TEST_CASE("C6: what an evicted node has in flight ends as it ends") {
 }
 
 TEST_CASE("an evicted node that hears of no leader asks the members that it knew") {
-  scene s;
+  fixture s;
   s.follows({});
   s.call(1, command{});
   s.view({.term = {3}, .committed = placed(8, {{.id = a}, {.id = b}}, {}, {a, b})});
@@ -408,7 +408,7 @@ TEST_CASE("an evicted node that hears of no leader asks the members that it knew
 }
 
 TEST_CASE("a node that came back and is evicted keeps the session that it opened") {
-  scene s{.life = node_life::resumed};
+  fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, reply{.index = {90}});
@@ -418,14 +418,14 @@ TEST_CASE("a node that came back and is evicted keeps the session that it opened
 }
 
 TEST_CASE("a leader serves a node that is not in the roster: it may settle what it left open") {
-  scene s;
+  fixture s;
   s.leads();
   s.request_from(outsider, from_node({{{11}, settle{{3}, {7}}, 1s}, {{12}, open_session{}, 1s}}));
   CHECK(s.proposal().what.size() == 2);
 }
 
 TEST_CASE("a node whose session the cluster has closed opens one, though it has not heard why") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, fail(errc::session_unknown));
@@ -433,7 +433,7 @@ TEST_CASE("a node whose session the cluster has closed opens one, though it has 
 }
 
 TEST_CASE("what a transfer of leadership has kept goes to the new leader at once") {
-  scene s;
+  fixture s;
   SUBCASE("from the old leader, for its own callers") {
     s.leads();
     s.call(1, command{});
@@ -462,7 +462,7 @@ TEST_CASE("what a transfer of leadership has kept goes to the new leader at once
 }
 
 TEST_CASE("what a transfer of leadership has kept for other nodes is given back to them") {
-  scene s;
+  fixture s;
   s.leads();
   s.request_from(b, from_node({{{11}, portable(9, 1), 1s}}));
   s.notice(proposed{.batch = s.proposal().batch, .why = {.code = errc::not_leader}});
@@ -470,7 +470,7 @@ TEST_CASE("what a transfer of leadership has kept for other nodes is given back 
 }
 
 TEST_CASE("more commands than the session's window are overloaded before they are proposed") {
-  scene s{.rules = {.session_window = 3}};
+  fixture s{.rules = {.session_window = 3}};
   s.leads();
   for (std::uint64_t i = 1; i <= 3; ++i)
     s.call(i, command{});
@@ -492,7 +492,7 @@ TEST_CASE("more commands than the session's window are overloaded before they ar
 }
 
 TEST_CASE("a command that is too large is refused before it is proposed or sent") {
-  scene s{.rules = {.command_bytes_max = 10}};
+  fixture s{.rules = {.command_bytes_max = 10}};
   SUBCASE("by the leader") {
     s.leads();
   }
@@ -505,8 +505,8 @@ TEST_CASE("a command that is too large is refused before it is proposed or sent"
 }
 
 TEST_CASE("U4: a leader refuses what came with a newer version than is used, once it knows") {
-  scene s{.options
-          = {.since_of = [](const bytes& body) { return body == bytes{"new"} ? 2u : 1u; }}};
+  fixture s{.options
+            = {.since_of = [](const bytes& body) { return body == bytes{"new"} ? 2u : 1u; }}};
   const auto leads = [&](std::uint64_t term, std::uint32_t version, bool term_committed) {
     auto used = placed(5 + version, {{.id = self, .entered = {4}}});
     auto content = *used.content;
@@ -545,14 +545,14 @@ TEST_CASE("U4: a leader refuses what came with a newer version than is used, onc
 }
 
 TEST_CASE("a client's command needs a session") {
-  scene s;
+  fixture s;
   s.leads();
   s.request_from(outsider, from_client({{{1}, command{}, 1s}}));
   CHECK(code_of(s.sent<answers>(outsider).at(0).batch.at(0).result) == errc::session_unknown);
 }
 
 TEST_CASE("C4: a message of requests that comes twice is taken once") {
-  scene s;
+  fixture s;
   s.leads();
   const auto twice = from_client({{{11}, portable(9, 1), 1s}});
   s.request_from(outsider, twice);
@@ -561,7 +561,7 @@ TEST_CASE("C4: a message of requests that comes twice is taken once") {
 }
 
 TEST_CASE("what the core refuses is told, or tried again if it does not lead") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, command{});
   s.call(2, command{});
@@ -580,7 +580,7 @@ TEST_CASE("what the core refuses is told, or tried again if it does not lead") {
 }
 
 TEST_CASE("C4: a call that may have been applied is not called overloaded") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{}, 1s);
   s.forwarded(a);
@@ -593,7 +593,7 @@ TEST_CASE("C4: a call that may have been applied is not called overloaded") {
 }
 
 TEST_CASE("a linearizable query at the leader waits for its proof, and for the replica") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, query{.body = bytes{"q"}});
   s.call(2, query{.body = bytes{"r"}});
@@ -615,7 +615,7 @@ TEST_CASE("a linearizable query at the leader waits for its proof, and for the r
 }
 
 TEST_CASE("a linearizable query whose leader can not prove that it leads goes elsewhere") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, query{});
   const auto reads = s.told<read_request>();
@@ -634,7 +634,7 @@ TEST_CASE("a linearizable query whose leader can not prove that it leads goes el
 }
 
 TEST_CASE("a linearizable query is tried again where the machine has not stopped") {
-  scene s;
+  fixture s;
   s.leads();
   s.call(1, query{});
   s.notice(read_ready{.ask = s.told<read_request>().at(0).ask, .index = {30}});
@@ -645,7 +645,7 @@ TEST_CASE("a linearizable query is tried again where the machine has not stopped
 }
 
 TEST_CASE("a local query is answered by this node, with the age of its data") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.pass(80ms);
   s.call(1, query{.body = bytes{"q"}, .consistency = consistency::local, .age_max = 100ms});
@@ -681,13 +681,13 @@ TEST_CASE("a local query is answered by this node, with the age of its data") {
 }
 
 TEST_CASE("C7: a node that never heard a leader can not say how old its data is") {
-  scene s;
+  fixture s;
   s.call(1, query{.consistency = consistency::local, .age_max = 1h});
   CHECK(code_of(s.answer_to(1)) == errc::stale);
 }
 
 TEST_CASE("a session query waits until this node has applied what its caller wrote") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.request_from(
       outsider,
@@ -700,7 +700,7 @@ TEST_CASE("a session query waits until this node has applied what its caller wro
 }
 
 TEST_CASE("a query that fails at its machine is answered, not tried again") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, query{.consistency = consistency::local});
   s.notice(replica_answer{s.told<ask_replica>().at(0).id, fail(errc::undecodable), {}});
@@ -708,7 +708,7 @@ TEST_CASE("a query that fails at its machine is answered, not tried again") {
 }
 
 TEST_CASE("C4: a node that stops tells each caller what is certain, and takes nothing more") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   s.forwarded(a);
@@ -726,7 +726,7 @@ TEST_CASE("C4: a node that stops tells each caller what is certain, and takes no
 }
 
 TEST_CASE("requests that name absurd times do no harm") {
-  scene s;
+  fixture s;
   s.follows({});
   s.request_from(outsider, from_client({{{1}, portable(9, 1), interval::max()},
                                         {{2}, portable(9, 2), interval::min()}}));

@@ -15,13 +15,13 @@ constexpr member_id a{1}, b{2};
 
 TEST_CASE("what is for one peer leaves as one message, with what is common to all") {
   outbox out;
-  peer_batches<requests> sheets{call_options{}, requests{.forwarded = true, .batch = {}}};
+  peer_batches<requests> batches{call_options{}, requests{.forwarded = true, .batch = {}}};
   for (std::uint64_t i = 1; i <= 3; ++i) {
-    sheets.add(a, request{.id = {i}}, 1, out);
-    sheets.add(b, request{.id = {i + 10}}, 1, out);
+    batches.add(a, request{.id = {i}}, 1, out);
+    batches.add(b, request{.id = {i + 10}}, 1, out);
   }
   CHECK(out.letters.empty());
-  sheets.flush(out);
+  batches.flush(out);
   REQUIRE(out.letters.size() == 2);
   CHECK(out.letters[0].to == a);
   CHECK(out.letters[1].to == b);
@@ -30,26 +30,26 @@ TEST_CASE("what is for one peer leaves as one message, with what is common to al
   REQUIRE(first.batch.size() == 3);
   CHECK(first.batch[2].id == ticket{3});
   out.clear();
-  sheets.flush(out);
+  batches.flush(out);
   CHECK(out.empty());
 }
 
 TEST_CASE("a message has a limit in requests and in bytes") {
   outbox out;
-  peer_batches<answers> sheets{call_options{.batch_max = 3, .batch_bytes_max = 100}};
+  peer_batches<answers> batches{call_options{.batch_max = 3, .batch_bytes_max = 100}};
   SUBCASE("requests") {
     for (std::uint64_t i = 1; i <= 7; ++i)
-      sheets.add(a, answer{.id = {i}}, 1, out);
+      batches.add(a, answer{.id = {i}}, 1, out);
     CHECK(out.letters.size() == 2);
-    sheets.flush(out);
+    batches.flush(out);
     CHECK(out.letters.size() == 3);
   }
   SUBCASE("bytes") {
-    sheets.add(a, answer{.id = {1}}, 60, out);
-    sheets.add(a, answer{.id = {2}}, 60, out);
+    batches.add(a, answer{.id = {1}}, 60, out);
+    batches.add(a, answer{.id = {2}}, 60, out);
     CHECK(out.letters.size() == 1);
-    sheets.add(a, answer{.id = {3}}, 1'000, out);
-    sheets.flush(out);
+    batches.add(a, answer{.id = {3}}, 1'000, out);
+    batches.flush(out);
     CHECK(out.letters.size() == 3);
   }
   for (const auto& l : out.letters)

@@ -3,18 +3,18 @@
 
 #include <doctest/doctest.h>
 
-#include "forwarder_scene.hpp"
+#include "forwarder_fixture.hpp"
 
 #include <string>
 #include <vector>
 
 namespace reconciling_test {
 
-using namespace forwarder_stage;
+using namespace forwarder_support;
 
 namespace {
 
-struct scene : forwarder_scene {
+struct fixture : forwarder_fixture {
   /// The committed configuration now shows this node among the voters.
   void takes_seat(member_id leader, std::uint64_t term = 4) {
     view({.term = {term},
@@ -48,7 +48,7 @@ local_call patient(std::uint64_t id) {
 } // namespace
 
 TEST_CASE("S6: what had been applied before the seat is found in the log, and not applied again") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.hanging_call(1);
   s.takes_seat(b);
@@ -62,7 +62,7 @@ TEST_CASE("S6: what had been applied before the seat is found in the log, and no
 }
 
 TEST_CASE("S6: what had not been applied is settled as such, and then applied once") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.hanging_call(1);
   SUBCASE("under another leader") {
@@ -91,7 +91,7 @@ TEST_CASE("S6: what had not been applied is settled as such, and then applied on
 }
 
 TEST_CASE("S6: a retry that is under way when the seat is taken gives way to the question") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.hanging_call(1);
   s.follows(b, 4);
@@ -108,7 +108,7 @@ TEST_CASE("S6: a retry that is under way when the seat is taken gives way to the
 }
 
 TEST_CASE("S6: what was never sent is sent, and a client's command keeps its number") {
-  scene s;
+  fixture s;
   s.follows({});
   s.call(1, command{.body = bytes{"x"}});
   s.request_from(outsider, from_client({{{11}, portable(9, 7), 5s}}));
@@ -127,7 +127,7 @@ TEST_CASE("S6: what was never sent is sent, and a client's command keeps its num
 }
 
 TEST_CASE("S6: a call that pauses is tried at once when the seat is taken") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, fail(errc::not_leader));
@@ -138,7 +138,7 @@ TEST_CASE("S6: a call that pauses is tried at once when the seat is taken") {
 }
 
 TEST_CASE("S6: a write that is with the leader is left to it, and counted") {
-  scene s;
+  fixture s;
   s.follows(b, 4);
   s.call(1, command{});
   const auto flying = s.forwarded(b);
@@ -149,7 +149,7 @@ TEST_CASE("S6: a write that is with the leader is left to it, and counted") {
 }
 
 TEST_CASE("queries are not reconciled") {
-  scene s;
+  fixture s;
   s.follows(b, 4);
   s.call(2, query{});
   s.answer_from(b, s.forwarded(b).id, fail(errc::not_leader));
@@ -160,7 +160,7 @@ TEST_CASE("queries are not reconciled") {
 }
 
 TEST_CASE("what this node has proposed itself is not asked about: its outcome comes soon") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.hanging_call(1);
   s.leads(4);
@@ -174,7 +174,7 @@ TEST_CASE("what this node has proposed itself is not asked about: its outcome co
 }
 
 TEST_CASE("a session that the node opens for itself is not counted among its calls") {
-  scene s{{.life = node_life::resumed}};
+  fixture s{{.life = node_life::resumed}};
   s.follows({});
   s.call(1, command{});
   s.takes_seat(b);
@@ -183,7 +183,7 @@ TEST_CASE("a session that the node opens for itself is not counted among its cal
 }
 
 TEST_CASE("an outcome that stays unknown is counted as that") {
-  scene s;
+  fixture s;
   s.follows(a);
   s.hanging_call(1);
   s.takes_seat(b);
@@ -195,7 +195,7 @@ TEST_CASE("an outcome that stays unknown is counted as that") {
 }
 
 TEST_CASE("S6: what was taken while nobody led outlasts its default deadline") {
-  scene s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {.accept_offline = true}}};
   const auto& options = s.options;
   s.follows({});
   s.notice(patient(1));
@@ -231,7 +231,7 @@ TEST_CASE("S6: what was taken while nobody led outlasts its default deadline") {
 }
 
 TEST_CASE("S6: a node that is cut off takes commands offline, though it still names a leader") {
-  scene s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {.accept_offline = true}}};
   s.follows(a);
   SUBCASE("the link broke") {
     s.notice(peer_lost{a});
@@ -254,7 +254,7 @@ TEST_CASE("S6: a node that is cut off takes commands offline, though it still na
 }
 
 TEST_CASE("a caller who would not wait long is no sign that the leader is gone") {
-  scene s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {.accept_offline = true}}};
   s.follows(a);
   s.call(7, query{}, 20ms);
   s.forwarded(a);
@@ -267,7 +267,7 @@ TEST_CASE("a caller who would not wait long is no sign that the leader is gone")
 }
 
 TEST_CASE("without accept_offline the default deadline stands, and with it if somebody leads") {
-  scene s;
+  fixture s;
   SUBCASE("not accepted") {
     s.follows({});
     s.notice(patient(1));
@@ -283,7 +283,7 @@ TEST_CASE("without accept_offline the default deadline stands, and with it if so
 }
 
 TEST_CASE("what is kept for later counts towards the limit of open calls") {
-  scene s{{.options = {.calls = {.calls_max = 2}, .accept_offline = true}}};
+  fixture s{{.options = {.calls = {.calls_max = 2}, .accept_offline = true}}};
   s.follows({});
   for (std::uint64_t i = 1; i <= 3; ++i)
     s.notice(patient(i));

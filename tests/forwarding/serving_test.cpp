@@ -9,7 +9,7 @@ using namespace understudy;
 
 namespace {
 
-struct desk {
+struct fixture {
   serving it;
   outbox out;
   std::vector<ticket> refused, done, lost, ready;
@@ -47,7 +47,7 @@ using tickets = std::vector<ticket>;
 } // namespace
 
 TEST_CASE("what is collected is proposed as one batch, and answered by index") {
-  desk d;
+  fixture d;
   const auto batch = d.propose({{1}, {2}, {3}});
   CHECK(d.out.notices.size() == 1);
   d.taken(batch, 10, 3);
@@ -59,7 +59,7 @@ TEST_CASE("what is collected is proposed as one batch, and answered by index") {
 }
 
 TEST_CASE("what the core did not take of a batch is refused") {
-  desk d;
+  fixture d;
   const auto first = d.propose({{1}, {2}, {3}});
   const auto second = d.propose({{4}});
   d.taken(first, 10, 2);
@@ -70,7 +70,7 @@ TEST_CASE("what the core did not take of a batch is refused") {
 }
 
 TEST_CASE("an outcome that was left out is lost, and holds nobody up") {
-  desk d;
+  fixture d;
   d.taken(d.propose({{1}, {2}, {3}}), 10, 3);
   d.applied({12});
   CHECK(d.lost == tickets{{1}, {2}});
@@ -78,7 +78,7 @@ TEST_CASE("an outcome that was left out is lost, and holds nobody up") {
 }
 
 TEST_CASE("when the term ends all is given up once, and late news of it is ignored") {
-  desk d;
+  fixture d;
   d.taken(d.propose({{1}, {2}}), 10, 2);
   const auto unconfirmed = d.propose({{3}});
   d.it.read({4});
@@ -99,7 +99,7 @@ TEST_CASE("when the term ends all is given up once, and late news of it is ignor
 }
 
 TEST_CASE("one proof of leadership answers for all questions up to it") {
-  desk d;
+  fixture d;
   for (std::uint64_t i = 1; i <= 3; ++i) {
     d.it.read({i});
     d.it.read({i + 10});
@@ -111,7 +111,7 @@ TEST_CASE("one proof of leadership answers for all questions up to it") {
 }
 
 TEST_CASE("an index that goes back within a term is not believed") {
-  desk d;
+  fixture d;
   d.taken(d.propose({{1}}), 10, 1);
   const auto batch = d.propose({{2}});
   CHECK_THROWS_AS(d.taken(batch, 10, 1), invariant_broken);

@@ -33,7 +33,7 @@ entry at(std::uint64_t index, std::uint64_t term, std::string_view data = "x") {
 }
 
 /// A puller whose raft core and sources the test simulates.
-struct scene {
+struct fixture {
   puller_options options;
   puller it{self, options};
   instant now{100s};
@@ -97,7 +97,7 @@ struct scene {
 } // namespace
 
 TEST_CASE("S2: a listener pulls from a follower, stores, and asks on from there") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   const auto first = s.question();
   CHECK(first.to == b);
@@ -129,7 +129,7 @@ TEST_CASE("S2: a listener pulls from a follower, stores, and asks on from there"
 }
 
 TEST_CASE("the source it pulls from now is announced when it changes") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question().to;
   auto events = s.told<node_event>();
@@ -145,7 +145,7 @@ TEST_CASE("the source it pulls from now is announced when it changes") {
 }
 
 TEST_CASE("a source that hears the leader is asked on, also while nothing happens") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   s.reply(first.to, {.ask = s.ask_in(first).ask, .leader = a, .leader_silent = 299ms});
@@ -153,7 +153,7 @@ TEST_CASE("a source that hears the leader is asked on, also while nothing happen
 }
 
 TEST_CASE("one question is open at a time") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   s.question();
   s.listens({a, b}, a);
@@ -163,7 +163,7 @@ TEST_CASE("one question is open at a time") {
 }
 
 TEST_CASE("an answer with nothing new does not bother the core") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   s.stored(4, 1, 4);
   auto asked = s.ask_in(s.question());
@@ -178,7 +178,7 @@ TEST_CASE("an answer with nothing new does not bother the core") {
 }
 
 TEST_CASE("a commit index that is news is handed on without entries") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   auto asked = s.ask_in(s.question());
   s.reply(b, {.ask = asked.ask, .entries = {at(1, 1)}, .commit = {1}});
@@ -192,7 +192,7 @@ TEST_CASE("a commit index that is news is handed on without entries") {
 }
 
 TEST_CASE("M19: what does not continue the log is dropped, and another source is asked") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   const auto ask = s.ask_in(first).ask;
@@ -231,7 +231,7 @@ TEST_CASE("M19: what does not continue the log is dropped, and another source is
 }
 
 TEST_CASE("M19: an answer that was overtaken by the log is dropped, and asked for anew") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   const auto asked = s.ask_in(s.question());
   s.stored(2, 1, 2);
@@ -243,7 +243,7 @@ TEST_CASE("M19: an answer that was overtaken by the log is dropped, and asked fo
 }
 
 TEST_CASE("C10: after a change of source the answers of the old one are ignored") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   s.pass(s.options.source_timeout);
@@ -262,7 +262,7 @@ TEST_CASE("C10: after a change of source the answers of the old one are ignored"
 }
 
 TEST_CASE("an answer counts only from the member that was asked") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto asked = s.question();
   s.reply(a, {.ask = s.ask_in(asked).ask, .entries = {at(1, 1)}, .commit = {1}});
@@ -271,7 +271,7 @@ TEST_CASE("an answer counts only from the member that was asked") {
 }
 
 TEST_CASE("M20: a source that is behind, refuses or is lost is left for another one in no time") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   SUBCASE("behind") {
@@ -289,7 +289,7 @@ TEST_CASE("M20: a source that is behind, refuses or is lost is left for another 
 }
 
 TEST_CASE("M20: a source that refuses may name the one that will not") {
-  scene s;
+  fixture s;
   s.listens({b}, {});
   s.stored(0, 0, 0);
   const auto q = s.question();
@@ -303,7 +303,7 @@ TEST_CASE("M20: a source that refuses may name the one that will not") {
 }
 
 TEST_CASE("a leader is named behind the entries, which may begin the term in which it leads") {
-  scene s;
+  fixture s;
   s.listens({a, b}, a);
   s.stored(0, 0, 0);
   const auto q = s.question();
@@ -318,7 +318,7 @@ TEST_CASE("a leader is named behind the entries, which may begin the term in whi
 }
 
 TEST_CASE("M20: a source that has nothing new and has lost the leader itself is left for another") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   CHECK(first.to == b);
@@ -331,7 +331,7 @@ TEST_CASE("M20: a source that has nothing new and has lost the leader itself is 
 
 TEST_CASE(
     "M20: a source that has nothing new is left when the leader has said that there is more") {
-  scene s;
+  fixture s;
   s.view({.term = {3}, .leader = a, .leader_commit = {5}, .newest = placed(9, {a, b, c})});
   for (const auto source : {b, c}) {
     const auto asked = s.question();
@@ -342,7 +342,7 @@ TEST_CASE(
 }
 
 TEST_CASE("N9: a source that is silent too long is left, and the next one is asked for less") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   CHECK(s.ask_in(first).bytes_max == s.options.bytes_max);
@@ -360,7 +360,7 @@ TEST_CASE("N9: a source that is silent too long is left, and the next one is ask
 }
 
 TEST_CASE("M20: a group that does not answer is asked on at a bounded pace") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   int asked = 0;
   for (int i = 0; i < 200; ++i) {
@@ -375,7 +375,7 @@ TEST_CASE("M20: a group that does not answer is asked on at a bounded pace") {
 }
 
 TEST_CASE("the only voter is asked again after it was lost") {
-  scene s;
+  fixture s;
   s.listens({a}, a);
   CHECK(s.question().to == a);
   s.lose(a);
@@ -386,7 +386,7 @@ TEST_CASE("the only voter is asked again after it was lost") {
 }
 
 TEST_CASE("M15: a listener learns from any member who leads, and how fresh that is") {
-  scene s;
+  fixture s;
   s.listens({a, b}, {});
   const auto asked = s.question();
   s.reply(asked.to, {.ask = s.ask_in(asked).ask,
@@ -402,7 +402,7 @@ TEST_CASE("M15: a listener learns from any member who leads, and how fresh that 
 }
 
 TEST_CASE("a divergence is told to the core, and another source is asked") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto asked = s.question();
   s.reply(asked.to, {.ask = s.ask_in(asked).ask, .verdict = pull_verdict::diverged});
@@ -413,7 +413,7 @@ TEST_CASE("a divergence is told to the core, and another source is asked") {
 }
 
 TEST_CASE("a snapshot is pulled chunk by chunk, and resumed from another source") {
-  scene s;
+  fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
   const snapshot_key key{{{20}, {2}}, 99};
@@ -437,7 +437,7 @@ TEST_CASE("a snapshot is pulled chunk by chunk, and resumed from another source"
 }
 
 TEST_CASE("a voter that hears its leader does not pull, nor does a leader") {
-  scene s;
+  fixture s;
   s.listens({self, a, b}, a);
   CHECK(s.out.letters.empty());
   s.view({.term = {3}, .leader = self, .leads = true, .newest = placed(9, {a, b})});
@@ -447,7 +447,7 @@ TEST_CASE("a voter that hears its leader does not pull, nor does a leader") {
 }
 
 TEST_CASE("a voter that a change is about to vote out pulls at once") {
-  scene s;
+  fixture s;
   s.view({.term = {3}, .leader = a, .newest = placed(9, {a, b, self})});
   CHECK(s.out.letters.empty());
   s.view({.term = {3}, .leader = a, .newest = placed(10, {a, b, c}, {a, b, self})});
@@ -458,7 +458,7 @@ TEST_CASE("a voter that a change is about to vote out pulls at once") {
 TEST_CASE("a node that pulls no more is not behind, whatever a source told it before") {
   for (const bool leads : {false, true}) {
     CAPTURE(leads);
-    scene s;
+    fixture s;
     s.listens({a, b}, a);
     s.stored(0, 0, 0);
     const auto q = s.question();
@@ -473,7 +473,7 @@ TEST_CASE("a node that pulls no more is not behind, whatever a source told it be
 }
 
 TEST_CASE("a voter that has heard no leader for a while pulls, whatever its log says of its role") {
-  scene s;
+  fixture s;
   s.listens({self, a, b}, a);
   REQUIRE(s.out.wake_at);
   CHECK(*s.out.wake_at == s.now + s.options.leaderless_after);
@@ -499,7 +499,7 @@ TEST_CASE("a voter that has heard no leader for a while pulls, whatever its log 
 }
 
 TEST_CASE("a node that has just entered pulls from the roster that it was shown") {
-  scene s;
+  fixture s;
   s.view({});
   CHECK(s.out.letters.empty());
   entered_cluster entered{cluster, {40}, placed(40, {a, b})};
@@ -520,7 +520,7 @@ TEST_CASE("a node that has just entered pulls from the roster that it was shown"
 }
 
 TEST_CASE("a configuration that was rolled back is forgotten") {
-  scene s;
+  fixture s;
   s.view({.term = {3}, .leader = a, .newest = placed(9, {a, b})});
   CHECK(s.question().to == b);
   s.view({.term = {3}, .leader = a, .newest = placed(12, {a, c})});

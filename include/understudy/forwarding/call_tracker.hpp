@@ -37,12 +37,12 @@ public:
 
   /// Adds a call to be sent, or closes it at once if there is no space.
   void take(call&& c) {
-    if (const auto id = take_aside(std::move(c)))
+    if (const auto id = admit(std::move(c)))
       hold(id);
   }
 
   /// Adds a call whose next stage the owner sets. Returns none if there was no space for it.
-  [[nodiscard]] ticket take_aside(call&& c) {
+  [[nodiscard]] ticket admit(call&& c) {
     c.weight_bytes = weight_of(c.body);
     const bool room = calls_.size() < options_.calls_max
                       && calls_.bytes() + c.weight_bytes <= options_.bytes_max;

@@ -43,7 +43,7 @@ public:
   /// The client tries `nodes` in order. It starts with the first node, unless `spread` is set.
   client(const client_options& options, std::vector<member_id> nodes, random_source random)
       : options_{options}, known_{std::move(nodes)},
-        desk_{options.calls, options.attempt_timeout, random.next()}, to_nodes_{options.calls},
+        calls_{options.calls, options.attempt_timeout, random.next()}, to_nodes_{options.calls},
         random_{random} {
     choose();
   }
@@ -62,18 +62,18 @@ public:
   void on(local_call& m, instant now, outbox&) {
     call c{.caller = m.id, .body = std::move(m.body)};
     if (closing_)
-      return desk_.refuse(c, errc::stopped, "the client is closed");
+      return calls_.refuse(c, errc::stopped, "the client is closed");
     c.deadline = m.deadline == instant{} ? now + options_.calls.deadline_default
                                          : std::min(m.deadline, now + options_.calls.deadline_max);
     const auto* written = std::get_if<command>(&c.body);
     c.own = written && !written->session;
     has_called_ = true;
-    desk_.take(std::move(c));
+    calls_.take(std::move(c));
   }
 
   void on(member_id from, answers& m, instant now, outbox&) {
     for (auto& a : m.batch) {
-      auto* c = desk_.find(a.id);
+      auto* c = calls_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
         continue; // a reply to an abandoned attempt
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
@@ -82,10 +82,10 @@ public:
         leave(from, now);
       if (is_watch_miss(*c, a) && ++c->misses < known_.size()) {
         leave(from, now);
-        desk_.lose_attempt(a.id);
+        calls_.lose_attempt(a.id);
         continue;
       }
-      desk_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
+      calls_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
     }
   }
 
@@ -108,7 +108,7 @@ public:
   void on(seed_met& m, instant, outbox&) {
     refused_.erase(m.contact);
     const auto before = known_.met(m.contact, m.who);
-    desk_.rename_node(before, m.contact);
+    calls_.rename_node(before, m.contact);
     if (current_ == before)
       current_ = m.contact;
     if (current_ != m.contact) // stay at a node that has replied, because the roster may be old
@@ -120,7 +120,7 @@ public:
     known_.learn_places(m.contact, std::move(m.places));
     if (!known_.has(current_))
       choose();
-    desk_.lose_attempts_at([&](member_id at) { return at == m.contact && !known_.has(at); });
+    calls_.lose_attempts_at([&](member_id at) { return at == m.contact && !known_.has(at); });
   }
 
   /// Tries another node. Once all nodes have refused this client, its calls fail with the reason.
@@ -128,52 +128,52 @@ public:
     refused_.insert(m.contact);
     leave(m.contact, now);
     if (std::ranges::all_of(known_.in_order(), [&](member_id n) { return refused_.contains(n); })) {
-      desk_.close_all(m.why);
+      calls_.close_all(m.why);
       refused_.clear();
     }
-    desk_.lose_attempts_at([&](member_id at) { return at == m.contact; });
+    calls_.lose_attempts_at([&](member_id at) { return at == m.contact; });
   }
 
   void on(peer_lost& m, instant now, outbox&) {
     if (m.who == current_)
       asked_for_ = {}; // the node may have lost the `members_request`, so repeat it
     leave(m.who, now);
-    desk_.lose_attempts_at([&](member_id at) { return at == m.who; });
+    calls_.lose_attempts_at([&](member_id at) { return at == m.who; });
   }
 
   /// Leaves the work to `settle`, which the driver calls next.
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    desk_.look_at_due(now, [&](const call& c) { leave(c.at, now); });
-    desk_.want_session(now);
-    desk_.number_waiting(options_.window);
+    calls_.look_at_due(now, [&](const call& c) { leave(c.at, now); });
+    calls_.want_session(now);
+    calls_.number_waiting(options_.window);
     if (closing_)
       close_session_when_done(now);
     send_held(now, out);
     ask_for_members(now, out);
     deliver(out);
-    if (const auto due = desk_.next_due(now))
+    if (const auto due = calls_.next_due(now))
       out.wake(*due);
   }
 
   /// Refuses new calls, lets the open calls finish, and then closes the session.
   void close() { closing_ = true; }
-  [[nodiscard]] bool closed() const { return closing_ && closed_session_ && desk_.size() == 0; }
+  [[nodiscard]] bool closed() const { return closing_ && closed_session_ && calls_.size() == 0; }
 
   /// Closes every call immediately: with `stopped` if it was certainly not applied, otherwise with
   /// `outcome_unknown`. The session is left to expire.
   void stop(instant, outbox& out) {
     closing_ = closed_session_ = true;
-    desk_.close_all();
+    calls_.close_all();
     deliver(out);
   }
 
   [[nodiscard]] member_id node() const { return current_; } ///< the current target of calls
-  [[nodiscard]] session_id session() const { return desk_.window().session(); }
-  [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
-  [[nodiscard]] call_space space() const { return desk_.space(); }
-  [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
+  [[nodiscard]] session_id session() const { return calls_.window().session(); }
+  [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
+  [[nodiscard]] call_space space() const { return calls_.space(); }
+  [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
 
 private:
   /// Time without a new member list after which the client polls another node.
@@ -242,31 +242,31 @@ private:
   }
 
   void send_held(instant now, outbox& out) {
-    if (!desk_.anything_held() || !current_)
+    if (!calls_.anything_held() || !current_)
       return;
     if (now < rests_until_)
       return out.wake(rests_until_);
-    desk_.each_held([&](ticket id, call& c) {
+    calls_.each_held([&](ticket id, call& c) {
       const auto bytes = c.weight_bytes;
-      to_nodes_.add(current_, desk_.begin_attempt(id, current_, now), bytes, out);
+      to_nodes_.add(current_, calls_.begin_attempt(id, current_, now), bytes, out);
     });
     to_nodes_.flush(out);
   }
 
   void close_session_when_done(instant now) {
-    if (closed_session_ || desk_.size() > 0)
+    if (closed_session_ || calls_.size() > 0)
       return;
     closed_session_ = true;
-    if (desk_.window().open())
-      desk_.take({.body = close_session{desk_.window().session()},
-                  .deadline = now + options_.calls.deadline_default,
-                  .internal = true});
+    if (calls_.window().open())
+      calls_.take({.body = close_session{calls_.window().session()},
+                   .deadline = now + options_.calls.deadline_default,
+                   .internal = true});
   }
 
   void deliver(outbox& out) {
-    for (auto& e : desk_.ended())
+    for (auto& e : calls_.ended())
       out.tell(local_answer{e.caller, std::move(e.result), e.retry_after});
-    desk_.ended().clear();
+    calls_.ended().clear();
   }
 
   client_options options_;
@@ -284,7 +284,7 @@ private:
   instant rests_until_ = {};
   bool closing_ = false;
   bool closed_session_ = false;
-  call_tracker desk_;
+  call_tracker calls_;
   peer_batches<requests> to_nodes_;
   random_source random_;
 };

@@ -49,8 +49,8 @@ public:
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
-      : self_{self}, options_{options}, finder_{self}, place_{self, life},
-        desk_{options.calls, options.suspect_after, random.next()},
+      : self_{self}, options_{options}, finder_{self}, membership_{self, life},
+        calls_{options.calls, options.suspect_after, random.next()},
         to_leader_{options.calls, requests{.forwarded = true, .batch = {}}},
         to_callers_{options.calls} {}
 
@@ -65,9 +65,9 @@ public:
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
     else
       c.deadline = std::min(m.deadline, now + options_.calls.deadline_max);
-    if (c.own && desk_.own_open() >= rules_.session_window)
-      return desk_.refuse(c, errc::overloaded,
-                          "this node has as many open commands as session_window allows");
+    if (c.own && calls_.own_open() >= rules_.session_window)
+      return calls_.refuse(c, errc::overloaded,
+                           "this node has as many open commands as session_window allows");
     take(std::move(c), now, out);
   }
 
@@ -76,7 +76,7 @@ public:
       return;
     for (auto& r : m.batch) {
       call c{.origin = from, .caller = r.id, .body = std::move(r.body)};
-      c.deadline = desk_.deadline_for(r.time_left, now);
+      c.deadline = calls_.deadline_for(r.time_left, now);
       c.last_hop = m.forwarded;
       take(std::move(c), now, out);
     }
@@ -89,12 +89,12 @@ public:
   void on(member_id from, answers& m, instant now, outbox&) {
     finder_.answered(from);
     for (auto& a : m.batch) {
-      const auto* c = desk_.find(a.id);
+      const auto* c = calls_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
         continue; // a reply to an abandoned attempt
       if (!a.result && a.result.error().code == errc::not_leader)
         finder_.refused(from, a.result.error().leader);
-      desk_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
+      calls_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
     }
   }
 
@@ -115,27 +115,27 @@ public:
     if (was_leading && (!leads_ || new_term || halted))
       lose_leadership();
     if (leads_)
-      desk_.lose_attempts_at([](member_id) { return true; });
+      calls_.lose_attempts_at([](member_id) { return true; });
     else if (new_leader && v.leader)
-      desk_.lose_attempts_at([&](member_id at) { return at != v.leader; });
+      calls_.lose_attempts_at([&](member_id at) { return at != v.leader; });
     if (new_leader && v.leader)
-      desk_.resume_all();
+      calls_.resume_all();
     members_.update(v.committed);
     follow_roster(v.committed);
   }
 
   void on(proposed& m, instant now, outbox&) {
-    serving_.on(m,
-                [&](ticket id) { desk_.end_attempt(id, tl::unexpected{m.why}, interval{0}, now); });
+    serving_.on(
+        m, [&](ticket id) { calls_.end_attempt(id, tl::unexpected{m.why}, interval{0}, now); });
   }
 
   void on(read_ready& m, instant now, outbox& out) {
     serving_.on(m, [&](ticket id) {
-      auto* c = desk_.find(id);
+      auto* c = calls_.find(id);
       if (!c)
         return;
       if (m.code != errc::none)
-        return desk_.end_attempt(id, fail(m.code, {}, finder_.leader()), interval{0}, now);
+        return calls_.end_attempt(id, fail(m.code, {}, finder_.leader()), interval{0}, now);
       ask(id, *c, m.index, out);
     });
   }
@@ -144,34 +144,34 @@ public:
 
   void on(applied_outcomes& m, instant now, outbox&) {
     const auto done = [&](ticket id, outcome& o) {
-      desk_.end_attempt(id, std::move(o.result).map([&](bytes body) {
+      calls_.end_attempt(id, std::move(o.result).map([&](bytes body) {
         return reply{.body = std::move(body), .index = o.index, .copies = m.copies};
       }),
-                        interval{0}, now);
+                         interval{0}, now);
     };
-    serving_.on(m, done, [&](ticket id) { desk_.lose_attempt(id); });
+    serving_.on(m, done, [&](ticket id) { calls_.lose_attempt(id); });
   }
 
   void on(replica_answer& m, instant now, outbox&) {
-    const auto* c = desk_.find(m.id);
+    const auto* c = calls_.find(m.id);
     if (!c || c->stage != call_stage::asking)
       return;
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
-      desk_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
+      calls_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
         return reply{.body = std::move(body), .index = m.applied};
       }),
-                        interval{0}, now);
+                         interval{0}, now);
       return;
     }
     const auto age = age_.at(now);
     if (m.result && is_too_old(asked, age))
-      return desk_.close(m.id, fail(errc::stale, {}, finder_.leader()));
+      return calls_.close(m.id, fail(errc::stale, {}, finder_.leader()));
     if (m.result && is_cut_off_watch(asked, m.applied, age))
-      return desk_.close(m.id,
-                         fail(errc::no_leader,
-                              "this node has no contact with a leader, so it receives no changes"));
-    desk_.close(m.id, std::move(m.result).map([&](bytes body) {
+      return calls_.close(
+          m.id, fail(errc::no_leader,
+                     "this node has no contact with a leader, so it receives no changes"));
+    calls_.close(m.id, std::move(m.result).map([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
   }
@@ -179,7 +179,7 @@ public:
   // -- driver ------------------------------------------------------------------------------------
 
   void on(peer_lost& m, instant now, outbox&) {
-    desk_.lose_attempts_at([&](member_id at) { return at == m.who; });
+    calls_.lose_attempts_at([&](member_id at) { return at == m.who; });
     finder_.link_lost(m.who, now + options_.suspect_after);
     members_.forget(m.who);
   }
@@ -187,7 +187,7 @@ public:
   /// Handles this node's eviction. Its own roster may lack the eviction, and may list only members
   /// that have stopped.
   void on(sent_away& m, instant, outbox&) {
-    if (!place_.send_away())
+    if (!membership_.send_away())
       return;
     auto to_ask = roster_ ? roster_->voters : std::vector<member_id>{};
     to_ask.push_back(m.leader);
@@ -201,15 +201,15 @@ public:
     const auto is_watch = [](const call& c) {
       return c.stage == call_stage::asking && wire::is_watch(std::get<query>(c.body).body);
     };
-    for (const auto id : desk_.select(is_watch))
-      desk_.close(id, fail(errc::stopped, "the node is stopping"));
+    for (const auto id : calls_.select(is_watch))
+      calls_.close(id, fail(errc::stopped, "the node is stopping"));
   }
 
   /// Leaves the work to `settle`, which the driver calls next.
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    desk_.look_at_due(now, [&](const call& c) {
+    calls_.look_at_due(now, [&](const call& c) {
       if (now < c.deadline) // otherwise the caller's deadline may just have been short
         finder_.silent(c.at);
     });
@@ -220,8 +220,8 @@ public:
     deliver(out);
     members_.flush(out);
     reconciling_.tell_when_done(self_, out);
-    draining_.tell_when_done(desk_.waited_for(), out);
-    if (const auto due = desk_.next_due(now))
+    draining_.tell_when_done(calls_.waited_for(), out);
+    if (const auto due = calls_.next_due(now))
       out.wake(*due);
   }
 
@@ -229,47 +229,47 @@ public:
   /// `outcome_unknown`. All later calls fail with `stopped`.
   void stop(instant, outbox& out) {
     draining_.begin();
-    desk_.close_all();
+    calls_.close_all();
     deliver(out);
   }
 
-  [[nodiscard]] std::size_t open_calls() const { return desk_.size(); }
+  [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
   [[nodiscard]] call_space space() const {
-    const auto now = desk_.space(rules_.session_window);
-    return {now.free, roster_ ? now.most : desk_.space().most}; // the cluster may allow more
+    const auto now = calls_.space(rules_.session_window);
+    return {now.free, roster_ ? now.most : calls_.space().most}; // the cluster may allow more
   }
   /// Returns the number of open calls without internal calls, at most `calls_max`.
-  [[nodiscard]] std::size_t waited_for() const { return desk_.waited_for(); }
+  [[nodiscard]] std::size_t waited_for() const { return calls_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
   /// Returns the number of requests from the application and from clients, without watchers.
   [[nodiscard]] std::uint64_t taken() const { return taken_; }
-  [[nodiscard]] std::uint64_t retries() const { return desk_.retries(); }
-  [[nodiscard]] const call_counters& counters() const { return desk_.counters(); }
+  [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
+  [[nodiscard]] const call_counters& counters() const { return calls_.counters(); }
   /// Returns the outcomes of the calls that were open when this node took a seat or found a leader.
   [[nodiscard]] const reconcile_counters& reconciled() const { return reconciling_.total(); }
 
 private:
   void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
-      return desk_.refuse(c, errc::stopped, "");
+      return calls_.refuse(c, errc::stopped, "");
     if (roster_ && uses_anothers_session(*roster_, c.origin, c.body))
-      return desk_.refuse(c, errc::session_unknown, "the session belongs to another node");
+      return calls_.refuse(c, errc::session_unknown, "the session belongs to another node");
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c); why.code != errc::none)
-        return desk_.refuse(c, why.code, std::move(why.detail));
+        return calls_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
     taken_ += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.last_hop && !leads_)
-      return desk_.refuse(c, errc::not_leader, "", finder_.leader());
+      return calls_.refuse(c, errc::not_leader, "", finder_.leader());
     offline_waiting_ = offline_waiting_ || c.offline;
-    desk_.take(std::move(c));
+    calls_.take(std::move(c));
   }
 
   /// Returns why a command cannot be proposed; `errc::none` if it can.
   [[nodiscard]] failure complaint(const command& c, const call& from) const {
-    if (from.own && place_.removed())
+    if (from.own && membership_.removed())
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
@@ -281,10 +281,10 @@ private:
   void take_local_query(call c, instant now, outbox& out) {
     const auto& asked = std::get<query>(c.body);
     if (is_too_old(asked, age_.at(now)))
-      return desk_.refuse(c, errc::stale, "", finder_.leader());
+      return calls_.refuse(c, errc::stale, "", finder_.leader());
     const auto at_least = asked.consistency == consistency::session ? asked.at_least : log_index{};
-    if (const auto id = desk_.take_aside(std::move(c)))
-      ask(id, *desk_.find(id), at_least, out);
+    if (const auto id = calls_.admit(std::move(c)))
+      ask(id, *calls_.find(id), at_least, out);
   }
 
   /// Returns true if a watcher has all changes of this node, but the cluster may have many more.
@@ -301,11 +301,11 @@ private:
   }
 
   void follow_roster(const placed_configuration& committed) {
-    const auto news = place_.update(committed);
+    const auto news = membership_.update(committed);
     if (news.session_open)
-      desk_.window().opened(place_.session());
+      calls_.window().opened(membership_.session());
     if (news.seated)
-      reconciling_.begin(committed.index, desk_, [](const call&) { return true; });
+      reconciling_.begin(committed.index, calls_, [](const call&) { return true; });
     if (news.removed)
       end_membership(committed.content->voters);
   }
@@ -313,8 +313,8 @@ private:
   /// Completes the open calls through the remaining members, as a client would. The cluster closes
   /// the session of the node's enter entry. A portable session that the node opened stays valid.
   void end_membership(const std::vector<member_id>& to_ask) {
-    if (desk_.window().open() && desk_.window().session() == place_.session())
-      desk_.leave_session();
+    if (calls_.window().open() && calls_.window().session() == membership_.session())
+      calls_.leave_session();
     finder_.ask_around(to_ask);
   }
 
@@ -323,22 +323,22 @@ private:
     if (!offline_waiting_ || !finder_.known())
       return;
     offline_waiting_ = false;
-    reconciling_.begin(place_.seen(), desk_, [](const call& c) { return c.offline; });
+    reconciling_.begin(membership_.seen(), calls_, [](const call& c) { return c.offline; });
   }
 
   /// Numbers this node's commands. Opens a portable session if the session of its enter entry was
   /// lost or belongs to a previous incarnation.
   void number_own(instant now) {
-    if (place_.session())
-      desk_.want_session(now);
-    desk_.number_waiting(rules_.session_window);
+    if (membership_.session())
+      calls_.want_session(now);
+    calls_.number_waiting(rules_.session_window);
   }
 
   void send_held(instant now, outbox& out) {
-    if (!desk_.anything_held())
+    if (!calls_.anything_held())
       return;
     if (leads_)
-      return desk_.each_held([&](ticket id, call& c) {
+      return calls_.each_held([&](ticket id, call& c) {
         if (is_in_use(id, c, now))
           serve(id, c);
       });
@@ -348,9 +348,9 @@ private:
         out.wake(*later);
       return;
     }
-    desk_.each_held([&](ticket id, call& c) {
+    calls_.each_held([&](ticket id, call& c) {
       const auto bytes = c.weight_bytes;
-      to_leader_.add(to, desk_.begin_attempt(id, to, now), bytes, out);
+      to_leader_.add(to, calls_.begin_attempt(id, to, now), bytes, out);
     });
     to_leader_.flush(out);
   }
@@ -363,7 +363,7 @@ private:
       return true;
     const auto since = options_.since_of(written->body);
     if (since > version_ && term_committed_)
-      desk_.end_attempt(
+      calls_.end_attempt(
           id,
           fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
                                              + " of the state machine, but the cluster uses "
@@ -377,7 +377,7 @@ private:
       c.stage = call_stage::proposed;
       // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
-                       payload_of(c.last_hop ? std::move(c.body) : desk_.next_body(c), payloads_),
+                       payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
                        c.last_hop);
     } else {
       c.stage = call_stage::reading;
@@ -388,13 +388,13 @@ private:
   /// Sends the open commands again, because only the next leader knows whether they are committed.
   /// Also called if this leader cannot apply them, because its state machine has stopped.
   void lose_leadership() {
-    serving_.give_up([&](ticket id) { desk_.lose_attempt(id); });
+    serving_.give_up([&](ticket id) { calls_.lose_attempt(id); });
     if (!leads_)
-      desk_.refuse_last_hops(finder_.leader());
+      calls_.refuse_last_hops(finder_.leader());
   }
 
   void deliver(outbox& out) {
-    for (auto& e : desk_.ended()) {
+    for (auto& e : calls_.ended()) {
       reconciling_.closed(e);
       if (!e.origin) {
         out.tell(local_answer{e.caller, std::move(e.result), e.retry_after});
@@ -403,7 +403,7 @@ private:
       const auto bytes = e.result ? e.result->body.size() : e.result.error().detail.size();
       to_callers_.add(e.origin, answer{e.caller, std::move(e.result), e.retry_after}, bytes, out);
     }
-    desk_.ended().clear();
+    calls_.ended().clear();
     to_callers_.flush(out);
   }
 
@@ -411,7 +411,7 @@ private:
   forwarder_options options_;
 
   leader_finder finder_;
-  own_membership place_;
+  own_membership membership_;
   draining draining_;
   reconciling reconciling_;
   bool leads_ = false;
@@ -424,7 +424,7 @@ private:
   settings rules_ = {};
   configuration_ptr roster_ = {};
 
-  call_tracker desk_;
+  call_tracker calls_;
   serving serving_;
   payload_pool payloads_;
   duplicate_filter seen_;

@@ -21,49 +21,49 @@ public:
 
   /// Adds an item to the message for `to`. Sends a full message immediately.
   template <class Item> void add(member_id to, Item item, std::size_t bytes, outbox& out) {
-    auto& s = sheet_for(to);
-    if (!s.what.batch.empty() && s.bytes + bytes > bytes_max_)
-      send(s, out);
-    s.bytes += bytes;
-    s.what.batch.push_back(std::move(item));
-    if (s.what.batch.size() >= count_max_)
-      send(s, out);
+    auto& d = draft_for(to);
+    if (!d.what.batch.empty() && d.bytes + bytes > bytes_max_)
+      send(d, out);
+    d.bytes += bytes;
+    d.what.batch.push_back(std::move(item));
+    if (d.what.batch.size() >= count_max_)
+      send(d, out);
   }
 
   /// Sends the remaining messages, in the order in which their peers were first added.
   void flush(outbox& out) {
-    for (auto& s : sheets_)
-      if (!s.what.batch.empty())
-        send(s, out);
-    sheets_.clear();
+    for (auto& d : drafts_)
+      if (!d.what.batch.empty())
+        send(d, out);
+    drafts_.clear();
     places_.clear();
   }
 
 private:
-  struct sheet {
+  struct draft {
     member_id to = {};
     std::size_t bytes = 0;
     Batch what = {};
   };
 
-  sheet& sheet_for(member_id to) {
-    if (!sheets_.empty() && sheets_.back().to == to)
-      return sheets_.back();
-    const auto [place, fresh] = places_.try_emplace(to, sheets_.size());
+  draft& draft_for(member_id to) {
+    if (!drafts_.empty() && drafts_.back().to == to)
+      return drafts_.back();
+    const auto [place, fresh] = places_.try_emplace(to, drafts_.size());
     if (fresh)
-      sheets_.push_back({to, 0, blank_});
-    return sheets_[place->second];
+      drafts_.push_back({to, 0, blank_});
+    return drafts_[place->second];
   }
 
-  void send(sheet& s, outbox& out) {
-    out.send(s.to, std::exchange(s.what, blank_));
-    s.bytes = 0;
+  void send(draft& d, outbox& out) {
+    out.send(d.to, std::exchange(d.what, blank_));
+    d.bytes = 0;
   }
 
   std::size_t count_max_;
   std::size_t bytes_max_;
   Batch blank_;
-  std::vector<sheet> sheets_;
+  std::vector<draft> drafts_;
   std::unordered_map<member_id, std::size_t> places_;
 };
 

@@ -32,7 +32,7 @@ class reconciling {
 public:
   /// Adds the open writes for which `concerns(call)` holds, and retries them immediately. `since`
   /// is the index of the triggering configuration. Entries up to it count as applied before.
-  template <class Concerns> void begin(log_index since, call_tracker& desk, Concerns concerns) {
+  template <class Concerns> void begin(log_index since, call_tracker& calls, Concerns concerns) {
     if (!under_way_) {
       since_ = since;
       run_ = {};
@@ -41,15 +41,15 @@ public:
     const auto wanted = [&](const call& c) {
       return is_write(c.body) && !c.internal && !c.last_hop && !c.reconciling && concerns(c);
     };
-    for (const auto id : desk.select(wanted)) {
-      auto& c = *desk.find(id);
+    for (const auto id : calls.select(wanted)) {
+      auto& c = *calls.find(id);
       c.reconciling = true;
       ++open_;
       ++run_.taken;
       ++total_.taken;
       if (c.own && c.doubtful)
-        settle_first(id, desk);
-      desk.resume(id);
+        settle_first(id, calls);
+      calls.resume(id);
     }
   }
 
@@ -79,12 +79,12 @@ private:
   /// Makes further attempts send `settle`. Abandons an attempt at another node, because its reply
   /// would look like the reply to `settle`. Skips a call that this node has proposed, because it
   /// has its place in the log and its outcome follows soon.
-  static void settle_first(ticket id, call_tracker& desk) {
-    auto& c = *desk.find(id);
+  static void settle_first(ticket id, call_tracker& calls) {
+    auto& c = *calls.find(id);
     if (c.settling || c.stage == call_stage::proposed)
       return;
     if (c.stage == call_stage::sent)
-      desk.lose_attempt(id);
+      calls.lose_attempt(id);
     c.settling = true;
   }
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 /// A test fixture for one forwarder.
-namespace forwarder_stage {
+namespace forwarder_support {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -27,7 +27,7 @@ inline placed_configuration placed(std::uint64_t index, std::vector<member> memb
 }
 
 /// A forwarder for which the test plays the peers and the node's other components.
-struct forwarder_scene {
+struct forwarder_fixture {
   forwarder_options options = {};
   node_life life = node_life::first;
   settings rules = {};
@@ -142,4 +142,4 @@ inline requests from_node(std::vector<request> batch) {
   return {true, std::move(batch)};
 }
 
-} // namespace forwarder_stage
+} // namespace forwarder_support
