@@ -6,13 +6,14 @@
 
 #include <understudy/actors/answer_aside.hpp>
 #include <understudy/actors/caf_errors.hpp>
+#include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/on_loop.hpp>
-#include <understudy/actors/pending_calls.hpp>
 #include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/shell.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
 
 #include <cstddef>
@@ -95,7 +96,7 @@ private:
   void begin_arrived() {
     const auto keep = [this](outside_call& one) {
       one.slot.in_flight();
-      return local_call{waiting_.add(std::move(one.slot)), std::move(one.body), one.deadline};
+      return local_call{callers_.add(std::move(one.slot)), std::move(one.body), one.deadline};
     };
     if (!closed_)
       this->template use_in_batch<Component>([&](Component& component, instant now, outbox& out) {
@@ -152,7 +153,9 @@ private:
     auto* answer = std::get_if<local_answer>(&notice);
     if (!answer || is_part_ticket(answer->id))
       return false;
-    auto slot = waiting_.take(answer->id);
+    if (!callers_.find(answer->id)) // a part may reply twice
+      return true;
+    auto slot = callers_.remove(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       answer_aside(this->system(), std::move(slot), std::move(answer->result));
     else if (slot.has_future())
@@ -175,7 +178,7 @@ private:
     set_futures();
     this->shared().calls.close();
     reservations_.abandon_all();
-    waiting_.abandon_all();
+    callers_.clear(); // each slot reports that the node has stopped
   }
 
   /// A larger reply takes long to decode. On an event loop, CAF's threads do that.
@@ -183,7 +186,9 @@ private:
 
   const machine_interface machine_;
   std::vector<outside_call> arrived_; ///< empty between messages, and kept for its memory
-  pending_calls waiting_;
+  /// The receivers of the results. `Component` has the requests. A part may reply to a call that
+  /// never reaches the forwarder. With 32 bits these tickets differ from every `part_ticket`.
+  ticket_table<call_slot, 32> callers_;
   std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
   reservation_queue reservations_;
   bool closed_ = false;

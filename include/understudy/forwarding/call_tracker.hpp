@@ -224,7 +224,10 @@ public:
   }
 
   /// Expects the replies of `before` from `now`, which is a new name for the same node.
-  void rename_node(member_id before, member_id now) { calls_.rename_node(before, now); }
+  void rename_node(member_id before, member_id now) {
+    for (const auto id : calls_.select([&](const call& c) { return c.at == before; }))
+      calls_.find(id)->at = now;
+  }
 
   /// Retries a paused call immediately.
   void resume(ticket id) {
