@@ -23,8 +23,8 @@ source_choice among(std::vector<member_id> voters, std::vector<member_id> outgoi
   return choice;
 }
 
-member_id picked(source_choice& choice, instant now) {
-  const auto pick = choice.pick(now);
+member_id picked(source_choice& choice, instant now, member_id leader = {}) {
+  const auto pick = choice.pick(now, leader);
   return pick && pick->not_before <= now ? pick->source : member_id{};
 }
 
@@ -32,7 +32,7 @@ member_id picked(source_choice& choice, instant now) {
 
 TEST_CASE("nobody is asked while no voter is known") {
   source_choice choice{self, options};
-  CHECK(!choice.pick(start));
+  CHECK(!choice.pick(start, {}));
 }
 
 TEST_CASE("a node does not pull from itself") {
@@ -43,12 +43,12 @@ TEST_CASE("a node does not pull from itself") {
 
 TEST_CASE("S2: the followers take turns, and the leader has none") {
   auto choice = among({a, b, c});
-  choice.leader_is(b);
+  choice.add_leader(b);
   std::set<member_id> seen;
   member_id last;
   int changes = 0;
   for (auto now = start; now < start + 60s; now += 100ms) {
-    const auto source = picked(choice, now);
+    const auto source = picked(choice, now, b);
     changes += source != last ? 1 : 0;
     last = source;
     seen.insert(source);
@@ -72,22 +72,22 @@ TEST_CASE("the nearest of those that answer take turns, and the leader comes las
                              {.id = d, .name = "unmapped"},
                              {.id = {5}, .name = "near"}},
                  .voters = {a, b, c, d, {5}}});
-  choice.leader_is({5});
+  choice.add_leader({5});
   const auto seen = [&](instant from) {
     std::set<member_id> all;
     for (auto now = from; now < from + 60s; now += 1s)
-      all.insert(picked(choice, now));
+      all.insert(picked(choice, now, {5}));
     return all;
   };
   CHECK(seen(start) == std::set{a, c});
   const auto later = start + 1h;
   choice.failed(a, later);
   choice.failed(c, later);
-  CHECK(picked(choice, later) == b);
+  CHECK(picked(choice, later, {5}) == b);
   choice.failed(b, later);
-  CHECK(picked(choice, later) == d);
+  CHECK(picked(choice, later, {5}) == d);
   choice.failed(d, later);
-  CHECK(picked(choice, later) == member_id{5});
+  CHECK(picked(choice, later, {5}) == member_id{5});
   for (const auto id : {a, b, c, d})
     choice.succeeded(id);
   CHECK(seen(later + 1h) == std::set{a, c}); // success preserves the distances
@@ -103,26 +103,26 @@ TEST_CASE("while the group is joint the members of both halves are sources") {
 
 TEST_CASE("the only voter is the source, though it leads") {
   auto choice = among({a});
-  choice.leader_is(a);
-  CHECK(picked(choice, start) == a);
+  choice.add_leader(a);
+  CHECK(picked(choice, start, a) == a);
 }
 
 TEST_CASE("the leader is asked when all others have failed") {
   auto choice = among({a, b, c});
-  choice.leader_is(b);
+  choice.add_leader(b);
   choice.failed(a, start);
   choice.failed(c, start);
-  CHECK(picked(choice, start) == b);
+  CHECK(picked(choice, start, b) == b);
   SUBCASE("and no longer than that") {
-    CHECK(picked(choice, start + options.backoff_min) != b);
+    CHECK(picked(choice, start + options.backoff_min, b) != b);
   }
 }
 
 TEST_CASE("a source that becomes the leader is left for another") {
   auto choice = among({a, b});
   const auto first = picked(choice, start);
-  choice.leader_is(first);
-  CHECK(picked(choice, start + 1ms) != first);
+  choice.add_leader(first);
+  CHECK(picked(choice, start + 1ms, first) != first);
 }
 
 TEST_CASE("M20: a failed source rests for twice as long each time, up to a limit") {
@@ -133,22 +133,22 @@ TEST_CASE("M20: a failed source rests for twice as long each time, up to a limit
     auto choice = among({a, b});
     for (int i = 0; i < failures; ++i)
       choice.failed(a, now);
-    choice.leader_is(b);
-    CHECK(picked(choice, now + rest - 1ms) == b);
-    CHECK(picked(choice, now + rest) == a);
+    choice.add_leader(b);
+    CHECK(picked(choice, now + rest - 1ms, b) == b);
+    CHECK(picked(choice, now + rest, b) == a);
     rest = std::min(rest * 2, options.backoff_max);
   }
 }
 
 TEST_CASE("an answer makes up for all failures before it") {
   auto choice = among({a, b});
-  choice.leader_is(b);
+  choice.add_leader(b);
   for (int i = 0; i < 10; ++i)
     choice.failed(a, start);
   choice.succeeded(a);
-  CHECK(picked(choice, start) == a);
+  CHECK(picked(choice, start, b) == a);
   choice.failed(a, start);
-  CHECK(picked(choice, start + options.backoff_min) == a);
+  CHECK(picked(choice, start + options.backoff_min, b) == a);
 }
 
 TEST_CASE("when all have failed, the oldest failure is retried, after a pause") {
@@ -159,11 +159,11 @@ TEST_CASE("when all have failed, the oldest failure is retried, after a pause") 
   choice.failed(c, start + 10ms);
   choice.failed(a, start + 20ms);
   choice.failed(b, start + 30ms);
-  const auto pick = choice.pick(start + 30ms);
+  const auto pick = choice.pick(start + 30ms, {});
   REQUIRE(pick);
   CHECK(pick->source == c);
   CHECK(pick->not_before == start + 10ms + options.backoff_min);
-  CHECK(choice.pick(pick->not_before)->not_before == pick->not_before);
+  CHECK(choice.pick(pick->not_before, {})->not_before == pick->not_before);
 }
 
 TEST_CASE("a source whose process has ended is not asked while anybody else is left") {
@@ -193,20 +193,20 @@ TEST_CASE("a source whose process has ended is not asked while anybody else is l
 TEST_CASE("a leader whose process has ended is not asked either") {
   auto choice = among({a, b});
   choice.gone(b, start);
-  choice.leader_is(b);
+  choice.add_leader(b);
   choice.failed(a, start);
-  CHECK(picked(choice, start + options.backoff_min) == a);
+  CHECK(picked(choice, start + options.backoff_min, b) == a);
 }
 
 TEST_CASE("a leader that gives a sign after its end has come back, and is asked") {
   auto choice = among({a, b});
   choice.gone(a, start);
   choice.gone(b, start + 500ms);
-  choice.leader_is(b, start + 499ms); // contact from before its end
-  CHECK(picked(choice, start + 1s) == a);
-  choice.leader_is(b, start + 1s);
+  choice.add_leader(b, start + 499ms); // contact from before its end
+  CHECK(picked(choice, start + 1s, b) == a);
+  choice.add_leader(b, start + 1s);
   for (auto now = start + 1s; now < start + 60s; now += 100ms)
-    CHECK(picked(choice, now) == b); // though a has not been asked for longer
+    CHECK(picked(choice, now, b) == b); // though a has not been asked for longer
 }
 
 TEST_CASE("of those that seem gone each has its turn, for any may have come back") {
@@ -235,11 +235,11 @@ TEST_CASE("N7: a source that has sent half a snapshot is asked on, its turn over
   auto choice = among({a, b, c});
   const auto first = picked(choice, start);
   const auto later = start + options.turn * 3;
-  CHECK(choice.pick(later, true)->source == first);
+  CHECK(choice.pick(later, {}, true)->source == first);
   CHECK(picked(choice, later) != first);
   const auto second = picked(choice, later);
   choice.failed(second, later);
-  CHECK(choice.pick(later, true)->source != second); // unless it has failed
+  CHECK(choice.pick(later, {}, true)->source != second); // unless it has failed
 }
 
 } // namespace source_choice_test

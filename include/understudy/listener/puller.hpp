@@ -53,7 +53,7 @@ public:
     const auto asked_from = question_->from;
     size_.came(bytes_in(m), now - question_->asked);
     question_.reset();
-    ++(from == leader_ ? counters_.from_leader : counters_.from_followers);
+    ++(from == view_.leader ? counters_.from_leader : counters_.from_followers);
     source_commit_ = std::max(source_commit_, m.commit);
     switch (m.verdict) {
     case pull_verdict::entries:
@@ -72,18 +72,13 @@ public:
       choice_.failed(from, now);
       break;
     }
-    if (m.leader)
-      choice_.leader_is(m.leader); // a refusing source may name the only usable source
+    note_leader(m.leader); // a refusing source may name the only usable source
     // Sent after the entries, because a new term makes the core forget the leader.
     out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit});
   }
 
   void on(core_view& v, instant, outbox&) {
-    leads_ = v.leads;
-    leader_ = v.leader;
-    leader_heard_ = v.leader_heard;
-    leader_commit_ = v.leader_commit;
-    newest_ = v.newest;
+    view_ = v;
     choose_members();
   }
 
@@ -113,7 +108,7 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    if (leads_) {
+    if (view_.leads) {
       question_.reset();
       storing_ = false;
       source_commit_ = {}; // a leader has all committed entries
@@ -130,7 +125,7 @@ public:
     if (!active(now) && !question_) {
       storing_ = false;
       source_commit_ = {}; // the leader sends any missing entries now
-      return out.wake(leader_heard_ + options_.leaderless_after);
+      return out.wake(view_.leader_heard + options_.leaderless_after);
     }
     if (!question_ && !storing_ && active(now))
       ask(now, out);
@@ -140,9 +135,9 @@ public:
 
   /// Returns true if this node pulls at `now`.
   [[nodiscard]] bool active(instant now) const {
-    if (leads_)
+    if (view_.leads)
       return false;
-    return !votes_ || !leader_ || now >= leader_heard_ + options_.leaderless_after;
+    return !votes_ || !view_.leader || now >= view_.leader_heard + options_.leaderless_after;
   }
 
   /// Returns the source of the last request; none before the first request.
@@ -165,7 +160,7 @@ private:
   /// Returns the newest configuration in the log, which may still be rolled back. A new node uses
   /// the roster that admitted it until its log has caught up.
   [[nodiscard]] const placed_configuration& newest_roster() const {
-    return newest_.content && newest_.index >= roster_.index ? newest_ : roster_;
+    return view_.newest.content && view_.newest.index >= roster_.index ? view_.newest : roster_;
   }
 
   void choose_members() {
@@ -178,13 +173,19 @@ private:
       return std::find(half.begin(), half.end(), self_) != half.end();
     };
     votes_ = lists(members_->voters);
-    choice_.update(*members_);
+    choice_.update(*members_, last_leader_);
+  }
+
+  void note_leader(member_id leader, instant heard = {}) {
+    if (!leader)
+      return;
+    last_leader_ = leader;
+    choice_.add_leader(leader, heard);
   }
 
   void ask(instant now, outbox& out) {
-    if (leader_)
-      choice_.leader_is(leader_, leader_heard_);
-    const auto pick = choice_.pick(now, stored_.received > 0);
+    note_leader(view_.leader, view_.leader_heard);
+    const auto pick = choice_.pick(now, last_leader_, stored_.received > 0);
     if (!pick)
       return;
     if (pick->not_before > now)
@@ -221,7 +222,7 @@ private:
     // An empty reply is a failure if the source has lost the leader, or the leader has reported
     // more entries. Otherwise nodes that missed a change would ask each other forever (M20).
     const bool elsewhere = !m.leader || m.leader_silent >= options_.leaderless_after
-                           || leader_commit_ > stored_.commit;
+                           || view_.leader_commit > stored_.commit;
     if (!news && elsewhere)
       choice_.failed(from, now);
     else
@@ -275,15 +276,12 @@ private:
   source_choice choice_;
   answer_size size_;
 
+  core_view view_ = {};
+  member_id last_leader_ = {}; ///< from the core or a source; kept while the leader is unknown
   cluster_id cluster_ = {};
   placed_configuration roster_ = {}; ///< the configuration that admitted this node
-  placed_configuration newest_ = {}; ///< the newest configuration in this node's log
   configuration_ptr members_ = nullptr;
   bool votes_ = false;
-  bool leads_ = false;
-  member_id leader_ = {};
-  log_index leader_commit_ = {};
-  instant leader_heard_ = {};
 
   stored_through stored_ = {};
   bool storing_ = false; ///< waiting for `stored_through` from the core

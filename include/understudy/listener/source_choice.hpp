@@ -40,7 +40,8 @@ public:
       : self_{self}, options_{std::move(options)} {}
 
   /// Makes the voters of both halves of `known` the sources. Its other members are the last resort.
-  void update(const configuration& known) {
+  /// `leader` stays a source even if `known` lacks it.
+  void update(const configuration& known, member_id leader = {}) {
     std::vector<source> next;
     const auto add = [&](member_id id, bool votes) {
       if (id == self_ || find(next, id))
@@ -55,15 +56,14 @@ public:
         add(id, true);
     for (const auto& m : known.members)
       add(m.id, false);
-    if (leader_)
-      add(leader_, false);
+    if (leader)
+      add(leader, false);
     sources_ = std::move(next);
   }
 
-  /// Records the leader, which may be missing from this node's roster. It is asked after the
-  /// followers. Contact at `heard` cancels an earlier report that the leader is gone.
-  void leader_is(member_id leader, instant heard = {}) {
-    leader_ = leader;
+  /// Makes the leader a source, because it may be missing from this node's roster. Contact at
+  /// `heard` cancels an earlier report that the leader is gone.
+  void add_leader(member_id leader, instant heard = {}) {
     if (!leader || leader == self_)
       return;
     const auto end = std::ranges::find(gone_, leader, &ended::id);
@@ -74,22 +74,22 @@ public:
     find(sources_, leader)->gone = is_gone(leader);
   }
 
-  /// Returns the source to ask; none if there are no sources.
+  /// Returns the source to ask; none if there are no sources. `leader` comes after the followers.
   ///
   /// The current source keeps its turn. `stay` extends the turn during a snapshot transfer, because
   /// other sources have different snapshots. If all sources failed recently, picks the oldest
   /// failure after a pause, to spare a group that is down.
-  [[nodiscard]] std::optional<source_pick> pick(instant now, bool stay = false) {
+  [[nodiscard]] std::optional<source_pick> pick(instant now, member_id leader, bool stay = false) {
     if (sources_.empty())
       return std::nullopt;
     if (const auto* current = find(sources_, current_); current && current->can_help(now)) {
-      const bool preferred = (current->votes && current_ != leader_) || !next_in_turn(now);
+      const bool preferred = (current->votes && current_ != leader) || !next_in_turn(now, leader);
       if (stay || (now < turn_ends_ && preferred))
         return source_pick{current_, now};
     }
-    const auto* next = next_in_turn(now);
-    if (const auto* leader = find(sources_, leader_); !next && leader && leader->can_help(now))
-      next = leader;
+    const auto* next = next_in_turn(now, leader);
+    if (const auto* leading = find(sources_, leader); !next && leading && leading->can_help(now))
+      next = leading;
     if (!next)
       next = last_resort(now);
     if (next) {
@@ -169,12 +169,12 @@ private:
 
   /// Returns the nearest available follower, or null. Among equals, picks the first after the
   /// current source.
-  [[nodiscard]] const source* next_in_turn(instant now) const {
+  [[nodiscard]] const source* next_in_turn(instant now, member_id leader) const {
     const auto start = place_after_current();
     const source* best = nullptr;
     for (std::size_t step = 0; step < sources_.size(); ++step) {
       const auto& s = sources_[(start + step) % sources_.size()];
-      if (s.votes && s.id != leader_ && s.can_help(now) && (!best || s.distance < best->distance))
+      if (s.votes && s.id != leader && s.can_help(now) && (!best || s.distance < best->distance))
         best = &s;
     }
     return best;
@@ -222,7 +222,6 @@ private:
   puller_options options_;
   std::vector<source> sources_;
   std::vector<ended> gone_ = {}; ///< the latest ended processes, even if in no roster yet
-  member_id leader_ = {};
   member_id current_ = {};
   instant turn_ends_ = {};
 };
