@@ -16,11 +16,11 @@
 ///
 /// Ids such as S7: docs/rows.md. Ids such as C5: tests/scenarios/README.md.
 
+#include <understudy/core/freshness.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/command_limits.hpp>
-#include <understudy/forwarding/data_age.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/leader_finder.hpp>
@@ -101,20 +101,17 @@ public:
   // -- raft core ---------------------------------------------------------------------------------
 
   void on(core_view& v, instant, outbox&) {
-    const bool new_term = v.term != finder_.term();
+    const bool new_term = v.term != view().term;
+    const bool was_leading = view().leads;
     const bool new_leader = finder_.update(v);
-    const bool was_leading = std::exchange(leads_, v.leads);
     const bool halted = v.unfit && !std::exchange(unfit_, true);
-    age_.update(v);
     if (v.newest.content)
       rules_ = v.newest.content->rules;
-    roster_ = v.newest.content;
-    term_committed_ = v.term_committed;
     if (v.committed.content)
       version_ = v.committed.content->machine_version;
-    if (was_leading && (!leads_ || new_term || halted))
+    if (was_leading && (!v.leads || new_term || halted))
       lose_leadership();
-    if (leads_)
+    if (v.leads)
       calls_.lose_attempts_at([](member_id) { return true; });
     else if (new_leader && v.leader)
       calls_.lose_attempts_at([&](member_id at) { return at != v.leader; });
@@ -135,7 +132,7 @@ public:
       if (!c)
         return;
       if (m.code != errc::none)
-        return calls_.end_attempt(id, fail(m.code, {}, finder_.leader()), interval{0}, now);
+        return calls_.end_attempt(id, fail(m.code, {}, view().leader), interval{0}, now);
       ask(id, *c, m.index, out);
     });
   }
@@ -164,9 +161,9 @@ public:
                          interval{0}, now);
       return;
     }
-    const auto age = age_.at(now);
+    const auto age = data_age(view(), now);
     if (m.result && is_too_old(asked, age))
-      return calls_.close(m.id, fail(errc::stale, {}, finder_.leader()));
+      return calls_.close(m.id, fail(errc::stale, {}, view().leader));
     if (m.result && is_cut_off_watch(asked, m.applied, age))
       return calls_.close(
           m.id, fail(errc::no_leader,
@@ -189,7 +186,7 @@ public:
   void on(sent_away& m, instant, outbox&) {
     if (!membership_.send_away())
       return;
-    auto to_ask = roster_ ? roster_->voters : std::vector<member_id>{};
+    auto to_ask = roster() ? roster()->voters : std::vector<member_id>{};
     to_ask.push_back(m.leader);
     end_membership(to_ask);
   }
@@ -236,7 +233,7 @@ public:
   [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
   [[nodiscard]] call_space space() const {
     const auto now = calls_.space(rules_.session_window);
-    return {now.free, roster_ ? now.most : calls_.space().most}; // the cluster may allow more
+    return {now.free, roster() ? now.most : calls_.space().most}; // the cluster may allow more
   }
   /// Returns the number of open calls without internal calls, at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return calls_.waited_for(); }
@@ -249,10 +246,14 @@ public:
   [[nodiscard]] const reconcile_counters& reconciled() const { return reconciling_.total(); }
 
 private:
+  [[nodiscard]] const core_view& view() const { return finder_.view(); }
+  /// Returns the newest configuration in the log, or null.
+  [[nodiscard]] const configuration* roster() const { return view().newest.content.get(); }
+
   void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
       return calls_.refuse(c, errc::stopped, "");
-    if (roster_ && uses_anothers_session(*roster_, c.origin, c.body))
+    if (roster() && uses_anothers_session(*roster(), c.origin, c.body))
       return calls_.refuse(c, errc::session_unknown, "the session belongs to another node");
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c); why.code != errc::none)
@@ -261,8 +262,8 @@ private:
     taken_ += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
-    if (c.last_hop && !leads_)
-      return calls_.refuse(c, errc::not_leader, "", finder_.leader());
+    if (c.last_hop && !view().leads)
+      return calls_.refuse(c, errc::not_leader, "", view().leader);
     offline_waiting_ = offline_waiting_ || c.offline;
     calls_.take(std::move(c));
   }
@@ -280,8 +281,8 @@ private:
   /// Passes a query to this node's own replica, whichever node leads.
   void take_local_query(call c, instant now, outbox& out) {
     const auto& asked = std::get<query>(c.body);
-    if (is_too_old(asked, age_.at(now)))
-      return calls_.refuse(c, errc::stale, "", finder_.leader());
+    if (is_too_old(asked, data_age(view(), now)))
+      return calls_.refuse(c, errc::stale, "", view().leader);
     const auto at_least = asked.consistency == consistency::session ? asked.at_least : log_index{};
     if (const auto id = calls_.admit(std::move(c)))
       ask(id, *calls_.find(id), at_least, out);
@@ -337,7 +338,7 @@ private:
   void send_held(instant now, outbox& out) {
     if (!calls_.anything_held())
       return;
-    if (leads_)
+    if (view().leads)
       return calls_.each_held([&](ticket id, call& c) {
         if (is_in_use(id, c, now))
           serve(id, c);
@@ -362,7 +363,7 @@ private:
     if (!written || c.settling || !options_.since_of)
       return true;
     const auto since = options_.since_of(written->body);
-    if (since > version_ && term_committed_)
+    if (since > version_ && view().term_committed)
       calls_.end_attempt(
           id,
           fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
@@ -389,8 +390,8 @@ private:
   /// Also called if this leader cannot apply them, because its state machine has stopped.
   void lose_leadership() {
     serving_.give_up([&](ticket id) { calls_.lose_attempt(id); });
-    if (!leads_)
-      calls_.refuse_last_hops(finder_.leader());
+    if (!view().leads)
+      calls_.refuse_last_hops(view().leader);
   }
 
   void deliver(outbox& out) {
@@ -414,15 +415,11 @@ private:
   own_membership membership_;
   draining draining_;
   reconciling reconciling_;
-  bool leads_ = false;
-  bool unfit_ = false; ///< this node's state machine has stopped
-  bool term_committed_ = false;
+  bool unfit_ = false;           ///< this node's state machine has stopped
   std::uint32_t version_ = 1;    ///< state machine version in the committed configuration
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
   std::uint64_t taken_ = 0;
-  data_age age_;
   settings rules_ = {};
-  configuration_ptr roster_ = {};
 
   call_tracker calls_;
   serving serving_;

@@ -28,9 +28,8 @@ public:
 
   /// Takes the current state of the raft core. Returns true if the leader or the term has changed.
   bool update(const core_view& v) {
-    const bool fresh = v.leader != leader_ || v.term != term_;
-    term_ = v.term;
-    leader_ = v.leader;
+    const bool fresh = v.leader != view_.leader || v.term != view_.term;
+    view_ = v;
     if (fresh) {
       hint_ = {};
       lost_until_.reset();
@@ -43,7 +42,7 @@ public:
   void refused(member_id from, member_id hint) {
     if (from != believed())
       return;
-    const bool news = hint != from && hint != self_ && (hint != leader_ || silent_);
+    const bool news = hint != from && hint != self_ && (hint != view_.leader || silent_);
     hint_ = news ? hint : member_id{};
     if (!hint_)
       ask_next();
@@ -51,14 +50,14 @@ public:
 
   /// Records a reply from `from`, whatever its result.
   void answered(member_id from) {
-    if (from == leader_)
+    if (from == view_.leader)
       silent_ = false;
   }
 
   /// Records that `who` did not reply in time.
   void silent(member_id who) {
-    silent_ = silent_ || who == leader_;
-    if (who != believed() || (others_.empty() && (who != hint_ || !leader_)))
+    silent_ = silent_ || who == view_.leader;
+    if (who != believed() || (others_.empty() && (who != hint_ || !view_.leader)))
       return;   // without an alternative, retry the same node
     hint_ = {}; // fall back to the core's leader, which may lead again in the same term
     ask_next();
@@ -71,7 +70,7 @@ public:
       ask_next();
     if (who == hint_)
       hint_ = {};
-    if (who != leader_)
+    if (who != view_.leader)
       return;
     lost_until_ = until;
     silent_ = true;
@@ -88,7 +87,7 @@ public:
   /// Returns the node to send to now, or none.
   [[nodiscard]] member_id target(instant now) const {
     const auto who = believed();
-    return who == leader_ && lost_until_ && now < *lost_until_ ? member_id{} : who;
+    return who == view_.leader && lost_until_ && now < *lost_until_ ? member_id{} : who;
   }
 
   /// Returns the end of the pause after a broken connection, or none without a pause.
@@ -98,10 +97,10 @@ public:
 
   /// Returns true if there is a leader that seems reachable. The core of a node that is cut off
   /// still reports its last leader, so missing replies count too.
-  [[nodiscard]] bool known() const { return leader_ && !silent_; }
+  [[nodiscard]] bool known() const { return view_.leader && !silent_; }
 
-  [[nodiscard]] member_id leader() const { return leader_; } ///< as reported by the core
-  [[nodiscard]] term_number term() const { return term_; }
+  /// Returns the state that the raft core reported last.
+  [[nodiscard]] const core_view& view() const { return view_; }
 
 private:
   [[nodiscard]] member_id believed() const {
@@ -109,14 +108,13 @@ private:
       return hint_;
     if (!others_.empty() && !known())
       return others_[turn_ % others_.size()];
-    return leader_ == self_ ? member_id{} : leader_;
+    return view_.leader == self_ ? member_id{} : view_.leader;
   }
 
   void ask_next() { ++turn_; }
 
   member_id self_;
-  term_number term_ = {};
-  member_id leader_ = {};
+  core_view view_ = {};
   member_id hint_ = {}; ///< the leader that another node reported
   bool silent_ = false; ///< the leader's reply is overdue, or its connection broke
   std::optional<instant> lost_until_ = {};

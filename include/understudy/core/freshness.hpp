@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+/// \file
+/// Determines the age of a node's data, for queries that the node serves locally.
+///
+/// The raft core keeps a `freshness`, and publishes its time as `core_view::fresh_at`. The request
+/// forwarder computes the age from that view.
+
 #include <understudy/core/ids.hpp>
+#include <understudy/core/messages.hpp>
+#include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+
+#include <algorithm>
 
 namespace understudy {
 
@@ -41,5 +51,22 @@ private:
   instant promised_at_ = {};
   bool waits_ = false;
 };
+
+/// Returns the time since the data was last up to date with the leader, or the maximum if it never
+/// was. A leader that has lost the majority may be unaware of its successor for an election
+/// timeout.
+[[nodiscard]] inline interval data_age(const core_view& view, instant now) {
+  if (view.leads)
+    return interval{0};
+  if (view.fresh_at == instant{})
+    return interval::max();
+  return std::max<interval>(interval{0}, now - view.fresh_at);
+}
+
+/// Returns true if `asked` is a local query and `age` exceeds its `age_max`.
+[[nodiscard]] inline bool is_too_old(const query& asked, interval age) {
+  return asked.consistency == consistency::local && asked.age_max > interval{0}
+         && age > asked.age_max;
+}
 
 } // namespace understudy

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/freshness.hpp>
+#include <understudy/core/freshness.hpp>
 
 #include <doctest/doctest.h>
 
@@ -42,6 +42,21 @@ TEST_CASE("old news change nothing") {
   f.told({7}, start, {7});
   f.told({6}, start - 1s, {7});
   CHECK(f.at() == start);
+}
+
+TEST_CASE("data is as old as the last moment at which it was the newest") {
+  CHECK(data_age({}, instant{5s}) == interval::max()); // the data was never up to date
+  CHECK(data_age({.fresh_at = instant{3s}}, instant{5s}) == 2s);
+  CHECK(data_age({.fresh_at = instant{3s}}, instant{1s}) == 0s);
+  CHECK(data_age({.fresh_at = instant{3s}, .leads = true}, instant{5s}) == 0s);
+}
+
+TEST_CASE("only a local query may ask for data that is no older than it says") {
+  const query local{.consistency = consistency::local, .age_max = 1s};
+  CHECK(!is_too_old(local, 1s));
+  CHECK(is_too_old(local, 1s + 1ns));
+  CHECK(!is_too_old({.consistency = consistency::local}, interval::max()));
+  CHECK(!is_too_old({.consistency = consistency::session, .age_max = 1s}, 2s));
 }
 
 } // namespace freshness_test
