@@ -20,7 +20,6 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
-#include <understudy/forwarding/command_limits.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/leader_finder.hpp>
@@ -275,7 +274,16 @@ private:
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
         return std::move(good.error());
-    return over_limit(c, from.own, rules_);
+    if (c.body.size() > rules_.command_bytes_max)
+      return {errc::too_large, "the command has " + std::to_string(c.body.size())
+                                   + " bytes, but command_bytes_max is "
+                                   + std::to_string(rules_.command_bytes_max)};
+    if (!c.session && !from.own)
+      return {errc::session_unknown, "the command has no session: open one first"};
+    if (c.number - c.answered_below >= rules_.session_window)
+      return {errc::overloaded, "the session has too many open requests: session_window is "
+                                    + std::to_string(rules_.session_window)};
+    return {};
   }
 
   /// Passes a query to this node's own replica, whichever node leads.
