@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/storage/peer_file.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
 #include "support/scratch.hpp"
 
 #include <fstream>
+#include <memory>
 
 namespace peer_file_test {
 
@@ -16,15 +18,27 @@ TEST_CASE("what was stored is read again, and what is damaged counts as nothing"
   const test_support::scratch where;
   auto in = storage::posix_directory::open(where.path(), storage::access::look);
   REQUIRE(in);
-  CHECK(storage::peers_in(**in).empty());
+  CHECK(storage::peers_in(**in).value().empty());
   REQUIRE(storage::store_peers(**in, bytes{"first"}));
   REQUIRE(storage::store_peers(**in, bytes{"second"}));
-  CHECK(storage::peers_in(**in).text() == "second");
+  CHECK(storage::peers_in(**in).value().text() == "second");
   std::fstream file{where.path("aside-0/peers"), std::ios::in | std::ios::out | std::ios::binary};
   file.seekp(10);
   file << "X";
   file.close();
-  CHECK(storage::peers_in(**in).empty());
+  CHECK(storage::peers_in(**in).value().empty());
+}
+
+TEST_CASE("an I/O error is not taken for missing records") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  REQUIRE(storage::store_peers(in, bytes{"first"}));
+  using enum testing::disk_call;
+  for (const auto call : {list, open, size, read}) {
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(storage::peers_in(in));
+  }
+  CHECK(storage::peers_in(in).value().text() == "first");
 }
 
 } // namespace peer_file_test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/storage/service_mark.hpp>
 #include <understudy/storage/store_in.hpp>
+#include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
@@ -8,6 +9,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <memory>
 #include <string>
 
 namespace service_mark_test {
@@ -71,6 +73,29 @@ TEST_CASE("what is put aside keeps its number, and the directory its service") {
   CHECK(anew->identity() == node_identity{{7}, 8});
   CHECK(std::filesystem::exists(where.path("aside-1")));
   CHECK(std::filesystem::exists(where.path("aside-0/service")));
+}
+
+TEST_CASE("an I/O error does not give a directory to another service") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  REQUIRE(storage::mark_service(in, "stock"));
+  using enum testing::disk_call;
+  for (const auto call : {list, open, read}) {
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(storage::check_service(in, "orders"));
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(storage::mark_service(in, "orders"));
+    CHECK(storage::service_in(in) == "stock");
+  }
+}
+
+TEST_CASE("a node does not start if it cannot open the mark of its service") {
+  const scratch where;
+  std::filesystem::create_directory(where.path("aside-0"));
+  std::filesystem::create_symlink("service", where.path("aside-0/service")); // a loop
+  std::string why;
+  CHECK(start_in(where, "stock", &why) == errc::storage_failed);
+  CHECK(why.find("aside-0/service") != std::string::npos);
 }
 
 } // namespace service_mark_test

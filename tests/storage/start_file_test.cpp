@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/start_file.hpp>
+#include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
@@ -9,6 +10,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <memory>
 
 namespace start_file_test {
 
@@ -27,7 +29,7 @@ process_start start_of(std::uint64_t number) {
 start_list begin(const scratch& where, const node_identity& who, std::uint64_t number) {
   auto in = storage::posix_directory::open(where.path(), storage::access::look);
   REQUIRE(in);
-  auto all = storage::starts_in(**in, who);
+  auto all = storage::starts_in(**in, who).value();
   all.add(start_of(number));
   const auto done = storage::store_newest_start(**in, who, all);
   REQUIRE_MESSAGE(done, done.error());
@@ -74,6 +76,26 @@ TEST_CASE("the list needs no more space after the first start") {
   for (std::uint64_t n = 2; n <= 20; ++n)
     begin(where, somebody, n);
   CHECK(std::filesystem::file_size(where.path("aside-0/starts")) == size);
+}
+
+TEST_CASE("an I/O error neither hides nor erases the list of starts") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  start_list all;
+  for (const std::uint64_t n : {1u, 2u}) {
+    all.add(start_of(n));
+    REQUIRE(storage::store_newest_start(in, somebody, all));
+  }
+  using enum testing::disk_call;
+  for (const auto call : {list, open, read}) {
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(storage::starts_in(in, somebody));
+  }
+  for (const auto call : {list, open}) {
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(storage::store_newest_start(in, somebody, all));
+  }
+  CHECK(storage::starts_in(in, somebody) == all);
 }
 
 } // namespace start_file_test

@@ -142,7 +142,8 @@ struct node_start {
                     .log = o.log};
   if (start.returning)
     wish.voters = other_voters(start.found, start.self.id);
-  read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish);
+  if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
+    return read;
   start.starts = wish.starts;
   auto opened = (o.network ? o.network : open_local_network)(system, std::move(wish));
   if (!opened)

@@ -26,19 +26,29 @@ inline constexpr std::uint32_t starts_shown_since = 4;
 
 /// Adds this start of the node `who`, and the notes in its directory, to `wish`. `number` must be
 /// random even if the node has a fixed random seed.
-inline void read_notes(const std::string& directory, const node_identity& who,
-                       const recovered_state& found, std::uint64_t number, network_wish& wish) {
+[[nodiscard]] inline expected<void> read_notes(const std::string& directory,
+                                               const node_identity& who,
+                                               const recovered_state& found, std::uint64_t number,
+                                               network_wish& wish) {
   if (directory.empty())
-    return;
-  if (const auto in = storage::posix_directory::open(directory, storage::access::look)) {
-    wish.starts = storage::starts_in(**in, who);
-    wish.records = storage::peers_in(**in);
-  }
+    return {};
+  const auto opened = storage::posix_directory::open(directory, storage::access::look);
+  if (!opened)
+    return tl::unexpected<failure>{opened.error()};
+  auto starts = storage::starts_in(**opened, who);
+  if (!starts)
+    return tl::unexpected<failure>{starts.error()};
+  auto peers = storage::peers_in(**opened);
+  if (!peers)
+    return tl::unexpected<failure>{peers.error()};
+  wish.records = std::move(*peers);
+  wish.starts = std::move(*starts);
   wish.starts.add({.number = number, .found = state_in(found)});
   wish.store_records = [directory](const bytes& records) {
     if (const auto in = storage::posix_directory::open(directory, storage::access::look))
       static_cast<void>(storage::store_peers(**in, records)); // the next change tries again
   };
+  return {};
 }
 
 /// Stores the newest start. The node must not send anything before.

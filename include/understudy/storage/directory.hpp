@@ -81,6 +81,9 @@ public:
   /// Returns the sorted names of all entries. The name of a subdirectory ends with '/'.
   [[nodiscard]] virtual expected<std::vector<std::string>> list() = 0;
 
+  /// Returns true if the entry exists. Fails if the file system cannot determine that.
+  [[nodiscard]] virtual expected<bool> has(std::string_view name) = 0;
+
   /// Opens an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> open(std::string_view name) = 0;
 
@@ -99,5 +102,16 @@ public:
   /// subdirectories and changes by an earlier process. Fails as `file::sync` does.
   [[nodiscard]] virtual expected<void> sync() = 0;
 };
+
+/// Opens a file that may be missing. Returns null only if the file certainly does not exist.
+[[nodiscard]] inline expected<std::unique_ptr<file>> open_if_present(directory& in,
+                                                                     std::string_view name) {
+  const auto present = in.has(name);
+  if (!present)
+    return tl::unexpected<failure>{present.error()};
+  if (!*present)
+    return nullptr;
+  return in.open(name);
+}
 
 } // namespace understudy::storage

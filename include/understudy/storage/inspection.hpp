@@ -98,9 +98,12 @@ namespace detail {
                      + std::to_string(copy->writes) + " times"};
 }
 
-[[nodiscard]] inline inspected_file inspect_mark(const std::optional<synced_position>& mark) {
+[[nodiscard]] inline inspected_file
+inspect_mark(const expected<std::optional<synced_position>>& read) {
   inspected_file file{.name = std::string{mark_name}};
-  if (mark)
+  if (!read)
+    file.damage = read.error().detail;
+  else if (const auto& mark = *read)
     file.content = "segment " + std::to_string(mark->segment) + " up to byte "
                    + std::to_string(mark->end.offset) + ", entry "
                    + std::to_string(mark->last.value);

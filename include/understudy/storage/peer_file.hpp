@@ -4,8 +4,8 @@
 /// \file
 /// Stores a node's records of other members' starts in `aside-0/peers`.
 ///
-/// The file contains a digest and the result of `protocol::peer_register::save`. A node that cannot
-/// read the file starts without these records.
+/// The file contains a digest and the result of `protocol::peer_register::save`. If the file is
+/// damaged, the node starts without these records.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
@@ -28,21 +28,27 @@ namespace understudy::storage {
 inline constexpr std::string_view peers_file = "aside-0/peers";
 
 /// Returns the content of the file; empty if there is none, or if it is damaged.
-[[nodiscard]] inline bytes peers_in(directory& in) {
-  const auto opened = in.open(peers_file);
+[[nodiscard]] inline expected<bytes> peers_in(directory& in) {
+  const auto opened = open_if_present(in, peers_file);
   if (!opened)
-    return {};
+    return tl::unexpected<failure>{opened.error()};
+  if (!*opened)
+    return bytes{};
+  constexpr std::size_t digest_bytes = sizeof(std::uint64_t);
   constexpr std::uint64_t bytes_max = std::uint64_t{64} << 20;
   const auto size = (*opened)->size();
-  std::array<std::byte, sizeof(std::uint64_t)> digest{};
-  if (!size || *size < digest.size() || *size > bytes_max)
-    return {};
-  std::vector<std::byte> content(static_cast<std::size_t>(*size) - digest.size());
-  const auto head = (*opened)->read(0, digest);
-  const auto body = (*opened)->read(digest.size(), content);
-  const bool whole = head && *head == digest.size() && body && *body == content.size()
-                     && get<std::uint64_t>(digest.data()) == understudy::digest_of(content);
-  return whole ? bytes{std::span<const std::byte>{content}} : bytes{};
+  if (!size)
+    return tl::unexpected<failure>{size.error()};
+  if (*size < digest_bytes || *size > bytes_max)
+    return bytes{};
+  std::vector<std::byte> all(static_cast<std::size_t>(*size));
+  const auto got = (*opened)->read(0, all);
+  if (!got)
+    return tl::unexpected<failure>{got.error()};
+  const auto content = std::span<const std::byte>{all}.subspan(digest_bytes);
+  const bool whole
+      = *got == all.size() && get<std::uint64_t>(all.data()) == understudy::digest_of(content);
+  return whole ? bytes{content} : bytes{};
 }
 
 /// Replaces the content of the file.

@@ -255,6 +255,17 @@ public:
     return names;
   }
 
+  expected<bool> has(std::string_view name) override {
+    const std::string at{name};
+    struct stat about {};
+    if (::fstatat(directory_.get(), at.c_str(), &about, AT_SYMLINK_NOFOLLOW) == 0)
+      return true;
+    const auto why = errno;
+    if (why == ENOENT || why == ENOTDIR)
+      return false;
+    return detail::system_failure("read the attributes of", of(at), why);
+  }
+
   expected<std::unique_ptr<file>> open(std::string_view name) override {
     // Falls back to read-only access, so that read-only disks can be inspected.
     const std::string at{name};

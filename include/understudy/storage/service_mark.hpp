@@ -13,7 +13,6 @@
 #include <understudy/storage/new_file.hpp>
 
 #include <algorithm>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,23 +32,29 @@ inline constexpr std::string_view service_file = "aside-0/service";
   return in.make_subdirectory(service_directory);
 }
 
-/// Returns the service that `in` belongs to; none if no node has marked it yet.
-[[nodiscard]] inline std::optional<std::string> service_in(directory& in) {
-  const auto opened = in.open(service_file);
+/// Returns the service that `in` belongs to; empty if no node has marked it yet.
+[[nodiscard]] inline expected<std::string> service_in(directory& in) {
+  const auto opened = open_if_present(in, service_file);
   if (!opened)
-    return std::nullopt;
+    return tl::unexpected<failure>{opened.error()};
+  if (!*opened)
+    return std::string{};
   std::string name(service_name_bytes_max, '\0');
   const auto size = (*opened)->read(0, std::as_writable_bytes(std::span{name}));
-  if (!size || *size == 0)
-    return std::nullopt;
+  if (!size)
+    return tl::unexpected<failure>{size.error()};
   name.resize(*size);
   return name;
 }
 
 /// Fails with `service_mismatch` if `in` belongs to another service. An empty name stands for any.
 [[nodiscard]] inline expected<void> check_service(directory& in, const std::string& service) {
+  if (service.empty())
+    return {};
   const auto found = service_in(in);
-  if (service.empty() || !found || *found == service)
+  if (!found)
+    return tl::unexpected<failure>{found.error()};
+  if (found->empty() || *found == service)
     return {};
   return fail(errc::service_mismatch,
               in.path() + ": belongs to the service '" + *found + "', but this node to '" + service
@@ -59,7 +64,12 @@ inline constexpr std::string_view service_file = "aside-0/service";
 
 /// Marks a directory that has no mark yet. If the disk is full, the next start tries again.
 [[nodiscard]] inline expected<void> mark_service(directory& in, const std::string& service) {
-  if (service.empty() || service_in(in))
+  if (service.empty())
+    return {};
+  const auto found = service_in(in);
+  if (!found)
+    return tl::unexpected<failure>{found.error()};
+  if (!found->empty())
     return {};
   const auto write = [&](file& into) { return into.write(0, std::as_bytes(std::span{service})); };
   auto done = make_side_directory(in);

@@ -47,11 +47,13 @@ struct placed_start {
 };
 
 /// Returns the start of the node `who` in one place of the file; none if there is no valid one.
-[[nodiscard]] inline std::optional<placed_start> start_at(file& in, const node_identity& who,
-                                                          std::uint64_t offset) {
+[[nodiscard]] inline expected<std::optional<placed_start>>
+start_at(file& in, const node_identity& who, std::uint64_t offset) {
   file_header::image image{};
   const auto got = in.read(offset, image);
-  if (!got || *got != image.size())
+  if (!got)
+    return tl::unexpected<failure>{got.error()};
+  if (*got != image.size())
     return std::nullopt;
   const auto found = header_from(image, file_kind::start, std::string{starts_file});
   if (!found || found->owner.node != who.id || found->owner.start != who.start)
@@ -60,8 +62,9 @@ struct placed_start {
   return placed_start{n[0], {.number = n[1], .found = {.vote = {{n[2]}, {n[3]}}, .last = {n[4]}}}};
 }
 
+/// Opens the file. Creates it only if it is missing.
 [[nodiscard]] inline expected<std::unique_ptr<file>> open_starts(directory& in) {
-  if (auto opened = in.open(starts_file))
+  if (auto opened = open_if_present(in, starts_file); !opened || *opened)
     return opened;
   if (auto done = make_side_directory(in); !done)
     return tl::unexpected<failure>{std::move(done.error())};
@@ -73,12 +76,20 @@ struct placed_start {
 } // namespace detail
 
 /// Returns the starts of the node `who`; empty if it has not listed any.
-[[nodiscard]] inline start_list starts_in(directory& in, const node_identity& who) {
-  const auto opened = in.open(starts_file);
+[[nodiscard]] inline expected<start_list> starts_in(directory& in, const node_identity& who) {
+  const auto opened = open_if_present(in, starts_file);
+  if (!opened)
+    return tl::unexpected<failure>{opened.error()};
+  if (!*opened)
+    return start_list{};
   std::vector<detail::placed_start> found;
-  for (std::uint64_t place = 0; opened && place < start_list::listed_max; ++place)
-    if (auto one = detail::start_at(**opened, who, detail::offset_of_start(place)))
+  for (std::uint64_t place = 0; place < start_list::listed_max; ++place) {
+    const auto read = detail::start_at(**opened, who, detail::offset_of_start(place));
+    if (!read)
+      return tl::unexpected<failure>{read.error()};
+    if (const auto& one = *read)
       found.push_back(*one);
+  }
   std::ranges::sort(found, {}, &detail::placed_start::place);
   start_list all;
   for (const auto& one : found) {

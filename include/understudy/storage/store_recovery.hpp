@@ -139,7 +139,10 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
   if (!base)
     return tl::unexpected<failure>{base.error()};
   const auto at = base->content ? base->content->at : log_position{};
-  const auto mark = synced_mark::read(in, owner);
+  const auto synced = synced_mark::read(in, owner);
+  if (!synced)
+    return tl::unexpected<failure>{synced.error()};
+  const auto& mark = *synced;
   if (mark && files->segments.empty())
     return fail(errc::storage_damaged, in.path()
                                            + ": the log is missing; it had been synced up to "

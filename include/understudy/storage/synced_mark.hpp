@@ -8,7 +8,7 @@
 /// synced only for a new segment and at a clean stop.
 ///
 /// After a clean stop or a killed process the mark is exact. A log that ends or is invalid before
-/// the mark is certainly damaged. After a power failure the mark may be outdated or unreadable.
+/// the mark is certainly damaged. After a power failure the mark may be outdated or torn.
 /// Recovery then cuts off any damage that it cannot distinguish from a torn write.
 
 #include <understudy/storage/file_header.hpp>
@@ -38,10 +38,15 @@ struct synced_position {
 /// the previous mark intact.
 class synced_mark {
 public:
-  /// Returns the last recorded position; none if it is unreadable.
-  [[nodiscard]] static std::optional<synced_position> read(directory& in, const file_owner& owner) {
-    auto opened = in.open(mark_name);
-    return opened ? newest(**opened, owner).at : std::nullopt;
+  /// Returns the last recorded position; none if the file is missing or damaged.
+  [[nodiscard]] static expected<std::optional<synced_position>> read(directory& in,
+                                                                     const file_owner& owner) {
+    const auto opened = open_if_present(in, mark_name);
+    if (!opened)
+      return tl::unexpected<failure>{opened.error()};
+    if (!*opened)
+      return std::nullopt;
+    return newest(**opened, owner).map([](const recorded& last) { return last.at; });
   }
 
   /// Opens the file if it `exists`, and creates it otherwise.
@@ -53,8 +58,10 @@ public:
     // Reserves the space now, so that recording works on a full disk.
     if (auto done = (*opened)->allocate(places.back() + file_header::size_bytes); !done)
       return tl::unexpected<failure>{done.error()};
-    const auto place = newest(**opened, owner).place;
-    return synced_mark{std::move(*opened), place};
+    const auto last = newest(**opened, owner);
+    if (!last)
+      return tl::unexpected<failure>{last.error()};
+    return synced_mark{std::move(*opened), last->place};
   }
 
   [[nodiscard]] expected<void> record(const synced_position& at, const file_owner& owner) {
@@ -79,22 +86,22 @@ private:
   synced_mark(std::unique_ptr<file> opened, std::size_t newest_place)
       : file_{std::move(opened)}, place_{newest_place} {}
 
-  static recorded newest(file& from, const file_owner& owner) {
+  static expected<recorded> newest(file& from, const file_owner& owner) {
     recorded best;
     for (std::size_t i = 0; i < places.size(); ++i) {
-      const auto found = read_at(from, places[i], owner);
+      file_header::image image{};
+      const auto got = from.read(places[i], image);
+      if (!got)
+        return tl::unexpected<failure>{got.error()};
+      const auto found = *got == image.size() ? position_in(image, owner) : std::nullopt;
       if (found && (!best.at || is_behind(*best.at, *found)))
         best = {found, i};
     }
     return best;
   }
 
-  static std::optional<synced_position> read_at(file& from, std::uint64_t offset,
-                                                const file_owner& owner) {
-    file_header::image image{};
-    const auto got = from.read(offset, image);
-    if (!got || *got != image.size())
-      return std::nullopt;
+  static std::optional<synced_position> position_in(const file_header::image& image,
+                                                    const file_owner& owner) {
     const std::string name{mark_name};
     const auto header = header_from(image, file_kind::synced_mark, name);
     if (!header || !check_owner(header->owner, owner, name))

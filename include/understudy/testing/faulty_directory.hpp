@@ -143,6 +143,14 @@ public:
     return found;
   }
 
+  /// Counts as a list call.
+  expected<bool> has(std::string_view name) override {
+    check(name);
+    if (auto no = disk_->refuses(owner_, disk_call::list, name))
+      return faulty_disk::refused(disk_call::list, name, *no);
+    return disk_->has(name);
+  }
+
   expected<std::unique_ptr<storage::file>> open(std::string_view name) override {
     check(name);
     if (auto no = disk_->refuses(owner_, disk_call::open, name))

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/storage/synced_mark.hpp>
+#include <understudy/testing/faulty_directory.hpp>
+
+#include <doctest/doctest.h>
+
+#include <memory>
+
+namespace synced_mark_test {
+
+using namespace understudy;
+using storage::synced_mark;
+
+TEST_CASE("an I/O error is not taken for a missing synced mark") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  const storage::file_owner owner{.node = {5}, .start = 6};
+  const storage::synced_position at{.segment = 3};
+  CHECK_FALSE(synced_mark::read(in, owner).value());
+  REQUIRE(synced_mark::open(in, false, owner).value().record(at, owner));
+  using enum testing::disk_call;
+  for (const auto call : {list, open, read}) {
+    disk->fail_call(1, errc::storage_failed, call);
+    CHECK_FALSE(synced_mark::read(in, owner));
+  }
+  disk->fail_call(1, errc::storage_failed, read);
+  CHECK_FALSE(synced_mark::open(in, true, owner));
+  CHECK(synced_mark::read(in, owner).value() == at);
+}
+
+} // namespace synced_mark_test
