@@ -10,7 +10,8 @@
 /// auto left = second->submit(inventory::restock{"apple", 3}).get();
 /// \endcode
 
-#include <understudy/actors/async_node.hpp>
+#include <understudy/actors/admin_calls.hpp>
+#include <understudy/actors/async_calls.hpp>
 #include <understudy/actors/caller.hpp>
 #include <understudy/actors/config.hpp>
 #include <understudy/actors/contact.hpp>
@@ -21,7 +22,6 @@
 #include <understudy/actors/start.hpp>
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/roster_change.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/membership/forecast.hpp>
@@ -30,7 +30,6 @@
 #include <understudy/typed_machine.hpp>
 
 #include <concepts>
-#include <cstdint>
 #include <future>
 #include <string>
 #include <string_view>
@@ -39,13 +38,23 @@
 
 namespace understudy {
 
-/// The handle of a running node, for calls (see `caller`), status and admin requests.
+/// The calls and admin requests of a node for callbacks and coroutines. Made by `node::async`.
+template <state_machine M>
+class async_node : public async_calls<M>, public admin_calls<async_node<M>> {
+public:
+  explicit async_node(async_calls<M> calls) : async_calls<M>{std::move(calls)} {}
+
+private:
+  friend admin_calls<async_node>;
+};
+
+/// The handle of a running node, for calls (`caller`), admin requests (`admin_calls`) and status.
 ///
 /// Only `wait_until` blocks, so an actor must not call it. An actor sends to `actor()` instead, and
 /// receives events through `subscribe`. Functions return their failures and never throw. `leave()`
 /// notifies the cluster, whereas after `stop()` the cluster has to detect the loss. A handle must
 /// not outlive its actor system.
-template <state_machine M> class node : public caller<M> {
+template <state_machine M> class node : public caller<M>, public admin_calls<node<M>> {
 public:
   /// Made by `spawn_node`.
   using caller<M>::caller;
@@ -75,42 +84,7 @@ public:
   /// Returns true if the node can serve: see `node_status::ready`.
   [[nodiscard]] bool ready() const { return status().ready; }
 
-  // -- for operators: any node takes an admin request, and the leader executes it -----------------
-
-  /// Leaves the cluster, and stops. The node serves until its successor has the seat, though
-  /// `ready()` is false. Then it refuses new calls with `stopped`, completes open calls, and leaves
-  /// the roster. After `limit` (default: `monitor.leave_limit`) it stops anyway and reports the
-  /// unfinished step. A second call during the leave gets the same result.
-  std::future<expected<leave_result>> leave(interval limit = {}) const {
-    return this->body().leave(limit, false);
-  }
-
-  /// Stops the node and keeps its seat, for a durable node that restarts later. The node transfers
-  /// leadership, completes open calls, and refuses new calls with `stopped`. After `limit`
-  /// (default: `monitor.leave_limit`) it stops with calls open. The result is `kept_seat`. For a
-  /// node without a directory use `leave`, because the cluster would treat it as failed.
-  std::future<expected<leave_result>> shut_down(interval limit = {}) const {
-    return this->body().leave(limit, true);
-  }
-
-  /// Evicts a member permanently. It loses its rank, and its seat goes to the next member by rank.
-  /// To rejoin, it must restart.
-  std::future<expected<log_index>> evict(member_id who) const {
-    return this->body().give_order(mark_member{who, standing::evicted});
-  }
-
-  /// Keeps a member a listener, regardless of its place in the join order.
-  std::future<expected<log_index>> pin(member_id who) const {
-    return this->body().give_order(pin_member{who, true});
-  }
-  std::future<expected<log_index>> unpin(member_id who) const {
-    return this->body().give_order(pin_member{who, false});
-  }
-
-  /// Transfers leadership to the voter `to`, by default to the voter with the newest log.
-  std::future<expected<log_index>> transfer_leadership(member_id to = {}) const {
-    return this->body().give_order(understudy::transfer_leadership{to});
-  }
+  // -- for operators ------------------------------------------------------------------------------
 
   /// Returns the cluster's committed settings, as known to this node. They include a change once
   /// `status().commit` has reached the index of the change. Fails with `no_leader` until the node
@@ -120,18 +94,6 @@ public:
     if (!now.cluster)
       return fail(errc::no_leader, "the node has not entered a cluster");
     return now.rules;
-  }
-
-  /// Replaces the cluster's settings.
-  std::future<expected<log_index>> change_settings(const understudy::settings& rules) const {
-    return this->body().give_order(set_rules{rules});
-  }
-
-  /// Switches the cluster to a newer version of the state machine (core/machine_version.hpp). This
-  /// is the last step of an update, and cannot be undone. Fails with `version_unsupported` while a
-  /// member lacks that version, and names the member.
-  std::future<expected<log_index>> use_machine_version(std::uint32_t version) const {
-    return this->body().give_order(understudy::use_machine_version{version});
   }
 
   /// Returns a forecast of the voters if all of `what` happened now. Call it on the leader. Other
@@ -145,15 +107,6 @@ public:
   std::future<expected<bool>> safe_to_stop(member_id who) const {
     return this->body().safe_to_stop(who);
   }
-
-  /// Takes a snapshot of this node's state machine, and compacts the log, except for the entries
-  /// kept for lagging members. Completes with the snapshot's last index once it is stored. Fails
-  /// with `machine_stopped` if the state machine has failed, and with `storage_full` if the disk is
-  /// full.
-  ///
-  /// Nodes take snapshots automatically as the log grows. Use this before a backup, or before
-  /// stopping a node that should restart quickly.
-  std::future<expected<log_index>> snapshot_now() const { return this->body().snapshot_now(); }
 
   /// Returns this node's copy of the cluster's data, for recovery after the majority is lost.
   std::future<expected<remains>> look_at_remains() const { return this->body().look_at_remains(); }
@@ -186,6 +139,14 @@ public:
   template <std::predicate<const node_status&> Condition>
   [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
     return this->body().wait_until(condition, limit);
+  }
+
+private:
+  friend admin_calls<node>;
+
+  /// Begins an admin request without a callback, so its result goes to the future.
+  template <class Result, class Begin> std::future<expected<Result>> ask(Begin begin) const {
+    return begin(this->body(), result_taker<Result>{});
   }
 };
 
