@@ -186,22 +186,22 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   const signs_of_life signs;
   ticket_line tickets{1};
   class journal notes;
-  admin_handler office{options};
-  order_desk desk{options};
+  admin_handler handler{options};
+  order_desk sender{options};
   own_order own;
   std::vector<ticket> given;
   const auto pump = [&](interval at) {
     outbox out;
     const monitor_context s{{2}, view, signs, instant{at}, tickets, notes, out};
-    const auto outcome = own.pump(pin_member{{2}, true}, instant{1h}, 5s, desk, s);
-    desk.pump(s, office);
+    const auto outcome = own.pump(pin_member{{2}, true}, instant{1h}, 5s, sender, s);
+    sender.pump(s, handler);
     for (const auto& l : out.letters)
       given.push_back(std::get<order_request>(l.what).id);
     return outcome;
   };
   const auto answer = [&](const expected<log_index>& what) {
     outbox out;
-    desk.answered({1}, given.back(), what, {{2}, view, signs, instant{1s}, tickets, notes, out});
+    sender.answered({1}, given.back(), what, {{2}, view, signs, instant{1s}, tickets, notes, out});
   };
   CHECK_FALSE(pump(0s));
   CHECK_FALSE(pump(1s)); // resent, because it may be lost
@@ -218,7 +218,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
 
   answer(log_index{4});
   CHECK(pump(6s).value() == log_index{4});
-  own.withdraw(desk);
+  own.withdraw(sender);
   CHECK_FALSE(pump(6s)); // a new request, sent at once
   CHECK(given.size() == 4);
 }

@@ -28,25 +28,40 @@
 
 namespace understudy {
 
+namespace detail {
+
+/// Describes each kind of admin request. A kind without a text does not compile.
+struct order_text {
+  const configuration& now;
+
+  std::string operator()(const mark_member& m) const {
+    return (m.status == standing::evicted   ? "evict "
+            : m.status == standing::leaving ? "mark as leaving "
+                                            : "mark as present ")
+           + label_of(now, m.who);
+  }
+  std::string operator()(const pin_member& p) const {
+    return (p.pinned ? "pin " : "unpin ") + label_of(now, p.who);
+  }
+  std::string operator()(const drop_member& d) const { return "drop " + label_of(now, d.who); }
+  std::string operator()(const set_rules&) const { return "replace the settings"; }
+  std::string operator()(const transfer_leadership& t) const {
+    return "transfer leadership to " + (t.to ? label_of(now, t.to) : "any voter");
+  }
+  std::string operator()(const declare_versions& v) const {
+    return "record that " + label_of(now, v.who) + " knows version "
+           + std::to_string(v.machine_version) + " of the state machine";
+  }
+  std::string operator()(const use_machine_version& v) const {
+    return "use version " + std::to_string(v.version) + " of the state machine";
+  }
+};
+
+} // namespace detail
+
 /// Returns a human-readable description of an admin request.
 [[nodiscard]] inline std::string describe(const order& what, const configuration& now) {
-  if (const auto* m = std::get_if<mark_member>(&what))
-    return (m->status == standing::evicted   ? "evict "
-            : m->status == standing::leaving ? "mark as leaving "
-                                             : "mark as present ")
-           + label_of(now, m->who);
-  if (const auto* p = std::get_if<pin_member>(&what))
-    return (p->pinned ? "pin " : "unpin ") + label_of(now, p->who);
-  if (const auto* d = std::get_if<drop_member>(&what))
-    return "drop " + label_of(now, d->who);
-  if (const auto* t = std::get_if<transfer_leadership>(&what))
-    return "transfer leadership to " + (t->to ? label_of(now, t->to) : "any voter");
-  if (const auto* v = std::get_if<declare_versions>(&what))
-    return "record that " + label_of(now, v->who) + " knows version "
-           + std::to_string(v->machine_version) + " of the state machine";
-  if (const auto* v = std::get_if<use_machine_version>(&what))
-    return "use version " + std::to_string(v->version) + " of the state machine";
-  return "replace the settings";
+  return std::visit(detail::order_text{now}, what);
 }
 
 /// Returns the roster change that executes an admin request; none for a transfer.

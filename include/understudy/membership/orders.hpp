@@ -81,23 +81,23 @@ public:
     open_.erase(found);
   }
 
-  /// Sends the due requests, to `office` if this node leads, and ends those that are out of time.
-  void pump(monitor_context s, admin_handler& office) {
+  /// Sends the due requests, to `handler` if this node leads, and ends those that are out of time.
+  void pump(monitor_context s, admin_handler& handler) {
     std::erase_if(open_, [&](open_order& one) { return is_over(one, s); });
     for (auto& one : open_) {
       s.out.wake(one.deadline);
       if (!s.view.leader)
         continue;
       if (one.sent_to() != s.view.leader || one.term != s.view.term || s.now >= one.next)
-        send(one, s, office);
+        send(one, s, handler);
       if (!s.view.leads)
         s.out.wake(one.next);
     }
   }
 
-  /// Takes the replies of `office` to this node.
-  void collect(monitor_context s, admin_handler& office) {
-    for (const auto& r : office.take_own())
+  /// Takes the replies of `handler` to this node.
+  void collect(monitor_context s, admin_handler& handler) {
+    for (const auto& r : handler.take_own())
       answered(s.self, r.id, r.outcome, s);
   }
 
@@ -124,13 +124,13 @@ private:
     [[nodiscard]] member_id sent_to() const { return asked.empty() ? member_id{} : asked.back(); }
   };
 
-  void send(open_order& one, monitor_context& s, admin_handler& office) {
+  void send(open_order& one, monitor_context& s, admin_handler& handler) {
     if (one.sent_to() != s.view.leader)
       one.asked.push_back(s.view.leader);
     one.term = s.view.term;
     one.next = s.now + options_->seat_retry;
     if (s.view.leads)
-      office.take(s.self, one.id, one.what, s);
+      handler.take(s.self, one.id, one.what, s);
     else
       s.out.send(s.view.leader, order_request{one.id, one.what});
   }
@@ -174,10 +174,10 @@ class own_order {
 public:
   /// Sends the request when it is due. Returns the outcome as soon as it is known.
   [[nodiscard]] std::optional<expected<log_index>>
-  pump(order what, instant deadline, interval pause, order_desk& desk, monitor_context s) {
+  pump(order what, instant deadline, interval pause, order_desk& sender, monitor_context s) {
     if (!id_ && s.now >= next_)
-      id_ = desk.place(std::move(what), deadline, s);
-    auto outcome = desk.result(id_);
+      id_ = sender.place(std::move(what), deadline, s);
+    auto outcome = sender.result(id_);
     if (outcome) {
       id_ = {};
       next_ = s.now + pause;
@@ -188,8 +188,8 @@ public:
   }
 
   /// Drops the request and its outcome. The reply may have been lost.
-  void withdraw(order_desk& desk) {
-    desk.withdraw(id_);
+  void withdraw(order_desk& sender) {
+    sender.withdraw(id_);
     *this = {};
   }
 
