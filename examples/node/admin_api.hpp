@@ -10,6 +10,7 @@
 #include "admin_events.hpp"
 #include "admin_json.hpp"
 #include "admin_service.hpp"
+#include "admin_table.hpp"
 #include "error_answer.hpp"
 #include "http_message.hpp"
 #include "http_parameters.hpp"
@@ -19,10 +20,7 @@
 #include "status_json.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdint>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -46,10 +44,9 @@ private:
   using member_id = understudy::member_id;
   using interval = understudy::interval;
   template <class T> using expected = understudy::expected<T>;
-  using outcome = expected<understudy::log_index>;
-  using order = outcome (admin_service::*)(member_id, interval);
 
-  static const std::array<route, 17> routes;
+  static std::vector<route> make_routes();
+  static inline const std::vector<route> routes = make_routes();
 
   // -- state
   // ----------------------------------------------------------------------------
@@ -132,60 +129,60 @@ private:
   // -- admin requests
   // --------------------------------------------------------------------------------------
 
-  http_answer evict(const http_request& asked, const std::string&) {
-    return give(asked, "evict", &admin_service::evict);
-  }
-  http_answer pin(const http_request& asked, const std::string&) {
-    return give(asked, "pin", &admin_service::pin);
-  }
-  http_answer unpin(const http_request& asked, const std::string&) {
-    return give(asked, "unpin", &admin_service::unpin);
+  /// Returns the route for a row of `admin_table`.
+  [[nodiscard]] static route route_of(const admin_row& row) {
+    const auto serve = [&row](admin_api& api, const http_request& asked, const std::string&) {
+      return api.execute(row, asked);
+    };
+    return {.method = "POST",
+            .path = row.path(),
+            .serve = serve,
+            .parameters = '`' + std::string{row.argument.parameter} + "`, `timeout`",
+            .help = row.route_help};
   }
 
-  /// Executes an admin request for the member that the parameter `member` names.
-  http_answer give(const http_request& asked, std::string_view name, order what) {
-    const auto limit = only_limit(asked, "member");
+  http_answer execute(const admin_row& row, const http_request& asked) {
+    const auto limit = only_limit(asked, row.argument.parameter);
     if (!limit)
       return refusal(limit.error());
-    const auto now = service_.status();
-    const auto who = member_of(asked, now);
-    if (!who)
-      return who.error();
-    return told(name, *who, now, (service_.*what)(*who, *limit));
-  }
-
-  http_answer transfer(const http_request& asked, const std::string&) {
-    if (asked.parameter("member"))
-      return give(asked, "transfer", &admin_service::transfer);
-    const auto done = only_limit(asked, "member").and_then([&](interval most) {
-      return service_.transfer({}, most);
-    });
-    const auto now = service_.status();
-    return told("transfer", now.leader, now, done);
-  }
-
-  http_answer use_version(const http_request& asked, const std::string&) {
-    const auto limit = only_limit(asked, "version");
-    if (!limit)
-      return refusal(limit.error());
-    const auto version = version_of(asked);
-    if (!version)
-      return refusal(version.error());
-    const auto done = service_.use_version(*version, *limit);
+    const auto before = service_.status(); // an evicted member may have no name afterwards
+    const auto value = value_of(row.argument, asked, before);
+    if (!value)
+      return value.error();
+    const auto done = service_.execute(row.request(*value), *limit);
     if (!done)
       return refusal(done.error());
-    return {.body = dump({{"done", "use-version"}, {"version", *version}, {"index", done->value}})};
+    return {.body = dump({{"done", row.name},
+                          {row.argument.parameter, value_as_json(*value, before)},
+                          {"index", done->value}})};
   }
 
-  [[nodiscard]] static expected<std::uint32_t> version_of(const http_request& asked) {
-    const auto number = detail::number_of("version", asked.parameter("version").value_or(""));
-    if (!number)
-      return tl::unexpected{number.error()};
-    if (*number == 0 || !std::in_range<std::uint32_t>(*number))
-      return understudy::fail(understudy::errc::invalid_option,
-                              "version must be from 1 to 4294967295, but is "
-                                  + std::to_string(*number));
-    return static_cast<std::uint32_t>(*number);
+  /// Parses the argument of an admin request. The value is empty if a successor is left out.
+  [[nodiscard]] tl::expected<admin_value, http_answer>
+  value_of(const admin_argument& argument, const http_request& asked,
+           const understudy::node_status& now) const {
+    if (argument.kind == argument_kind::number) {
+      const auto number = positive_number_of(asked, argument.parameter);
+      if (!number)
+        return tl::unexpected{refusal(number.error())};
+      return admin_value{.number = *number};
+    }
+    if (argument.kind == argument_kind::successor && !asked.parameter(argument.parameter))
+      return admin_value{};
+    return member_of(asked, argument.parameter, now).map([](member_id who) {
+      return admin_value{.member = who};
+    });
+  }
+
+  /// Returns the number or the member in `value`, or the current leader if `value` is empty.
+  [[nodiscard]] nlohmann::ordered_json value_as_json(admin_value value,
+                                                     const understudy::node_status& before) const {
+    if (value.number != 0)
+      return value.number;
+    if (value.member)
+      return member_as_json(value.member, before);
+    const auto now = service_.status();
+    return member_as_json(now.leader, now);
   }
 
   http_answer put_settings(const http_request& asked, const std::string&) {
@@ -235,7 +232,7 @@ private:
     if (!limit)
       return refusal(limit.error());
     const auto now = service_.status();
-    const auto who = member_of(asked, now);
+    const auto who = member_of(asked, "member", now);
     if (!who)
       return who.error();
     const auto safe = service_.safe_to_stop(*who, *limit);
@@ -273,20 +270,13 @@ private:
   }
 
   [[nodiscard]] static tl::expected<member_id, http_answer>
-  member_of(const http_request& asked, const understudy::node_status& now) {
-    const auto text = asked.parameter("member");
+  member_of(const http_request& asked, const std::string& name,
+            const understudy::node_status& now) {
+    const auto text = asked.parameter(name);
     if (!text || text->empty())
       return tl::unexpected{error_answer(
-          "invalid_option", "the parameter 'member' is missing; it must be a name or an id")};
+          "invalid_option", "the parameter '" + name + "' is missing; it must be a name or an id")};
     return member_called(*text, now);
-  }
-
-  [[nodiscard]] http_answer told(std::string_view name, member_id who,
-                                 const understudy::node_status& now, const outcome& done) const {
-    if (!done)
-      return refusal(done.error());
-    return {.body
-            = dump({{"done", name}, {"member", member_as_json(who, now)}, {"index", done->value}})};
   }
 
   /// Returns an error response with member names instead of ids, and with the leader if known.
@@ -310,42 +300,40 @@ private:
   admin_service& service_;
 };
 
-inline const std::array<admin_api::route, 17> admin_api::routes{{
-    {"GET", "/admin/status", false, "", &admin_api::get_status, "",
-     "returns the state of this node and its view of the cluster, as `/status` does"},
-    {"GET", "/admin/journal", false, "", &admin_api::get_journal, "`timeout`",
-     "returns this node's newest decisions about seats with their reasons, oldest first"},
-    {"GET", "/admin/events", false, "", &admin_api::get_events, "`follow`",
-     "returns this node's newest events, oldest first; `follow=true` streams them and all later "
-     "ones"},
-    {"POST", "/admin/leave", false, "", &admin_api::leave, "",
-     "drains this node, removes it from the cluster for good and stops it; replies when it has "
-     "left"},
-    {"POST", "/admin/snapshot", false, "", &admin_api::take_snapshot, "`timeout`",
-     "stores a snapshot of this node's table; replies when it is stored"},
-    {"GET", "/admin/backup", false, "", &admin_api::get_backup, "`timeout`",
-     "returns a backup with all writes that were acknowledged before the request"},
-    {"GET", "/admin/remains", false, "", &admin_api::get_remains, "`timeout`",
-     "returns all data of this node as a file for `nodectl recover` and `node --recover`"},
-    {"POST", "/admin/evict", false, "", &admin_api::evict, "`member`, `timeout`",
-     "evicts a member for good"},
-    {"POST", "/admin/pin", false, "", &admin_api::pin, "`member`, `timeout`",
-     "keeps a member a listener"},
-    {"POST", "/admin/unpin", false, "", &admin_api::unpin, "`member`, `timeout`",
-     "lets a pinned member have a seat again"},
-    {"POST", "/admin/transfer", false, "", &admin_api::transfer, "`member`, `timeout`",
-     "hands leadership to a voter; without `member`, to the voter with the most entries"},
-    {"POST", "/admin/use-version", false, "", &admin_api::use_version, "`version`, `timeout`",
-     "makes the cluster use a newer table version for good; fails if a member does not support it"},
-    {"GET", "/admin/settings", false, "", &admin_api::get_settings, "`timeout`",
-     "returns the settings of the cluster, as known to this node"},
-    {"PUT", "/admin/settings", false, "", &admin_api::put_settings, "`timeout`",
-     R"(`{"max_voters": N, ...}`: changes the given settings in the whole cluster)"},
-    {"GET", "/admin/plan", false, "", &admin_api::get_plan, "`dies`, `leaves`, `timeout`",
-     "predicts the voters if all these members die or leave; both parameters can be repeated"},
-    {"GET", "/admin/safe-to-stop", false, "", &admin_api::get_safe_to_stop, "`member`, `timeout`",
-     "reports whether the other members would keep a majority and fill every seat"},
-    {"GET", "/", false, "", &admin_api::list_routes, "", "returns this list"},
-}};
+inline std::vector<admin_api::route> admin_api::make_routes() {
+  std::vector<route> all{
+      {"GET", "/admin/status", false, "", &admin_api::get_status, "",
+       "returns the state of this node and its view of the cluster, as `/status` does"},
+      {"GET", "/admin/journal", false, "", &admin_api::get_journal, "`timeout`",
+       "returns this node's newest decisions about seats with their reasons, oldest first"},
+      {"GET", "/admin/events", false, "", &admin_api::get_events, "`follow`",
+       "returns this node's newest events, oldest first; `follow=true` streams them and all later "
+       "ones"},
+      {"POST", "/admin/leave", false, "", &admin_api::leave, "",
+       "drains this node, removes it from the cluster for good and stops it; replies when it has "
+       "left"},
+      {"POST", "/admin/snapshot", false, "", &admin_api::take_snapshot, "`timeout`",
+       "stores a snapshot of this node's table; replies when it is stored"},
+      {"GET", "/admin/backup", false, "", &admin_api::get_backup, "`timeout`",
+       "returns a backup with all writes that were acknowledged before the request"},
+      {"GET", "/admin/remains", false, "", &admin_api::get_remains, "`timeout`",
+       "returns all data of this node as a file for `nodectl recover` and `node --recover`"},
+  };
+  for (const auto& row : admin_table)
+    all.push_back(route_of(row));
+  const std::vector<route> rest{
+      {"GET", "/admin/settings", false, "", &admin_api::get_settings, "`timeout`",
+       "returns the settings of the cluster, as known to this node"},
+      {"PUT", "/admin/settings", false, "", &admin_api::put_settings, "`timeout`",
+       R"(`{"max_voters": N, ...}`: changes the given settings in the whole cluster)"},
+      {"GET", "/admin/plan", false, "", &admin_api::get_plan, "`dies`, `leaves`, `timeout`",
+       "predicts the voters if all these members die or leave; both parameters can be repeated"},
+      {"GET", "/admin/safe-to-stop", false, "", &admin_api::get_safe_to_stop, "`member`, `timeout`",
+       "reports whether the other members would keep a majority and fill every seat"},
+      {"GET", "/", false, "", &admin_api::list_routes, "", "returns this list"},
+  };
+  all.insert(all.end(), rest.begin(), rest.end());
+  return all;
+}
 
 } // namespace node_program

@@ -9,12 +9,12 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/core/roster_change.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/whatif.hpp>
 
 #include "admin_events.hpp"
 
-#include <cstdint>
 #include <vector>
 
 namespace node_program {
@@ -48,14 +48,9 @@ public:
   /// `understudy::encode_remains`.
   [[nodiscard]] virtual expected<understudy::bytes> backup(interval limit) = 0;
 
-  // Admin requests, which the leader executes. They return the index of the resulting entry.
-  [[nodiscard]] virtual expected<understudy::log_index> evict(member_id who, interval limit) = 0;
-  [[nodiscard]] virtual expected<understudy::log_index> pin(member_id who, interval limit) = 0;
-  [[nodiscard]] virtual expected<understudy::log_index> unpin(member_id who, interval limit) = 0;
-  /// Without `to`, the voter with the most entries becomes leader.
-  [[nodiscard]] virtual expected<understudy::log_index> transfer(member_id to, interval limit) = 0;
-  [[nodiscard]] virtual expected<understudy::log_index> use_version(std::uint32_t version,
-                                                                    interval limit)
+  /// Has the leader execute an admin request. Returns the index of the resulting entry.
+  [[nodiscard]] virtual expected<understudy::log_index> execute(const understudy::order& what,
+                                                                interval limit)
       = 0;
   [[nodiscard]] virtual expected<understudy::settings> settings(interval limit) = 0;
   [[nodiscard]] virtual expected<understudy::log_index> change(const understudy::settings& to,

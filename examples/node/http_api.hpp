@@ -9,6 +9,7 @@
 /// const auto answer = api.answer({.method = "GET", .path = "/kv/greeting"});
 /// \endcode
 
+#include <understudy/actors/readiness.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/stderr_lines.hpp>
 
@@ -68,8 +69,7 @@ public:
 private:
   using route = http_route<http_api>;
 
-  static constexpr std::string_view read_parameters
-      = "`consistency`, `max_age`, `at_least`, `timeout`";
+  static constexpr const char* read_parameters = "`consistency`, `max_age`, `at_least`, `timeout`";
   static const std::array<route, 19> routes;
 
   // -- reads
@@ -320,15 +320,16 @@ private:
     const auto now = service_.status();
     if (draining_)
       return error_answer("draining", "the node is about to stop");
-    if (now.ready)
+    using enum understudy::readiness;
+    const auto state = readiness_of(now);
+    if (state == ready)
       return {.body = dump(nlohmann::ordered_json{{"ready", true}})};
-    if (now.trouble.code != understudy::errc::none)
+    if (state == failed)
       return get_live({}, {});
-    const bool leaves = now.leaving != understudy::leave_step{} || now.stopped;
-    return error_answer("not_ready", leaves         ? "the node is stopping"
-                                     : !now.cluster ? now.why_not_voter
-                                     : !now.leader  ? "this node knows no leader"
-                                                    : "the node is still catching up");
+    return error_answer("not_ready", state == stopping    ? "the node is stopping"
+                                     : !now.cluster       ? now.why_not_voter
+                                     : state == no_leader ? "this node knows no leader"
+                                                          : "the node is still catching up");
   }
 
   http_answer list_routes(const http_request&, const std::string&) { return list_of(routes); }

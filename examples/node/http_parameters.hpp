@@ -24,6 +24,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 namespace node_program {
@@ -92,6 +93,18 @@ limit_of(const http_request& asked) {
 /// Returns the parameter `ttl`, or 0 without one.
 [[nodiscard]] inline understudy::expected<understudy::interval> ttl_of(const http_request& asked) {
   return detail::seconds_of(asked, "ttl", static_cast<double>(key_value::ttl_max.count()), {});
+}
+
+/// Returns the parameter `name`, which must be a positive 32-bit integer.
+[[nodiscard]] inline understudy::expected<std::uint32_t>
+positive_number_of(const http_request& asked, const std::string& name) {
+  const auto number = detail::number_of(name, asked.parameter(name).value_or(""));
+  if (!number)
+    return tl::unexpected{number.error()};
+  if (*number == 0 || !std::in_range<std::uint32_t>(*number))
+    return detail::bad_parameter(name + " must be from 1 to 4294967295, but is "
+                                 + std::to_string(*number));
+  return static_cast<std::uint32_t>(*number);
 }
 
 /// Reads `consistency`, `at_least` and `max_age`.

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <exception>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -17,14 +18,14 @@ namespace node_program {
 
 /// One line of the table of an `Api`.
 template <class Api> struct http_route {
-  using handler = http_answer (Api::*)(const http_request&, const std::string& rest);
+  using handler = std::function<http_answer(Api&, const http_request&, const std::string& rest)>;
 
   std::string_view method;
-  std::string_view path;
+  std::string path;
   bool prefix = false;        ///< the handler receives the text after `path`
   std::string_view rest = {}; ///< name of that text in the documentation
   handler serve = nullptr;
-  std::string_view parameters = {};
+  std::string parameters = {};
   std::string_view help = {};
 };
 
@@ -38,7 +39,7 @@ template <class Api, class Routes>
       if (r.prefix ? !asked.path.starts_with(r.path) : asked.path != r.path)
         continue;
       if (r.method == method)
-        return (api.*r.serve)(asked, asked.path.substr(r.path.size()));
+        return r.serve(api, asked, asked.path.substr(r.path.size()));
       allowed += (allowed.empty() ? "" : ", ") + std::string{r.method};
     }
     if (allowed.empty())
@@ -56,8 +57,8 @@ template <class Api, class Routes>
 template <class Routes> [[nodiscard]] std::string as_markdown(const Routes& routes) {
   std::string text = "| request | parameters | what it does |\n| --- | --- | --- |\n";
   for (const auto& r : routes)
-    text += "| `" + std::string{r.method} + ' ' + std::string{r.path} + std::string{r.rest} + "` | "
-            + std::string{r.parameters} + " | " + std::string{r.help} + " |\n";
+    text += "| `" + std::string{r.method} + ' ' + r.path + std::string{r.rest} + "` | "
+            + r.parameters + " | " + std::string{r.help} + " |\n";
   return text;
 }
 
@@ -65,7 +66,7 @@ template <class Routes> [[nodiscard]] std::string as_markdown(const Routes& rout
 template <class Routes> [[nodiscard]] http_answer list_of(const Routes& routes) {
   std::string text;
   for (const auto& r : routes) {
-    auto line = std::string{r.method} + ' ' + std::string{r.path} + std::string{r.rest};
+    auto line = std::string{r.method} + ' ' + r.path + std::string{r.rest};
     line.resize(std::max<std::size_t>(line.size(), 26), ' ');
     text += line + ' ' + std::string{r.help} + '\n';
   }

@@ -14,7 +14,6 @@
 #include "leave_wish.hpp"
 
 #include <chrono>
-#include <cstdint>
 #include <future>
 #include <memory>
 #include <string>
@@ -72,21 +71,10 @@ public:
         .map(understudy::encode_remains);
   }
 
-  expected<log_index> evict(member_id who, interval limit) override {
-    return outcome_of(node_.evict(who), limit);
+  expected<log_index> execute(const understudy::order& what, interval limit) override {
+    return outcome_of(node_.body().give_order(what), limit);
   }
-  expected<log_index> pin(member_id who, interval limit) override {
-    return outcome_of(node_.pin(who), limit);
-  }
-  expected<log_index> unpin(member_id who, interval limit) override {
-    return outcome_of(node_.unpin(who), limit);
-  }
-  expected<log_index> transfer(member_id to, interval limit) override {
-    return outcome_of(node_.transfer_leadership(to), limit);
-  }
-  expected<log_index> use_version(std::uint32_t version, interval limit) override {
-    return outcome_of(node_.use_machine_version(version), limit);
-  }
+
   expected<log_index> change(const understudy::settings& to, interval limit) override {
     const auto end = std::chrono::steady_clock::now() + limit;
     const auto done = outcome_of(node_.change_settings(to), limit);

@@ -11,6 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "../node/admin_table.hpp"
 #include "backup_contents.hpp"
 #include "door.hpp"
 #include "events.hpp"
@@ -36,6 +37,8 @@ public:
 
   [[nodiscard]] exit_code run() {
     const auto& c = told_.command;
+    if (const auto* row = node_program::find_admin_request(c))
+      return admin_request(*row);
     if (c == "status")
       return status();
     if (c == "top")
@@ -56,13 +59,9 @@ public:
       return recover();
     if (c == "settings")
       return settings();
-    if (c == "use-version")
-      return use_version();
     if (c == "plan")
       return plan();
-    if (c == "safe-to-stop")
-      return safe_to_stop();
-    return order();
+    return safe_to_stop();
   }
 
 private:
@@ -240,29 +239,17 @@ private:
   // -- any node, or the leader
   // ---------------------------------------------------------------------
 
-  exit_code order() {
-    request what{"POST", "/admin/" + told_.command, {wait()}};
-    if (!told_.member.empty())
-      what.query.emplace_back("member", told_.member);
+  exit_code admin_request(const node_program::admin_row& row) {
+    const auto* parameter = row.argument.parameter;
+    const bool is_number = row.argument.kind == node_program::argument_kind::number;
+    request what{"POST", row.path(), {wait()}};
+    if (const auto value = is_number ? std::to_string(told_.number) : told_.member; !value.empty())
+      what.query.emplace_back(parameter, value);
     return ask_until_answered(told_.addresses, what, [&](const nlohmann::json& said) {
-      const auto who = called(part_in(said, "member"));
-      const auto& c = told_.command;
-      out_ << (who.empty() ? "the member" : who)
-           << (c == "transfer" ? " leads"
-               : c == "evict"  ? " is evicted"
-               : c == "pin"    ? " is pinned and stays a listener"
-                               : " is no longer pinned")
-           << " (entry " << text_in(said, "index") << ")\n";
-      return exit_code::done;
-    });
-  }
-
-  exit_code use_version() {
-    const request what{
-        "POST", "/admin/use-version", {wait(), {"version", std::to_string(told_.version)}}};
-    return ask_until_answered(told_.addresses, what, [&](const nlohmann::json& said) {
-      out_ << "version " << text_in(said, "version") << " is used (entry " << text_in(said, "index")
-           << ")\n";
+      const auto subject = is_number ? std::string{parameter} + ' ' + text_in(said, parameter)
+                                     : called(part_in(said, parameter));
+      out_ << (subject.empty() ? "the member" : subject) << ' ' << row.success << " (entry "
+           << text_in(said, "index") << ")\n";
       return exit_code::done;
     });
   }

@@ -10,6 +10,7 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "../node/admin_table.hpp"
 #include "../node/command_line.hpp"
 #include "../node/program_options.hpp"
 #include "admin_address.hpp"
@@ -40,7 +41,7 @@ struct options {
   std::string token_file = {};
   std::string command = {};
   std::string member = {};             ///< a name or an id; may be empty with some commands
-  std::uint32_t version = 0;           ///< of the table
+  std::uint32_t number = 0;            ///< argument of an admin request
   std::string file = {};               ///< of `save`, `backup`, `verify` and `restore`
   std::vector<std::string> paths = {}; ///< files and directories for `recover`
   std::vector<std::string> dies = {};
@@ -211,6 +212,21 @@ inline void add_live_commands(CLI::App& app, options& o) {
       ->add_flag("--follow", o.follow, "also show new events until Ctrl-C");
 }
 
+inline void add_admin_requests(CLI::App& app, options& o) {
+  using node_program::argument_kind;
+  for (const auto& row : node_program::admin_table) {
+    const auto& argument = row.argument;
+    auto* sub = app.add_subcommand(std::string{row.name}, row.command_help);
+    if (argument.kind == argument_kind::number)
+      sub->add_option(argument.placeholder, o.number, argument.help)
+          ->required()
+          ->check(CLI::PositiveNumber);
+    else
+      sub->add_option(argument.placeholder, o.member, argument.help)
+          ->required(argument.kind == argument_kind::member);
+  }
+}
+
 inline void add_backup_commands(CLI::App& app, options& o) {
   const auto add = [&](const char* name, const char* what, const char* file) {
     auto* sub = app.add_subcommand(name, what);
@@ -246,17 +262,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   add_live_commands(app, o);
   add("journal", "show why the voters changed, oldest decision first");
   with_name(add("leave", "make a node leave the cluster for good and stop"), false);
-  with_name(add("evict", "evict a member for good"), true);
-  with_name(add("pin", "keep a member as a listener"), true);
-  with_name(add("unpin", "let a pinned member have a seat again"), true);
-  with_name(add("transfer", "hand leadership to a voter; without NAME, to the voter\n"
-                            "with the most entries"),
-            false);
-  add("use-version", "make the cluster use a newer table version, as the last step\n"
-                     "of an update; this cannot be undone")
-      ->add_option("VERSION", o.version, "a version that every member supports")
-      ->required()
-      ->check(CLI::PositiveNumber);
+  add_admin_requests(app, o);
   add("settings", "show the cluster's settings, or change them: KEY=VALUE...")
       ->footer(settings_help())
       ->add_option("CHANGE", settings, "KEY=VALUE");

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/membership/admin_handler.hpp>
+
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
@@ -45,21 +47,12 @@ public:
     return note("backup", {}, limit).map([](log_index) { return understudy::bytes{"committed"}; });
   }
   const event_history& events() const override { return history; }
-  expected<log_index> evict(member_id who, interval limit) override {
-    return note("evict", who, limit);
-  }
-  expected<log_index> pin(member_id who, interval limit) override {
-    return note("pin", who, limit);
-  }
-  expected<log_index> unpin(member_id who, interval limit) override {
-    return note("unpin", who, limit);
-  }
-  expected<log_index> transfer(member_id to, interval limit) override {
-    return note("transfer", to, limit);
-  }
-  expected<log_index> use_version(std::uint32_t version, interval limit) override {
-    wanted_version = version;
-    return note("version", {}, limit);
+  expected<log_index> execute(const understudy::order& what, interval limit) override {
+    understudy::configuration roster;
+    for (const auto& m : now.members)
+      roster.members.push_back({.id = m.id, .name = m.name});
+    executed.push_back(with_names(describe(what, roster), now));
+    return note("execute", {}, limit);
   }
   expected<understudy::settings> settings(interval) override { return rules; }
   expected<log_index> change(const understudy::settings& to, interval limit) override {
@@ -87,9 +80,9 @@ public:
   understudy::settings rules;
   understudy::forecast then;
   bool safe = true;
-  std::uint32_t wanted_version = 0;
 
-  std::string told; ///< the calls, each with the member it was about
+  std::vector<std::string> executed; ///< descriptions of the admin requests
+  std::string told;                  ///< the calls, each with the member it was about
   interval asked_limit{0};
   std::vector<understudy::supposed> supposed;
 
@@ -156,7 +149,7 @@ TEST_CASE_FIXTURE(fixture, "what a node has is handed out as it is") {
 TEST_CASE_FIXTURE(fixture, "a version to be used is a number from 1 on") {
   const auto used = ask("POST", "/admin/use-version", {{"version", "2"}, {"timeout", "2"}});
   CHECK(used.status == 200);
-  CHECK(node.wanted_version == 2);
+  CHECK(node.executed.at(0) == "use version 2 of the state machine");
   CHECK(json_of(used) == nlohmann::json{{"done", "use-version"}, {"version", 2}, {"index", 7}});
   for (const auto* bad : {"0", "4294967296", "x", ""})
     CHECK(error_of(ask("POST", "/admin/use-version", {{"version", bad}}))
@@ -180,7 +173,15 @@ TEST_CASE_FIXTURE(fixture, "an order is about the member that has the name, or t
   CHECK(ask("POST", "/admin/evict", {{"member", "bob"}}).status == 200);
   CHECK(ask("POST", "/admin/transfer", {{"member", "bob"}}).status == 200);
   CHECK(ask("POST", "/admin/transfer").status == 200);
-  CHECK(node.told == "pin:bob unpin:bob evict:bob transfer:bob transfer");
+  CHECK(node.executed
+        == std::vector<std::string>{"pin bob", "unpin bob", "evict bob",
+                                    "transfer leadership to bob",
+                                    "transfer leadership to any voter"});
+}
+
+TEST_CASE_FIXTURE(fixture, "the response to a transfer without a member names the leader") {
+  CHECK(json_of(ask("POST", "/admin/transfer")).at("member").at("name") == "ann");
+  CHECK(ask("POST", "/admin/transfer", {{"member", ""}}).status == 400);
 }
 
 TEST_CASE_FIXTURE(fixture, "a member that is not there, or not told apart, is not guessed") {
@@ -376,7 +377,8 @@ TEST_CASE("the documentation has the admin routes and the settings of this build
   REQUIRE(file);
   std::stringstream text;
   text << file.rdbuf();
-  CHECK(says(text.str(), admin_api::routes_as_markdown()));
+  const auto routes = admin_api::routes_as_markdown();
+  CHECK_MESSAGE(says(text.str(), routes), routes);
   std::string rows = "| --- |\n";
   for (const auto& row : understudy::setting_table)
     rows += "| `" + std::string{row.name} + "` | " + std::to_string(row.value_in({})) + " | "

@@ -4,6 +4,7 @@
 /// \file
 /// Makes the report that a node sends in a survey.
 
+#include <understudy/actors/readiness.hpp>
 #include <understudy/actors/status.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/membership/monitor.hpp>
@@ -16,15 +17,16 @@ namespace understudy {
 
 /// Returns the reason why a node is not ready, or an empty text.
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
-  if (now.ready)
+  const auto state = readiness_of(now);
+  if (state == readiness::ready)
     return {};
-  if (now.trouble.code != errc::none)
+  if (state == readiness::failed)
     return now.trouble.detail.substr(0, 500);
-  if (now.stopped || now.leaving != leave_step{})
+  if (state == readiness::stopping)
     return "stopping";
   if (now.obstacle.code != errc::none)
     return now.obstacle.detail;
-  return now.leader ? "catching up" : "knows no leader";
+  return state == readiness::no_leader ? "knows no leader" : "catching up";
 }
 
 [[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,
