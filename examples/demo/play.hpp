@@ -4,18 +4,23 @@
 /// \file
 /// Runs the steps of the demo in order, and checks the result of each step.
 
-#include "options.hpp"
-#include "reckoning.hpp"
+#include <understudy/roster/settings.hpp>
+
+#include "load.hpp"
 #include "report.hpp"
 #include "screen.hpp"
 #include "stage.hpp"
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
+#include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -38,6 +43,123 @@ constexpr auto viewing_time = 4'000ms;
 
 /// Maximum time to recover. Includes `evict_after` (10 s), after which a silent member is evicted.
 constexpr auto heal_limit = 30s;
+
+/// The command line options of the demo.
+struct demo_options {
+  std::string input;
+  std::uint64_t repeat = 1;
+  std::size_t nodes = 7;
+  std::uint32_t max_voters = 5;
+  std::size_t clients = 2;
+  double rate = 0;
+  std::string report_path;
+  std::string durable; ///< directory for the nodes' data; empty: in memory
+  std::uint64_t seed = 1;
+  bool plain = false;
+  std::optional<int> ui; ///< port of the page
+};
+
+[[nodiscard]] inline understudy::settings rules_of(const demo_options& options) {
+  understudy::settings rules;
+  rules.max_voters = options.max_voters;
+  rules.min_voters = std::min(rules.min_voters, options.max_voters);
+  return rules;
+}
+
+/// Returns the options of a cluster that keeps its data below the directory `part`.
+[[nodiscard]] inline stage_options stage_of(const demo_options& options, const char* part,
+                                            std::uint64_t seed) {
+  stage_options made{.rules = rules_of(options), .clients_per_node = options.clients, .seed = seed};
+  if (!options.durable.empty())
+    made.directory = std::filesystem::path{options.durable} / part;
+  return made;
+}
+
+/// Returns true if all running nodes have applied the same index, and know no newer entry.
+[[nodiscard]] inline bool all_have_applied_the_same(const stage& stage) {
+  std::optional<understudy::log_index> common;
+  for (const auto& p : stage.players()) {
+    if (!p.alive)
+      continue;
+    const auto s = p.node.status();
+    if (s.applied != s.commit || (common && *common != s.applied))
+      return false;
+    common = s.applied;
+  }
+  return common.has_value();
+}
+
+/// Returns a number of milliseconds without its fraction.
+[[nodiscard]] inline std::string whole(double ms) {
+  return std::to_string(std::llround(ms));
+}
+
+/// Adds the callers' wait times to the steps, and a complaint if a caller waited too long.
+inline void note_steps(const std::vector<step_figures>& figures, demo_report& report) {
+  for (std::size_t i = 0; i < report.steps.size(); ++i) {
+    auto& step = report.steps[i];
+    if (!step.skipped.empty())
+      continue;
+    step.longest_pause_ms = figures[i].longest_pause.count();
+    step.failed = figures[i].failed;
+    step.unknown = figures[i].unknown;
+    if (step.longest_pause_ms > step.pause_max_ms)
+      step.complaints.push_back("a caller waited " + whole(step.longest_pause_ms)
+                                + " ms, but the limit is " + whole(step.pause_max_ms)
+                                + " ms; if this host is busy, try again later");
+    for (const auto& complaint : step.complaints)
+      report.complaints.push_back(step.name + ": " + complaint);
+  }
+}
+
+/// Compares the counts that callers received with the counts of the input.
+inline void compare_counts(const stage& stage, const load_control& control, demo_report& report) {
+  auto expected = control.feed.counts_per_pass();
+  for (auto& [address, count] : expected)
+    count *= control.feed.passes();
+  report.passes = control.feed.passes();
+  report.requests = control.scores.all();
+  report.retries = stage.retries();
+  report.reconciled = stage.reconciled();
+  report.elections_won_by_listener = stage.won_from_outside();
+  report.difference = control.scores.compare(expected);
+  const auto& r = report.requests;
+  if (r.failed + r.unknown > 0)
+    report.complaints.push_back(std::to_string(r.failed) + " requests failed, "
+                                + std::to_string(r.unknown) + " have an unknown outcome");
+  for (const auto& [why, count] : control.scores.reasons())
+    report.complaints.push_back(std::to_string(count) + " requests failed with " + why);
+  if (report.difference.lost + report.difference.duplicated > 0)
+    report.complaints.push_back(std::to_string(report.difference.lost) + " counts lost, "
+                                + std::to_string(report.difference.duplicated) + " duplicated");
+  for (const auto& p : stage.players()) {
+    const auto pulls = p.node.status().pulls;
+    report.pulls_from_leader += pulls.from_leader;
+    report.pulls_from_followers += pulls.from_followers;
+  }
+}
+
+/// Compares the states of all running nodes.
+inline void compare_states(const stage& stage, demo_report& report) {
+  report.equal = true;
+  for (const auto& p : stage.players()) {
+    if (!p.alive)
+      continue;
+    const auto summary
+        = p.node.query(web_tier::summarize{20}, {.consistency = understudy::consistency::local})
+              .get();
+    if (!summary) {
+      report.complaints.push_back(p.name + " did not return its state: " + summary.error().detail);
+      report.equal = false;
+      continue;
+    }
+    report.digests[p.name] = summary->digest;
+    report.equal = report.equal && summary->digest == report.digests.begin()->second;
+    report.top_clients = summary->busiest;
+  }
+  if (!report.equal)
+    report.complaints.push_back("the nodes' states differ");
+}
 
 class play {
 public:
@@ -343,7 +465,7 @@ private:
     return claims - (claims % 2 == 0 && claims > 0 ? 1 : 0);
   }
 
-  [[nodiscard]] bool has_understudy(const casting& roles) const {
+  [[nodiscard]] bool has_understudy(const names_by_role& roles) const {
     return seats_of(stage_.alive() - 1) > roles.voters.size() - 1;
   }
 

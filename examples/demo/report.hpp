@@ -27,7 +27,7 @@ struct step_report {
   std::vector<std::string> rows; ///< rows of docs/rows.md that the step shows
   std::string skipped = {};      ///< reason if the step was skipped
   std::size_t nodes = 0;
-  casting roles = {};
+  names_by_role roles = {};
   double healed_ms = 0;
   double longest_pause_ms = 0;
   double pause_max_ms = 0; ///< maximum that is allowed

@@ -43,7 +43,7 @@ struct player {
 };
 
 /// The names of the nodes in each role.
-struct casting {
+struct names_by_role {
   std::string leader;
   std::vector<std::string> voters;
   std::vector<std::string> temporary_listeners;
@@ -196,8 +196,8 @@ public:
     return true;
   }
 
-  [[nodiscard]] casting roles() {
-    casting result;
+  [[nodiscard]] names_by_role roles() {
+    names_by_role result;
     const auto* leads = leader();
     if (!leads)
       return result;

@@ -16,7 +16,6 @@
 #include "http_parameters.hpp"
 #include "http_routes.hpp"
 #include "member_names.hpp"
-#include "settings_json.hpp"
 #include "status_json.hpp"
 
 #include <algorithm>
