@@ -1,5 +1,5 @@
-# Each file here is one program of that name, and shows one idea with public headers only. A program
-# is left out where a package is missing that it needs.
+# Each file here is one program of that name, and shows one idea with public headers only. The build
+# leaves out a program if a required package is missing.
 
 find_package(CLI11 QUIET)
 find_package(SQLite3 QUIET)
@@ -18,7 +18,7 @@ set(sqlite_store_needs SQLite::SQLite3)
 file(GLOB examples CONFIGURE_DEPENDS *.cpp "${PROJECT_SOURCE_DIR}/tools/programs/*.cpp")
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
-  # What does without CAF must stay so: the simulator's programs, the checker's, and the operator's.
+  # The simulator, the checker and the operator's tools must link without CAF.
   if(name MATCHES "^(find_nondeterminism|play|simulate)$")
     set(library understudy::compiled_testing)
   elseif(name STREQUAL "nodectl")
@@ -48,14 +48,14 @@ endforeach()
 if(TARGET node)
   include(node/http_server.cmake)
   target_link_libraries(node PRIVATE node_http_server)
-  # The release before this one, so that a test can update a cluster.
+  # The node program with table version 1, so that a test can update a cluster.
   add_executable(node_1 node.cpp)
   understudy_program(node_1 understudy::compiled)
   target_link_libraries(node_1 PRIVATE node_http_server ${node_needs})
   target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
 endif()
 
-# Examples are run as tests: what the documentation shows has to work.
+# The examples run as tests, because the documentation shows their code.
 if(UNDERSTUDY_TESTS)
   include("${PROJECT_SOURCE_DIR}/tests/compatibility/outputs.cmake")
   set(first_cluster_output "3 apples in stock")
@@ -83,7 +83,8 @@ foreach(feature IN LISTS features)
   endif()
 endforeach()
 
-# understudy_exit(<test> <program> <status> <text> <argument>...): how a program of the tools ends.
+# understudy_exit(<test> <program> <status> <text> <argument>...): tests the exit status and the
+# output of a program.
 function(understudy_exit test program status text)
   if(UNDERSTUDY_TESTS AND TARGET ${program})
     add_test(NAME example.${program}.${test} COMMAND
@@ -136,7 +137,7 @@ understudy_exit(help nodectl 0 "EXIT STATUS" --help)
 understudy_exit(command nodectl 2 "did you mean status?" --admin 127.0.0.1:1 stauts)
 understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.0.1:1 status)
 
-# The node program from its start to its end, by signals; and three of them with an operator.
+# These scripts run the node program, and control it with signals and with nodectl.
 if(UNDERSTUDY_TESTS AND TARGET node)
   foreach(case IN ITEMS reloads restores)
     add_test(NAME example.node.${case} COMMAND

@@ -52,7 +52,7 @@ int main() {
     start(name);
   static_cast<void>(nodes.front().submit(tally::count{"uses"}).get().value());
 
-  // The first three nodes vote. The first one leads, so listeners pull from it only if no other
+  // The first three nodes vote. The first node leads, so listeners pull from it only if no other
   // voter replies.
   for (const auto& listener : {nodes[3], nodes[4]}) {
     const auto site = site_of(listener.status().name);

@@ -74,7 +74,7 @@ std::size_t file_limit() {
 
 /// The node's reports about its end. The node's threads write them.
 struct fate {
-  std::atomic<bool> over = false;     ///< it has stopped
+  std::atomic<bool> over = false;     ///< the node has stopped
   std::atomic<bool> evicted = false;  ///< the cluster has evicted the node
   std::atomic<bool> outdated = false; ///< the directory is an old copy
   std::atomic<bool> left = false;
@@ -285,7 +285,7 @@ private:
   /// Returns the path of the data with which this start founds a cluster; empty if there is none.
   [[nodiscard]] understudy::expected<std::string> recovery_source() const {
     if (!first_life_)
-      return std::string{}; // that cluster has been founded
+      return std::string{}; // the previous incarnation has founded the cluster
     if (options_.restore.empty())
       return options_.recover;
     return is_restored(options_.data).map([this](bool resumes) {
@@ -320,7 +320,7 @@ private:
         };
   }
 
-  /// Called by the node, for each of its events.
+  /// Records and logs an event. The node's threads call this function.
   void hear(const node_event& what) {
     events_.add(what);
     const auto text
@@ -341,7 +341,7 @@ private:
       wake_.notify();
   }
 
-  /// Waits until the node stops or is told to stop. The result is empty if the node must restart.
+  /// Waits until the node stops or has to stop. The result is empty if the node must restart.
   std::optional<exit_code> go_on_until_told(const table_node& node, http_api& api,
                                             http_server& server) {
     bool was_ready = false;
@@ -438,7 +438,7 @@ private:
     pulse_.reset(); // its actors end one after the other
     const bool leaves = wish_.is_made() || leaves_at_signal();
     auto ended = leaves ? node.leave(limit) : node.shut_down(limit);
-    // The node stops when it is done, or when the time is up: `over` shows both.
+    // The node stops when it is done or when the time is up. Both cases set `over`.
     if (!wait_until_over(limit + std::chrono::seconds{5}))
       stop_at_once(leaves ? "leaving did not finish in time" : "the node did not stop in time");
     return tell_end(ended.get(), leaves);
@@ -522,7 +522,7 @@ private:
   std::optional<pulse> pulse_;     ///< empty while a node starts or stops
   std::atomic<bool> deaf_ = false; ///< a port no longer accepts connections
   bool first_life_ = true;
-  bool told_ = false; ///< a signal told the node to stop
+  bool told_ = false; ///< the process has received a signal to stop
   clock::time_point next_beat_
       = manager_.beat() > understudy::interval{0} ? clock::now() : clock::time_point::max();
 };

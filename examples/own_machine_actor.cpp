@@ -69,7 +69,7 @@ int main() {
   auto shop = understudy::spawn_node<inventory>(system, {.name = "shop", .found = true});
   if (!shop)
     return std::cerr << shop.error() << '\n', 1;
-  // The second node is a listener, and applies each command shortly after the first one.
+  // The second node is a listener, and applies each command shortly after the first node.
   auto warehouse = understudy::spawn_node<inventory, stock_keeper>(
       system, {.name = "warehouse", .seeds = {*shop}});
   if (!warehouse)

@@ -58,7 +58,7 @@ int main() {
   const auto use = [&] { uses = nodes.back().submit(tally::count{"uses"}).get().value(); };
   for (const auto* name : {"new 1", "new 2", "new 3"}) {
     use();
-    enter(name); // before the old node leaves, so that the new one can take its seat
+    enter(name); // before the old node leaves, so that the new node can take its seat
     use();
     const auto gone = nodes.front().leave().get().value();
     if (gone.how != understudy::leave_outcome::left)

@@ -62,7 +62,7 @@ inline std::optional<std::uint64_t> to_number(std::string_view text) {
   return value;
 }
 
-/// Returns false if a client's name has other characters, such as the color codes of a terminal.
+/// Returns true if all characters are visible ASCII, which excludes the color codes of a terminal.
 inline bool is_printable_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }

@@ -28,7 +28,7 @@ struct load_control {
   demo::feed feed;
   score_book scores = {};
   std::atomic<double> rate_per_second{0}; ///< of each client; 0: as fast as `in_flight_max` allows
-  std::atomic<std::uint64_t> open{0};     ///< requests without an answer
+  std::atomic<std::uint64_t> open{0};     ///< requests that wait for a reply
 };
 
 /// The state of one load actor.
@@ -46,7 +46,7 @@ struct load_figures {
   std::shared_ptr<load_control> control = nullptr;
   client target = {};
   moment paced_since = {};
-  double sent = 0; ///< since then
+  double sent = 0; ///< requests since `paced_since`
   std::uint64_t in_flight = 0;
   std::shared_ptr<std::atomic<std::uint64_t>> answered = nullptr;
 };

@@ -449,7 +449,8 @@ private:
                 drawing(step));
   }
 
-  /// Checks that the number of nodes in each role follows the seats table (S8 to S10).
+  /// Checks that the number of nodes in each role follows the seats table (docs/rows.md, S8 to
+  /// S10).
   void check_seats(step_report& step) {
     const auto roles = stage_.roles();
     const auto n = stage_.alive();
@@ -498,8 +499,8 @@ private:
   caf::actor_system& system_;
   demo_report report_;
   double rate_ = 0;
-  std::uint64_t retries_ = 0;    ///< when the step began
-  std::uint64_t reconciled_ = 0; ///< when the step began
+  std::uint64_t retries_ = 0;    ///< total at the start of the step
+  std::uint64_t reconciled_ = 0; ///< total at the start of the step
   std::uint32_t copies_min_ = 0; ///< in this step; 0: there was no leader
   moment began_ = {};
 };

@@ -21,7 +21,7 @@
 
 namespace demo {
 
-/// One step of the play.
+/// The results of one step of the demo.
 struct step_report {
   std::string name;
   std::vector<std::string> rows; ///< rows of docs/rows.md that the step shows
@@ -30,7 +30,7 @@ struct step_report {
   names_by_role roles = {};
   double healed_ms = 0;
   double longest_pause_ms = 0;
-  double pause_max_ms = 0; ///< maximum that is allowed
+  double pause_max_ms = 0; ///< limit for `longest_pause_ms`
   double machine_stall_ms = 0;
   std::uint64_t failed = 0;
   std::uint64_t unknown = 0;

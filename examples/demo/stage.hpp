@@ -36,8 +36,7 @@ struct player {
   std::string name;
   understudy::node<web_tier> node;
   std::vector<understudy::cluster_client<web_tier>> clients;
-  std::shared_ptr<std::atomic<std::uint64_t>>
-      answered; ///< requests of its clients that were answered
+  std::shared_ptr<std::atomic<std::uint64_t>> answered; ///< replies that its clients have received
   bool alive = true;
   std::uint64_t reconciled = 0; ///< by previous incarnations of the node
 };
@@ -223,7 +222,7 @@ public:
     return sum;
   }
 
-  /// Returns the number of open calls that nodes settled after they took a seat (S6).
+  /// Returns the number of open calls that nodes settled after they took a seat (docs/rows.md, S6).
   [[nodiscard]] std::uint64_t reconciled() const {
     std::uint64_t sum = 0;
     for (const auto& p : players_)

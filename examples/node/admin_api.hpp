@@ -47,8 +47,7 @@ private:
   static std::vector<route> make_routes();
   static inline const std::vector<route> routes = make_routes();
 
-  // -- state
-  // ----------------------------------------------------------------------------
+  // -- state --------------------------------------------------------------------------------------
 
   http_answer get_status(const http_request& asked, const std::string&) {
     if (const auto good = only_parameters(asked, {}); !good)
@@ -84,8 +83,7 @@ private:
     return {.body = dump(settings_as_json(*rules))};
   }
 
-  // -- this node
-  // -----------------------------------------------------------------------------------
+  // -- this node ----------------------------------------------------------------------------------
 
   http_answer leave(const http_request& asked, const std::string&) {
     const auto gone = only_parameters(asked, {}).and_then([&] { return service_.leave(); });
@@ -125,8 +123,7 @@ private:
     return {.type = "application/octet-stream", .body = std::string{image->text()}};
   }
 
-  // -- admin requests
-  // --------------------------------------------------------------------------------------
+  // -- admin requests -----------------------------------------------------------------------------
 
   /// Returns the route for a row of `admin_table`.
   [[nodiscard]] static route route_of(const admin_row& row) {
@@ -200,8 +197,7 @@ private:
                           {"settings", settings_as_json(*rules)}})};
   }
 
-  // -- predictions
-  // -----------------------------------------------------------------------------------
+  // -- predictions --------------------------------------------------------------------------------
 
   http_answer get_plan(const http_request& asked, const std::string&) {
     const auto now = service_.status();
@@ -259,8 +255,7 @@ private:
 
   http_answer list_routes(const http_request&, const std::string&) { return list_of(routes); }
 
-  // -- helpers
-  // --------------------------------------------------------------------
+  // -- helpers ------------------------------------------------------------------------------------
 
   /// Returns `timeout`. Fails if there is a parameter that is not among `others`.
   template <class... Names>

@@ -35,7 +35,7 @@ public:
   static constexpr std::size_t events_max = 1'024;
   static constexpr std::size_t detail_bytes_max = 1'000;
 
-  /// Adds an event, and drops the oldest one if the history is full.
+  /// Adds an event, and drops the oldest event if the history is full.
   void add(const understudy::node_event& e) {
     const bool cut = e.detail.size() > detail_bytes_max;
     const std::lock_guard lock{mutex_};
@@ -66,7 +66,7 @@ public:
   }
 
 private:
-  /// Shows a reader that the process has restarted, and the numbers with it.
+  /// Identifies this process, because the numbers begin at 1 again after a restart.
   const std::string process_ = std::to_string(std::random_device{}());
   mutable std::mutex mutex_;
   mutable std::condition_variable added_;

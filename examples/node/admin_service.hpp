@@ -57,7 +57,7 @@ public:
                                                                interval limit)
       = 0;
 
-  // Requests that only the leader can answer. Other nodes return its id.
+  // Only the leader replies to these requests. Other nodes return its id.
   [[nodiscard]] virtual expected<understudy::forecast>
   plan_if(const std::vector<understudy::supposed>& what, interval limit) = 0;
   [[nodiscard]] virtual expected<bool> safe_to_stop(member_id who, interval limit) = 0;

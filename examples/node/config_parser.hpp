@@ -121,7 +121,7 @@ private:
     std::string text;
     for (; !is_over(); left_.remove_prefix(1))
       text += left_.front();
-    // Each of these may be part of the value, or a mistake.
+    // Each of these characters may be part of the value, or a mistake.
     for (const std::string_view special :
          {"#", ";", "\"", "'", "\u2018", "\u2019", "\u201c", "\u201d", "\u201e"})
       if (text.find(special) != std::string::npos)

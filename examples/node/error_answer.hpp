@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// An answer that says what went wrong, by the table of errors.
+/// Builds error responses from the table in http_errors.hpp.
 
 #include <understudy/core/errors.hpp>
 
@@ -31,7 +31,7 @@ namespace node_program {
 [[nodiscard]] inline http_answer error_answer(const understudy::failure& why) {
   const auto name = to_string(why.code);
   const auto line = http_error_named(name);
-  // One that is not in the table is named in the text.
+  // If the table lacks the error, the detail begins with its name.
   return error_answer(line.name,
                       line.name == name
                           ? why.detail

@@ -72,8 +72,7 @@ private:
   static constexpr const char* read_parameters = "`consistency`, `max_age`, `at_least`, `timeout`";
   static const std::array<route, 19> routes;
 
-  // -- reads
-  // ---------------------------------------------------------------------------------------
+  // -- reads --------------------------------------------------------------------------------------
 
   /// Parses the parameters of a read, and calls `ask(how, limit)` with them.
   template <class Ask>
@@ -130,8 +129,7 @@ private:
     return answer;
   }
 
-  // -- writes
-  // --------------------------------------------------------------------------------------
+  // -- writes -------------------------------------------------------------------------------------
 
   /// Returns an error response if the key is empty or too long.
   [[nodiscard]] static std::optional<http_answer> refuse_key(const std::string& key) {
@@ -246,8 +244,7 @@ private:
     return submit_read(asked, read_limit(asked.body));
   }
 
-  // -- sessions
-  // ------------------------------------------------------------------------------------
+  // -- sessions -----------------------------------------------------------------------------------
 
   http_answer open_session(const http_request& asked, const std::string&) {
     const auto opened
@@ -278,8 +275,7 @@ private:
     return closed ? http_answer{.status = 204, .type = {}} : error_answer(closed.error());
   }
 
-  // -- how things stand
-  // ----------------------------------------------------------------------------
+  // -- state --------------------------------------------------------------------------------------
 
   http_answer get_status(const http_request&, const std::string&) {
     return {.body = dump(status_as_json(service_.status(), draining_))};

@@ -19,11 +19,11 @@
 
 namespace node_program {
 
-/// Whether the request behind an error response was applied.
+/// The outcome of a request that received an error response.
 enum class certainty : std::uint8_t {
   not_applied = 0, ///< this request was certainly not applied
-  unknown = 1,     ///< it may have been applied, or may still be applied
-  applied = 2,     ///< it was applied, but its reply is lost
+  unknown = 1,     ///< the request may have been applied, or may still be applied
+  applied = 2,     ///< the request was applied, but its reply is lost
 };
 
 [[nodiscard]] constexpr std::string_view to_string(certainty c) {

@@ -280,8 +280,8 @@ private:
     watch(socket, static_cast<std::uint32_t>(EPOLLIN) | EPOLLOUT | EPOLLET);
   }
 
-  /// Refuses the newest connection with an ordinary request. Without one, refuses the oldest silent
-  /// connection.
+  /// Refuses the newest connection with an ordinary request. If there is none, refuses the oldest
+  /// waiting connection.
   void make_room() {
     const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(), [](const waiting& one) {
       return one.has_spoken() && !one.urgent;

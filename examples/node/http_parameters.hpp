@@ -4,7 +4,7 @@
 /// \file
 /// Parses the parameters and headers of a request: consistency, timeout, session and number.
 ///
-/// Unknown parameters are errors. If a misspelt one were ignored, the caller would get a weaker
+/// Unknown parameters are errors. If a misspelt name were ignored, the caller would get a weaker
 /// guarantee than requested.
 
 #include <understudy/actors/calls.hpp>
@@ -90,7 +90,7 @@ limit_of(const http_request& asked) {
   return detail::seconds_of(asked, "timeout", limit_seconds_max, limit_default);
 }
 
-/// Returns the parameter `ttl`, or 0 without one.
+/// Returns the parameter `ttl`, or 0 if it is missing.
 [[nodiscard]] inline understudy::expected<understudy::interval> ttl_of(const http_request& asked) {
   return detail::seconds_of(asked, "ttl", static_cast<double>(key_value::ttl_max.count()), {});
 }

@@ -66,7 +66,7 @@ class limited_server final : public httplib::Server {
 public:
   limited_server(const http_limits& limits, http_counters& counters)
       : limits_{limits}, counters_{counters} {
-    // For the header Keep-Alive: `serve` decides when a connection ends.
+    // These values only fill the header Keep-Alive. `serve` decides when a connection ends.
     set_keep_alive_timeout(limits.idle_max.count());
     set_keep_alive_max_count(limits.requests_max);
     // All requests are handled here, so httplib neither routes them nor reads their bodies.
@@ -105,8 +105,8 @@ public:
     ++counters_.connections;
     http_connection connection{*channel, limits_};
     for (std::size_t i = 1;; ++i) {
-      // If others wait, a new connection has a second to send its request. A served connection
-      // closes immediately.
+      // If other connections wait, a new connection has a second to send its request. A served
+      // connection closes immediately.
       const auto timeout = std::chrono::milliseconds{i == 1 ? 1'000 : 0};
       if (!connection.next_request(
               [&](auto idle) { return (draining || is_crowded()) && idle >= timeout; }))

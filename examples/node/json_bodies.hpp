@@ -136,7 +136,7 @@ private:
   nlohmann::json object_;
 };
 
-/// `{"key": "a", "expected": "1", "value": "2"}`; expected null: the key must not exist.
+/// Parses `{"key": "a", "expected": "1", "value": "2"}`. A null `expected` demands a missing key.
 [[nodiscard]] inline understudy::expected<key_value::compare_and_set>
 read_compare_and_set(const std::string& body) {
   key_value::compare_and_set result;
@@ -159,7 +159,7 @@ read_compare_and_set(const std::string& body) {
       });
 }
 
-/// `{"key": "a", "by": 3}`.
+/// Parses `{"key": "a", "by": 3}`.
 [[nodiscard]] inline understudy::expected<key_value::add> read_add(const std::string& body) {
   return json_fields::read(body).and_then([](const json_fields& fields) {
     return fields.only({"key", "by"})
@@ -172,7 +172,7 @@ read_compare_and_set(const std::string& body) {
   });
 }
 
-/// `{"keys_max": 1000, "bytes_max": 1000000}`.
+/// Parses `{"keys_max": 1000, "bytes_max": 1000000}`.
 [[nodiscard]] inline understudy::expected<key_value::limit> read_limit(const std::string& body) {
   return json_fields::read(body).and_then([](const json_fields& fields) {
     return fields.only({"keys_max", "bytes_max"})

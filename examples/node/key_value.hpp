@@ -188,8 +188,7 @@ struct key_value {
                                                            clear, put_for, touch, lock, unlock>>;
   using queries = understudy::queries<get, size>;
 
-  // -- validation
-  // --------------------------------------------------------
+  // -- validation ---------------------------------------------------------------------------------
 
   using complaint = std::optional<std::string>;
 
@@ -236,8 +235,7 @@ struct key_value {
   }
   [[nodiscard]] static complaint check(const add& c) { return check_key(c.key); }
 
-  // -- commands
-  // ------------------------------------------------------------------------------------
+  // -- commands -----------------------------------------------------------------------------------
 
   written apply(const put& c) { return {.what = store(c.key, c.value, lease{})}; }
 
@@ -343,8 +341,7 @@ struct key_value {
     return keys;
   }
 
-  // -- queries
-  // -------------------------------------------------------------------------------------
+  // -- queries ------------------------------------------------------------------------------------
 
   [[nodiscard]] lookup query(const get& q) const {
     const auto found = values_.find(q.key);
@@ -355,8 +352,7 @@ struct key_value {
     return {values_.size(), bytes_, keys_max_, bytes_max_};
   }
 
-  // -- snapshots
-  // -----------------------------------------------------------------------------------
+  // -- snapshots ----------------------------------------------------------------------------------
 
   /// Sets the version that snapshots are written in. Older builds may have to read them.
   void use_version(std::uint32_t version) { version_ = version; }

@@ -23,7 +23,7 @@ namespace node_program {
 
 /// Returns the member with this name or id. Fails if several members have the name.
 ///
-/// Such members are usually a restarted node and its previous incarnation.
+/// Members with the same name are usually a restarted node and its previous incarnation.
 [[nodiscard]] inline tl::expected<understudy::member_id, http_answer>
 member_called(const std::string& text, const understudy::node_status& now) {
   std::string ids;

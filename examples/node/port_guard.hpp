@@ -23,7 +23,7 @@ public:
   explicit port_guard(const port_secrets& secrets, std::optional<std::string> only_origin = {})
       : secrets_{secrets}, only_origin_{std::move(only_origin)} {}
 
-  /// Returns the response to a request that must not reach the API; none if the request may.
+  /// Returns the response that refuses a request, or nothing if the request may reach the API.
   [[nodiscard]] std::optional<http_answer> refusal(const http_request& asked) const {
     const auto origin = only_origin_ ? asked.header("Origin") : std::nullopt;
     if (origin && origin != only_origin_)

@@ -18,7 +18,7 @@ class pulse {
 public:
   explicit pulse(understudy::node<key_value> of) : node_{std::move(of)} {}
 
-  /// Returns true if the node has answered the last ping, and then sends the next one.
+  /// Returns true if the node has replied to the last ping, and then sends the next ping.
   [[nodiscard]] bool beats() {
     if (answer_.valid() && answer_.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
       return false;

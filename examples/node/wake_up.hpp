@@ -20,7 +20,7 @@
 
 namespace node_program {
 
-/// Why a wait ended.
+/// The reason why a wait ended.
 enum class woken_by : std::uint8_t { time = 0, signal = 1, news = 2, reload = 3 };
 
 /// Receives SIGTERM, SIGINT and SIGHUP without a signal handler. It must be created before the
@@ -47,7 +47,7 @@ public:
     ::close(news_);
   }
 
-  /// Ends the current wait, or the next one if no thread waits. Safe from any thread.
+  /// Ends the current wait, or the next wait if no thread waits. Safe from any thread.
   void notify() const {
     const std::uint64_t one = 1;
     static_cast<void>(!::write(news_, &one, sizeof one));

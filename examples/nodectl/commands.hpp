@@ -65,8 +65,7 @@ public:
   }
 
 private:
-  // -- all nodes
-  // -----------------------------------------------------------------------------------
+  // -- all nodes ----------------------------------------------------------------------------------
 
   /// Returns the replies with their addresses. Adds a complaint for each node that did not reply.
   [[nodiscard]] std::vector<std::pair<std::string, nlohmann::json>> ask_all(const request& what) {
@@ -120,8 +119,7 @@ private:
     return exit_code::done;
   }
 
-  // -- one node
-  // ------------------------------------------------------------------------------
+  // -- one node -----------------------------------------------------------------------------------
 
   exit_code at_one_node() {
     std::string place = told_.addresses.front();
@@ -192,8 +190,7 @@ private:
     return show_complaints(exit_code::unknown);
   }
 
-  // -- no node, only files
-  // ------------------------------------------------------------------------
+  // -- no node, only files ------------------------------------------------------------------------
 
   exit_code verify() {
     const auto contents = backup_contents(told_.file);
@@ -236,8 +233,7 @@ private:
     return exit_code::no;
   }
 
-  // -- any node, or the leader
-  // ---------------------------------------------------------------------
+  // -- any node, or the leader --------------------------------------------------------------------
 
   exit_code admin_request(const node_program::admin_row& row) {
     const auto* parameter = row.argument.parameter;
@@ -319,8 +315,8 @@ private:
 
   /// Returns true if the next node may succeed, because this node is stopping or is not the leader.
   ///
-  /// A change that may have been executed is not sent to another node. Neither is a change that
-  /// timed out, because it would time out again.
+  /// nodectl stops at a change that may have been executed. It also stops at a change that timed
+  /// out, because the change would time out again.
   [[nodiscard]] static bool is_for_others(const reply& got, bool question) {
     if (got.how != contact::answered)
       return question || got.how == contact::unreachable;

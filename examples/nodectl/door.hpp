@@ -39,7 +39,7 @@ struct reply {
   contact how = contact::answered;
   int status = 0;
   nlohmann::json body = {}; ///< an object, if the node replied
-  std::string raw = {};     ///< the body if it is not JSON, as of `GET /admin/remains`
+  std::string raw = {};     ///< the body if it is a file, such as from `GET /admin/remains`
   std::string why = {};     ///< reason, if the node did not reply
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }

@@ -48,7 +48,7 @@ struct options {
   std::vector<std::string> leaves = {};
   nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
   bool replace = false;                       ///< `backup` may replace its file
-  std::string program = {};                   ///< for `restore`; empty: the one beside nodectl
+  std::string program = {};                   ///< for `restore`; empty: search beside nodectl
   std::vector<std::string> node_options = {}; ///< for `restore`
   bool follow = false;                        ///< `events` waits for new events
   double interval = 1;                        ///< seconds between two tables of `top`
@@ -297,7 +297,7 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   app.set_help_flag("--help", "print this help");
   app.set_version_flag("--version", node_program::version_text(), "print the version");
   app.fallthrough();
-  app.require_subcommand(0, 1); // `explain` tells a missing command from a misspelt one
+  app.require_subcommand(0, 1); // `explain` reports a missing or misspelt command
   app.add_option("--admin", o.addresses,
                  "admin APIs of one or more nodes, separated by commas;\n"
                  "if a node does not reply, nodectl asks the next one;\n"

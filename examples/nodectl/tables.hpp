@@ -129,8 +129,8 @@ row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::
 
 /// Returns the status of a cluster as a table.
 ///
-/// Each node that replied describes itself. The most current node describes all others. Nodes that
-/// are missing from the roster come last.
+/// Each node that replied describes itself. The most current node describes the other members.
+/// Nodes that are missing from the roster come last.
 [[nodiscard]] inline std::string status_table(const std::vector<nlohmann::json>& all) {
   if (all.empty())
     return {};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // A second release adds fields to a command, a reply and the snapshot, and runs beside the first.
-// Both releases are in this file. In a real project, the second one replaces the first.
+// Both releases are in this file. In a real project, the second release replaces the first.
 
 #include <understudy/testing/compatibility.hpp>
 #include <understudy/understudy.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A client keeps a copy of the stock up to date, without asking again and again.
+// A client keeps a copy of the stock up to date, without polling.
 
 #include <understudy/understudy.hpp>
 

@@ -1,6 +1,6 @@
 // expect: restock.*has no apply
 //
-// A command that nobody carries out.
+// The state machine lacks `apply` for one of its commands.
 
 #include <understudy/machine_check.hpp>
 

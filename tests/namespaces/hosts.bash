@@ -1,8 +1,8 @@
-# Functions for tests that run nodes on hosts of their own: network namespaces with a common switch.
+# Runs nodes on separate hosts, which are network namespaces with a common switch.
 # The including script sets `name`, its own name, and may add to `clean_up`.
 #
-# Needs root and iproute2. All namespaces belong to one run, the one with the switch too. The
-# machine's own network stays as it is, and several runs may go on at the same time.
+# Needs root and iproute2. Each run has its own namespaces, also for the switch. So the real host's
+# network is unchanged, and several runs can overlap.
 
 skip() {
   echo "$name: skipped: $*"
@@ -36,14 +36,14 @@ fail() {
 space_of() { echo "$tag-$1"; }
 address_of() { echo "10.77.0.$1"; }
 
-# make_space NAME: a namespace that is removed when this script ends.
+# make_space NAME: creates a namespace that lasts until this script ends.
 make_space() {
   ip netns add "$1" 2>"$scratch/why" || skip "ip netns add: $(cat "$scratch/why")"
   spaces+=("$1")
   ip -n "$1" link set lo up
 }
 
-# lay_cables COUNT: connects so many hosts to one switch.
+# lay_cables COUNT: connects COUNT hosts to one switch.
 lay_cables() {
   local switch=$tag-switch i
   make_space "$switch"
@@ -58,7 +58,7 @@ lay_cables() {
   done
 }
 
-# ask I METHOD PATH [BODY]: prints the reply of node I, head and body; nothing if there is none.
+# ask I METHOD PATH [BODY]: prints the head and the body of node I's response, if it sends any.
 ask() {
   timeout 30 ip netns exec "$(space_of "$1")" bash -c '
     exec 3<>/dev/tcp/127.0.0.1/8080

@@ -1,4 +1,4 @@
-# The rules of the house, one function each. POSIX awk: mawk is what a bare Debian has.
+# The style rules, one function each. Uses POSIX awk, because a minimal Debian has only mawk.
 # Input: the table of rooms, then the files to check.
 
 BEGIN {
@@ -90,8 +90,8 @@ function check_include(    target, other) {
 
 # --- the length of functions ---
 #
-# Braces are counted outside of comments and literals. A block is a function if the text before it
-# has a parenthesis and does not introduce a namespace or a type; blocks within it are its own.
+# Counts braces outside comments and literals. A block is a function if the text before it has a
+# parenthesis and does not introduce a namespace or a type. Nested blocks belong to the function.
 # It relies on the layout of clang-format, which puts a space before a block and none before the
 # braces of a value.
 
@@ -106,7 +106,7 @@ function begin_functions() {
   raw_end = ""
 }
 
-# The line without comments, literals and directives.
+# Returns the line without comments, literals and directives.
 function code_of(text,    out, at, end, quote) {
   out = ""
   if (in_macro || (!in_comment && raw_end == "" && text ~ /^[ \t]*#/)) {
@@ -129,7 +129,7 @@ function code_of(text,    out, at, end, quote) {
     } else if (match(text, /R"[^(]*\(|\/\/|\/\*|["']/)) {
       quote = substr(text, RSTART, RLENGTH)
       at = RSTART
-      # 1'000 separates digits; it opens nothing.
+      # The quote in 1'000 is a digit separator.
       if (quote == "'" && substr(text, 1, at - 1) ~ /[0-9A-Fa-f]$/ \
           && substr(text, at + 1) ~ /^[0-9A-Fa-f]/ && substr(text, at + 2, 1) != "'") {
         out = out substr(text, 1, at - 1)
@@ -145,7 +145,7 @@ function code_of(text,    out, at, end, quote) {
       } else if (quote ~ /^R/) {
         raw_end = ")" substr(quote, 3, length(quote) - 3) "\""
       } else {
-        # To the closing quote; a backslash shields what follows it.
+        # Skips to the closing quote. A backslash escapes the next character.
         end = quote == "'" ? "^([^'\\\\]|\\\\.)*'" : "^([^\"\\\\]|\\\\.)*\""
         if (!match(text, end))
           return out
@@ -170,7 +170,7 @@ function opens_type(text) {
   return text ~ /^(namespace|class|struct|union|enum|extern)([^a-zA-Z0-9_]|$)/
 }
 
-# Without the leading template<...>, and a requires clause as plain as a name and its arguments.
+# Removes a leading template<...>, and a requires clause that is only a name with arguments.
 function without_angles(text,    i, c, level) {
   level = 0
   for (i = index(text, "<"); i <= length(text); i++) {
@@ -241,7 +241,7 @@ function end_function(    lines_now) {
              "a function has at most " function_lines_max " lines; this has " lines_now)
 }
 
-# --- all of it ---
+# --- all files ---
 
 NR == FNR {
   file = FILENAME

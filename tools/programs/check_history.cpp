@@ -5,8 +5,8 @@
 //   check_history --model cas-register run1.edn etcd.log
 //
 // A history is EDN, as Knossos and Porcupine use it, or a log of Jepsen. The exit code is 0 if all
-// histories are linearizable, 1 if one is not, and 3 if a result is unknown. It is 2 if a file
-// cannot be read or has no operations, or if an option is invalid.
+// histories are linearizable, 1 if a history is not, and 3 if a result is unknown. It is 2 if a
+// file cannot be read or has no operations, or if an option is invalid.
 
 #include <understudy/core/text_file.hpp>
 #include <understudy/testing/edn.hpp>

@@ -56,7 +56,7 @@ void print(const run_plan& plan, random_run& run, const run_summary& one) {
     std::cout << "  " << row << "\n";
 }
 
-/// Prints the failure, and a smaller run that breaks the same rule if there is one.
+/// Prints the failure, and searches for a smaller run that breaks the same rule.
 void report(const broken_run& failure, sweep_options how, bool cut_down) {
   std::cout << "\nFAILED, rule " << failure.rule << ", " << failure.report;
   auto plan = how.cuts.applied_to(draw_plan(failure.seed));
