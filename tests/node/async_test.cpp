@@ -57,10 +57,12 @@ private:
 
 detached_task buy(async_calls<inventory> calls, std::vector<int>& seen) {
   for (const int count : {2, 3}) {
-    const auto left = co_await calls.submit(inventory::restock{"apple", count});
+    const inventory::restock delivery{"apple", count};
+    const auto left = co_await calls.submit(delivery);
     seen.push_back(left.value_or(-1));
   }
-  const auto stock = co_await calls.query(inventory::in_stock{"apple"});
+  const inventory::in_stock apples{"apple"};
+  const auto stock = co_await calls.query(apples);
   seen.push_back(stock.value_or(-1));
 }
 

@@ -25,8 +25,12 @@ namespace understudy {
 /// \code
 /// const auto calls = node.async(pool);
 /// calls.submit(inventory::restock{"apple", 3}, [](const expected<int>& left) { ... });
-/// const auto left = co_await calls.submit(inventory::restock{"pear", 1});
+/// const inventory::restock pears{"pear", 1};
+/// const auto left = co_await calls.submit(pears);
 /// \endcode
+///
+/// Create the command before the `co_await` expression. g++ 12 miscompiles a temporary aggregate
+/// with a string in that expression, and the program crashes.
 ///
 /// No thread waits for a reply. Every call gets one result, at the latest at its deadline or when
 /// the node or client stops. A call may outlive this object.
