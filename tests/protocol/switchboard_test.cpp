@@ -452,20 +452,40 @@ TEST_CASE("slow nodes that know each other as seed and as member keep one connec
     CAPTURE(seed);
     exchange_hall hall{seed};
     hall.event_time = random_source{seed}.between(1ms, 40ms);
+    const bool has_alias = seed % 2 == 0; // two addresses are dialed in parallel
     const auto& one = hall.open(1).board.counters();
     const auto& two = hall.open(2).board.counters();
     for (const std::uint64_t from : {1u, 2u}) {
-      hall.send(from, exchange_hall::seed_at(3 - from));
+      auto other = exchange_hall::seed_at(3 - from);
+      if (has_alias)
+        other.host = "alias";
+      hall.send(from, other);
       hall.send(from, exchange_hall::address_of(3 - from));
     }
     hall.run_for(10s);
     const auto before = one.dialed + two.dialed;
-    CHECK(before <= 12);
+    CHECK(before <= (has_alias ? 32 : 12));
     hall.cut(1);
     hall.run_for(10s);
-    CHECK(one.dialed + two.dialed - before <= 4);
+    CHECK(one.dialed + two.dialed - before <= (has_alias ? 32 : 4));
     CHECK(one.open == 1);
     CHECK(two.open == 1);
+    CHECK(hall.at(1).board.is_connected(member_id{2}));
+  }
+}
+
+TEST_CASE("an attempt that hangs at a seed does not delay the address of its member") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    exchange_hall hall{seed};
+    hall.open(1).board.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}}});
+    hall.open(2);
+    hall.send(1, {"alias", 2, {}});
+    hall.run_for(10ms);
+    REQUIRE(hall.wires_between(1, 2) == 1);
+    hall.hanging_host = "alias";
+    hall.cut(1);
+    hall.run_for(10ms);
     CHECK(hall.at(1).board.is_connected(member_id{2}));
   }
 }

@@ -8,8 +8,9 @@
 /// member may have moved since. So the plan tries the address that the member itself has reported
 /// last, and the one in the roster, in turn.
 ///
-/// Several endpoints can lead to one node, but only one attempt to reach it runs at a time. Of two
-/// parallel connections each peer could close a different one, and both would connect again.
+/// Several endpoints can lead to one node, but only one attempt runs for each node and address.
+/// With two parallel connections, the peers could close different connections and both reconnect.
+/// Other addresses do not wait, because an attempt at an old address can hang.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
@@ -109,11 +110,17 @@ public:
     for (auto& [where, is_begun] : probes_)
       if (!std::exchange(is_begun, true))
         all.push_back({where, where});
-    for (auto& [where, way] : routes_)
-      if (who_is(where) != self_ && way.to.is_due(now, wake) && !is_dialing(who_is(where))) {
-        way.to.begin();
-        all.push_back({where, choose(where, reported(where.who), way)});
-      }
+    for (auto& [where, way] : routes_) {
+      const auto who = who_is(where);
+      if (who == self_ || !way.to.is_due(now, wake))
+        continue;
+      const auto at = choose(where, reported(where.who), way);
+      way.target = {at.host, at.port, who};
+      if (is_dialing(way.target))
+        continue;
+      way.to.begin();
+      all.push_back({where, at});
+    }
     return all;
   }
 
@@ -129,13 +136,14 @@ public:
 private:
   struct planned {
     route to;
+    endpoint target = {};        ///< node and address of the newest attempt
     bool is_next_listed = false; ///< the next attempt goes to the address in the roster
   };
 
-  [[nodiscard]] bool is_dialing(member_id who) const {
-    return who && std::ranges::any_of(routes_, [&](const auto& one) {
-             return one.second.to.is_dialing() && who_is(one.first) == who;
-           });
+  [[nodiscard]] bool is_dialing(const endpoint& target) const {
+    return std::ranges::any_of(routes_, [&](const auto& one) {
+      return one.second.to.is_dialing() && one.second.target == target;
+    });
   }
 
   [[nodiscard]] static endpoint choose(const endpoint& where,

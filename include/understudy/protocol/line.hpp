@@ -18,7 +18,7 @@ namespace understudy::protocol {
 struct line {
   channel end;
   std::optional<endpoint> dialed; ///< none: the peer opened the connection
-  instant since;                  ///< start of the handshake, and its end once `peer` is set
+  instant since;                  ///< start of the handshake; with `peer`: its end
   member_id peer = {};
   bool listens = true;
   bool is_probe = false;                   ///< see `dial_plan::probe`
@@ -29,8 +29,8 @@ struct line {
 /// Returns true if `older` stays and `newer` is closed, of two connections to one peer. If two
 /// processes connect to each other at the same time, both keep the connection that the smaller id
 /// has opened. Otherwise the newer connection stays, because the peer would not have replaced a
-/// working one. They can have crossed if `older` was established after `recent`, unless they
-/// lead to different starts of the peer.
+/// working one. The connections may have crossed if `older` was established after `recent`,
+/// unless they lead to different starts of the peer.
 [[nodiscard]] inline bool outlives(const line& older, const line& newer, bool is_smaller,
                                    instant recent) {
   return older.since > recent && older.starts == newer.starts

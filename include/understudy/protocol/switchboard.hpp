@@ -152,10 +152,12 @@ public:
       }
     const auto newest = [&](member_id who) { return place_of(who, register_, roster_); };
     for (auto& call : plan_.due(now, lines_.wake_at, newest))
-      if (is_taken(call, peers_, register_, roster_))
+      if (is_taken(call, peers_, register_, roster_)) {
         unreachable(call.to, false, now, out);
-      else
+        lines_.wake_at = now; // plans the next attempt
+      } else {
         out.dial.push_back(std::move(call));
+      }
     out.disowned = disowned_;
     out.wake_at = lines_.wake_at;
     lines_.counters.open = lines_.size();

@@ -127,7 +127,8 @@ public:
     return numbers;
   }
 
-  bool deaf = false; ///< all sent data is silently lost
+  bool deaf = false;        ///< all sent data is silently lost
+  std::string hanging_host; ///< attempts to connect to this host never end
   understudy::interval event_time = std::chrono::microseconds{20}; ///< duration of each event
 
 private:
@@ -223,7 +224,7 @@ private:
   void connect() {
     const auto next = calls_.front();
     calls_.pop_front();
-    if (!at(next.from).lives)
+    if (!at(next.from).lives || next.what.at.host == hanging_host)
       return;
     const auto found = offices_.find(next.what.at.port);
     protocol::switchboard_outbox out;
