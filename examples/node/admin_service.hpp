@@ -48,7 +48,7 @@ public:
   /// `understudy::encode_remains`.
   [[nodiscard]] virtual expected<understudy::bytes> backup(interval limit) = 0;
 
-  /// Has the leader execute an admin request. Returns the index of the resulting entry.
+  /// Sends an admin request to the leader. Returns the index of the resulting entry.
   [[nodiscard]] virtual expected<understudy::log_index> execute(const understudy::order& what,
                                                                 interval limit)
       = 0;

@@ -13,7 +13,7 @@
 
 namespace understudy {
 
-/// Any node takes these requests. The leader executes the requests that change the cluster.
+/// Any node takes admin requests. The leader executes the requests that change the cluster.
 ///
 /// `node` returns a `std::future` of the result, and `async_node` returns a `deferred_call`. The
 /// result of `leave` and `shut_down` is an `expected<leave_result>`. All other results are an

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs several components as one: those of an actor, or those of a simulated node.
+/// Runs the components of an actor or of a simulated node.
 ///
 /// An ensemble delivers messages, keeps the wake times and settles each component. It delivers the
 /// notices between its components in the order they were sent, until none is left.
