@@ -100,7 +100,7 @@ TEST_CASE("a silent voter keeps its place until it was silent for evict_after") 
   CHECK(b.line(1, decision::eviction)
         == "member 2 was silent for 10000 ms, and member 4 is ready to take its seat");
   const auto& asked = b.node(1).roster_changes; // sent to the core, which checks again
-  CHECK(std::ranges::count(asked, member_id{4}, &change_roster::heir) == 1);
+  CHECK(std::ranges::count(asked, member_id{4}, &change_roster::if_ready) == 1);
 }
 
 TEST_CASE("a silent voter is replaced by who is caught up, however long that takes") {

@@ -5,36 +5,12 @@
 
 #include "drill.hpp"
 
-#include <memory>
-
 namespace handing_over_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
-using membership_test::at;
 using membership_test::drill;
-using membership_test::group;
 using membership_test::ids;
-
-TEST_CASE("the best successor is the voter in line that answers and has most") {
-  auto now = group(6, {1, 2, 3, 4, 5});
-  core_view view;
-  const auto best = [&] {
-    view.newest.content = std::make_shared<const configuration>(now);
-    return best_successor(view, {1});
-  };
-  CHECK_FALSE(best());
-  view.peers = {{.id = {2}, .match = {5}, .in_contact = true},
-                {.id = {3}, .match = {7}, .in_contact = true},
-                {.id = {4}, .match = {8}, .in_contact = true},
-                {.id = {5}, .match = {9}, .in_contact = false},
-                {.id = {6}, .match = {9}, .in_contact = true}}; // has no vote
-  CHECK(best() == member_id{4});
-  at(now, 4).status = standing::leaving;
-  CHECK(best() == member_id{3});
-  at(now, 3).pinned = true;
-  CHECK(best() == member_id{2});
-}
 
 TEST_CASE("S5: a listener that won while all voters are well gives leadership back to the best") {
   drill b{5, 3};

@@ -483,7 +483,7 @@ TEST_CASE("a change that needs an heir is taken while that one could take a seat
   g.elect(1);
   g.tell(1, track_members{ids({4})});
   g.part({4});
-  const change_roster wanted{.what = mark_member{{3}, standing::evicted}, .heir = {4}};
+  const change_roster wanted{.what = mark_member{{3}, standing::evicted}, .if_ready = {4}};
   g.pass_time(60ms);
   REQUIRE_FALSE(is_caught_up(g, 1, 4));
   g.tell(1, wanted);

@@ -223,7 +223,7 @@ struct track_members {
 struct change_roster {
   roster_change what = {};
   ticket id = {};
-  member_id heir = {}; ///< if set, the change requires that this successor is ready for a seat
+  member_id if_ready = {}; ///< if set, the change requires that this member is ready for a seat
 };
 
 /// Makes `voters` the raft group by joint consensus. `base` must be committed and still be the

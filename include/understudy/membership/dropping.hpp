@@ -62,7 +62,7 @@ private:
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return "was leaving, and its process has ended";
-    if (has_successor(*s.view.newest.content, who)) {
+    if (is_replaced(*s.view.newest.content, who)) {
       const auto due = s.signs.last(who.id) + suspect_replaced_after(*options_, s, who);
       if (s.now >= due)
         return "was leaving, and another node has replaced it";

@@ -18,12 +18,12 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/replaced.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -90,7 +90,7 @@ private:
   };
   struct ground {
     std::string why;
-    member_id heir = {}; ///< successor, which must be ready
+    member_id successor = {}; ///< must be ready
   };
   using rule = std::optional<ground> (evictor::*)(const member&, const monitor_context&) const;
 
@@ -102,13 +102,6 @@ private:
     return s.now - s.signs.last(who.id);
   }
 
-  /// Returns the newest configuration with `who` marked as evicted.
-  [[nodiscard]] static configuration without(const member& who, const monitor_context& s) {
-    auto content = *s.view.newest.content;
-    std::ranges::find(content.members, who.id, &member::id)->status = standing::evicted;
-    return content;
-  }
-
   [[nodiscard]] bool passed_over(member_id id, const monitor_context& s) const {
     if (id == s.self)
       return s.view.unfit;
@@ -117,8 +110,10 @@ private:
   }
 
   /// Returns the members that may take the seat of `who`.
-  [[nodiscard]] std::vector<member_id> heirs(const member& who, const monitor_context& s) const {
-    return claimants(without(who, s), [&](member_id id) { return passed_over(id, s); });
+  [[nodiscard]] std::vector<member_id> successors(const member& who,
+                                                  const monitor_context& s) const {
+    return claimants(after_eviction(s.roster(), who.id),
+                     [&](member_id id) { return passed_over(id, s); });
   }
 
   /// Marks the first member, in join order, for which `judge` returns a reason. Returns true if
@@ -132,7 +127,7 @@ private:
         continue;
       s.out.tell(change_roster{.what = mark_member{m.id, standing::evicted},
                                .id = slot_.begin(s.tickets),
-                               .heir = found->heir});
+                               .if_ready = found->successor});
       s.note(decision::eviction, m.id, s.label(m.id) + " " + found->why);
       return true;
     }
@@ -144,7 +139,7 @@ private:
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return ground{"is gone: its process has ended"};
-    if (has_successor(*s.view.newest.content, who)
+    if (is_replaced(*s.view.newest.content, who)
         && silence(who, s) >= suspect_replaced_after(*options_, s, who))
       return ground{"is gone: " + who.name + " has rejoined as a new member, and the old one was "
                     + "silent for " + in_ms(silence(who, s))};
@@ -160,8 +155,8 @@ private:
       return ground{text + ", and does not vote"};
     if (is_one_too_many(s))
       return ground{text + ", and there are more voters than seats"};
-    const auto heir = ready_heir(who, s);
-    return heir ? std::optional{inherited(text, heir, s)} : std::nullopt;
+    const auto successor = ready_successor(who, s);
+    return successor ? std::optional{inherited(text, successor, s)} : std::nullopt;
   }
 
   [[nodiscard]] std::optional<ground> why_unfit(const member& who, const monitor_context& s) const {
@@ -174,13 +169,13 @@ private:
               : "still sends messages, but has stored nothing for " + in_ms(s.now - found->since);
     if (is_one_too_many(s))
       return ground{text + ", and there are more voters than seats"};
-    const auto heir = ready_heir(who, s);
-    const auto watched = std::ranges::find(substitutes_, heir, &substitute::id);
+    const auto successor = ready_successor(who, s);
+    const auto watched = std::ranges::find(substitutes_, successor, &substitute::id);
     const bool proven
         = watched != substitutes_.end() && s.now - watched->ready_since >= evict_after(s);
-    if (!heir || (heir != s.self && !proven))
+    if (!successor || (successor != s.self && !proven))
       return std::nullopt;
-    return inherited(text, heir, s);
+    return inherited(text, successor, s);
   }
 
   /// Returns true if there are more voters than seats, for example after `max_voters` was lowered.
@@ -193,32 +188,16 @@ private:
     return id == s.self ? !s.view.unfit : detail::is_caught_up(s.view, id);
   }
 
-  /// Returns the member that can take the seat of `who` now, or none. Other open seats are filled
-  /// first.
-  [[nodiscard]] member_id ready_heir(const member& who, const monitor_context& s) const {
-    auto ready = heirs(who, s);
-    std::erase_if(ready, [&](member_id id) { return !is_ready(id, s); });
-    const auto taken = seats_being_taken(s);
-    return ready.size() > taken ? ready[taken] : member_id{};
-  }
-
-  /// Returns the number of open seats that will be filled now. A seat without a ready claimant, or
-  /// one that stays empty to keep the group odd, does not take a successor from another seat.
-  [[nodiscard]] std::size_t seats_being_taken(const monitor_context& s) const {
-    const auto& now = *s.view.newest.content;
-    const auto able = claimants(now, [&](member_id id) { return passed_over(id, s); });
-    const auto ready = std::ranges::count_if(able, [&](member_id id) { return is_ready(id, s); });
-    const auto taken = std::min(open_seats(now), static_cast<std::size_t>(ready));
-    const auto sitting = detail::sitting(now).size();
-    const bool alone = taken > 0 && sitting == now.voters.size() && (sitting + taken) % 2 == 0;
-    return taken - (alone ? 1 : 0);
+  [[nodiscard]] member_id ready_successor(const member& who, const monitor_context& s) const {
+    const auto passed = [&](member_id id) { return passed_over(id, s); };
+    return successor_of(s.roster(), who.id, passed, [&](member_id id) { return is_ready(id, s); });
   }
 
   /// Adds the successor to the reason. The leader itself is always ready as a successor.
-  [[nodiscard]] static ground inherited(const std::string& why, member_id heir,
+  [[nodiscard]] static ground inherited(const std::string& why, member_id successor,
                                         const monitor_context& s) {
-    return {why + ", and " + s.label(heir) + " is ready to take its seat",
-            heir == s.self ? member_id{} : heir};
+    return {why + ", and " + s.label(successor) + " is ready to take its seat",
+            successor == s.self ? member_id{} : successor};
   }
 
   /// Returns the defect of a voter that still sends messages.
@@ -268,7 +247,7 @@ private:
     std::vector<member_id> wanted;
     for (const auto& m : s.view.newest.content->members)
       if (may_go(m, s))
-        for (auto id : heirs(m, s))
+        for (auto id : successors(m, s))
           if (id != s.self && !detail::is_among(wanted, id))
             wanted.push_back(id);
     std::erase_if(substitutes_, [&](const substitute& one) {
@@ -299,7 +278,7 @@ private:
       wake_after(evict_after(s));
       if (has_vote(*s.view.newest.content, m.id))
         wake_after(evict_after(s) / 2);
-      if (has_successor(*s.view.newest.content, m))
+      if (is_replaced(*s.view.newest.content, m))
         wake_after(suspect_replaced_after(*options_, s, m));
     }
   }

@@ -2,16 +2,16 @@
 #pragma once
 
 /// \file
-/// Chooses the next leader, and hands leadership back if this node should not lead (S5).
+/// Hands leadership back if this node should not lead (S5).
 ///
 /// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <memory>
 #include <optional>
@@ -19,20 +19,6 @@
 #include <utility>
 
 namespace understudy {
-
-/// Returns the voter in line with the longest log, preferring voters that are caught up. It must be
-/// in contact and have a running state machine. Returns none if no voter qualifies.
-[[nodiscard]] inline member_id best_successor(const core_view& view, member_id self) {
-  const auto worth = [](const peer_progress& p) { return std::pair{p.caught_up, p.match}; };
-  const peer_progress* best = nullptr;
-  for (auto id : detail::sitting(*view.newest.content)) {
-    const auto* peer = detail::peer_of(view, id);
-    if (id != self && peer && peer->in_contact && !peer->unfit
-        && (!best || worth(*peer) > worth(*best)))
-      best = peer;
-  }
-  return best ? best->id : member_id{};
-}
 
 /// Hands leadership back. An evicted leader does so as soon as it can. A listener that won an
 /// election does so once all voters are in contact and there is no seat for it.

@@ -21,10 +21,10 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -63,12 +63,11 @@ namespace detail {
 class planner {
 public:
   explicit planner(const plan_input& input) : input_{input}, now_{*input.newest} {
-    const auto seating = seats(now_);
     sitting_ = sitting(now_);
     for (const auto& m : now_.members)
       if (!in_line(m) && is_among(now_.voters, m.id))
         vacant_.push_back(m.id);
-    need_ = seating.seats > sitting_.size() ? seating.seats - sitting_.size() : 0;
+    need_ = open_seats(now_);
   }
 
   [[nodiscard]] plan_result run() {
@@ -88,36 +87,27 @@ public:
   }
 
 private:
-  /// Selects the first claimants that have asked and caught up. Leaves out the last one if the
-  /// group would become even.
+  /// Seats the claimants that have asked and caught up.
   void seat_claimants() {
-    for (auto id : claimants(now_, [&](member_id c) { return outlook_of(c).passed_over; })) {
-      const bool ready = outlook_of(id).asked && outlook_of(id).caught_up;
-      if (ready && incoming_.size() < need_)
-        incoming_.push_back(id);
-      else if (!ready)
-        waiting_.push_back(id);
-    }
-    const auto size = sitting_.size() + incoming_.size();
-    if (vacant_.empty() && !incoming_.empty() && size % 2 == 0) {
-      unpaired_ = incoming_.back();
-      incoming_.pop_back();
-    }
+    const auto passed_over = [&](member_id id) { return outlook_of(id).passed_over; };
+    const auto ready
+        = [&](member_id id) { return outlook_of(id).asked && outlook_of(id).caught_up; };
+    offers_ = offer_seats(now_, passed_over, ready);
     next_ = sitting_;
-    next_.insert(next_.end(), incoming_.begin(), incoming_.end());
+    next_.insert(next_.end(), offers_.incoming.begin(), offers_.incoming.end());
   }
 
   /// Keeps the votes of marked voters until their successors are ready. Prefers voters in contact,
   /// and then leaving voters to evicted ones.
   void keep_for_claimants() {
-    if (waiting_.empty() || incoming_.size() >= need_)
+    if (offers_.waiting.empty() || offers_.incoming.size() >= need_)
       return;
     auto candidates = vacant_;
     std::erase_if(candidates, [&](member_id id) { return outlook_of(id).overdue; });
     std::ranges::stable_sort(candidates, {}, [&](member_id id) {
       return std::pair{!outlook_of(id).in_contact, evicted(id)};
     });
-    const auto count = std::min(need_ - incoming_.size(), candidates.size());
+    const auto count = std::min(need_ - offers_.incoming.size(), candidates.size());
     for (std::size_t i = 0; i < count; ++i)
       next_.push_back(candidates[i]);
   }
@@ -166,9 +156,9 @@ private:
   [[nodiscard]] std::uint32_t seats_max() const { return (now_.rules.max_voters - 1) / 2 * 2 + 1; }
 
   [[nodiscard]] plan_reason why_unchanged() const {
-    if (unpaired_)
+    if (offers_.unpaired)
       return plan_reason::awaits_pair;
-    if (incoming_.size() < need_)
+    if (offers_.incoming.size() < need_)
       return plan_reason::awaits_claimants;
     return keeps_floor_ ? plan_reason::keeps_floor : plan_reason::settled;
   }
@@ -220,9 +210,9 @@ private:
     for (const auto& o : input_.outlooks)
       if (o.passed_over)
         passed.push_back(o.id);
-    list("new", incoming_);
-    list("unpaired", unpaired_ ? std::vector{unpaired_} : std::vector<member_id>{});
-    list("waiting for", waiting_);
+    list("new", offers_.incoming);
+    list("unpaired", offers_.unpaired ? std::vector{offers_.unpaired} : std::vector<member_id>{});
+    list("waiting for", offers_.waiting);
     list("passed over", passed);
     list("to replace", vacant_);
     return text;
@@ -233,9 +223,7 @@ private:
   std::vector<member_id> sitting_; ///< voters in line
   std::vector<member_id> vacant_;  ///< voters marked or pinned
   std::size_t need_ = 0;           ///< open seats
-  std::vector<member_id> incoming_ = {};
-  std::vector<member_id> waiting_ = {}; ///< claimants that may still become ready
-  member_id unpaired_ = {};             ///< left out to keep the group odd
+  seat_offers offers_ = {};
   bool keeps_floor_ = false;
   std::vector<member_id> next_ = {};
 };

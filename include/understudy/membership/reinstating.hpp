@@ -11,11 +11,11 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -114,8 +114,8 @@ private:
 
   /// Restores the rank of `id`. The core does so only while `ready` is caught up.
   void reinstate(member_id id, member_id ready, monitor_context& s) {
-    s.out.tell(
-        change_roster{.what = reinstate_member{id}, .id = slot_.begin(s.tickets), .heir = ready});
+    s.out.tell(change_roster{
+        .what = reinstate_member{id}, .id = slot_.begin(s.tickets), .if_ready = ready});
     s.note(decision::reinstatement, id,
            s.label(id) + " replies again, and is now the last in line");
   }

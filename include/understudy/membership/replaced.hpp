@@ -16,7 +16,7 @@ namespace understudy {
 
 /// Returns true if a newer member has taken the place of `who`. A durable node may return under its
 /// id, unless a node with its name runs at its address: then its directory is lost.
-[[nodiscard]] inline bool has_successor(const configuration& in, const member& who) {
+[[nodiscard]] inline bool is_replaced(const configuration& in, const member& who) {
   const auto own = std::ranges::find(in.members, who.id, &member::id);
   const auto place = location_in(who.address);
   return std::any_of(own + 1, in.members.end(), [&](const member& newer) {
@@ -26,7 +26,7 @@ namespace understudy {
   });
 }
 
-/// Returns the time after which a silent member with a successor counts as gone. A listener gets
+/// Returns the time after which a silent, replaced member counts as gone. A listener gets
 /// more time, because it contacts the leader only every `presence_every`.
 [[nodiscard]] inline interval suspect_replaced_after(const monitor_options& o,
                                                      const monitor_context& s, const member& who) {

@@ -8,12 +8,12 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <memory>

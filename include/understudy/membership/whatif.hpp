@@ -6,10 +6,10 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/forecast.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <memory>

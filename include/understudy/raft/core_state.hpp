@@ -18,8 +18,8 @@
 #include <understudy/raft/log.hpp>
 #include <understudy/raft/options.hpp>
 #include <understudy/raft/quorum.hpp>
-#include <understudy/raft/schedule.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -12,10 +12,10 @@
 #include <understudy/raft/read_lease.hpp>
 #include <understudy/raft/reads.hpp>
 #include <understudy/raft/replication.hpp>
-#include <understudy/raft/succession.hpp>
 #include <understudy/raft/transfer.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <map>
@@ -53,7 +53,7 @@ public:
       return transfer_.keep(std::move(m));
     proposed taken{.batch = m.batch, .first = state.log.last().index.next()};
     if (state.machine_failed) {
-      taken.why = why_halted(replication_, state, now);
+      taken.why = why_halted(state, now);
       return out.tell(std::move(taken));
     }
     if (!replication_.can_store(state)) {
@@ -80,7 +80,7 @@ public:
   void on(const change_roster& m, core_state& state, instant now, outbox& out) {
     const auto& base = state.newest();
     const auto at = state.log.last().index.next();
-    if (m.heir && !is_ready(m.heir, state, now))
+    if (m.if_ready && !is_ready(m.if_ready, state, now))
       return out.tell(change_taken{m.id, fail(errc::busy, "the successor is not ready")});
     auto next = apply(*base.content, m.what, at);
     if (!next)
@@ -119,10 +119,9 @@ public:
   }
 
   void on(const transfer_leadership& m, core_state& state, instant now) {
-    const auto to = m.to ? m.to : best_successor(replication_, state, now);
+    const auto to = m.to ? m.to : successor(state, now);
     // During a change of voters, only this leader can roll it back.
-    if (!to || transfer_.active() || !can_succeed(to, replication_, state, now)
-        || changes_voters(state))
+    if (!to || transfer_.active() || !can_succeed(to, state, now) || changes_voters(state))
       return;
     transfer_.begin(to, now + state.options.transfer_limit);
   }
@@ -234,11 +233,7 @@ public:
   [[nodiscard]] std::vector<peer_progress> report(const core_state& state, instant now) const {
     std::vector<peer_progress> all;
     for (const auto& [id, peer] : replication_.peers())
-      all.push_back({.id = id,
-                     .match = peer.match(),
-                     .caught_up = caught_up(peer, state, now),
-                     .in_contact = peer.has_answered(now, state.options.suspect_after),
-                     .unfit = peer.unfit});
+      all.push_back(progress_of(id, peer, state, now));
     return all;
   }
 
@@ -349,9 +344,27 @@ private:
     return had_vote_ && state.newest().index <= state.commit() && !state.is_voter();
   }
 
+  [[nodiscard]] member_id successor(const core_state& state, instant now) const {
+    return any_successor(*state.newest().content, report(state, now));
+  }
+
+  [[nodiscard]] bool can_succeed(member_id id, const core_state& state, instant now) const {
+    const auto* peer = replication_.find(id);
+    return peer && can_lead(*state.newest().content, progress_of(id, *peer, state, now));
+  }
+
+  /// Returns the error for proposals after the state machine has stopped. `machine_stopped` means
+  /// that no other voter can lead either.
+  [[nodiscard]] failure why_halted(const core_state& state, instant now) const {
+    if (successor(state, now))
+      return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
+              state.self};
+    return {errc::machine_stopped, state.why_stopped, state.self};
+  }
+
   /// Steps down in favour of the best successor.
   void hand_on(core_state& state, instant now, outbox& out) {
-    if (const auto best = best_successor(replication_, state, now))
+    if (const auto best = successor(state, now))
       out.send(best, timeout_now{state.term()});
     state.next = become_follower{};
   }
@@ -371,7 +384,7 @@ private:
   /// because it may be the only node with all committed entries.
   void pass_on(core_state& state, instant now) {
     const auto next = std::ranges::find_if(replication_.peers(), [&](const auto& p) {
-      return p.first > offered_to_ && can_succeed(p.first, replication_, state, now);
+      return p.first > offered_to_ && can_succeed(p.first, state, now);
     });
     offered_to_ = next == replication_.peers().end() ? member_id{} : next->first;
     if (offered_to_)
@@ -419,6 +432,15 @@ private:
   [[nodiscard]] bool caught_up(const progress& peer, const core_state& state, instant now) const {
     return peer.caught_up(first_index_, state.log.last().index, state.options.catch_up_gap)
            && peer.is_of_use(now, state.options.suspect_after);
+  }
+
+  [[nodiscard]] peer_progress progress_of(member_id id, const progress& peer,
+                                          const core_state& state, instant now) const {
+    return {.id = id,
+            .match = peer.match(),
+            .caught_up = caught_up(peer, state, now),
+            .in_contact = peer.has_answered(now, state.options.suspect_after),
+            .unfit = peer.unfit};
   }
 
   replication replication_;

@@ -19,26 +19,13 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
 
 namespace understudy {
-
-/// Returns the first listener whose claim is `voter` without `leader`; none if all seats would be
-/// taken. `ranks` is committed, so all nodes that have it choose the same listener. `in_force` has
-/// the current voters.
-[[nodiscard]] inline member_id understudy_of(const configuration& ranks,
-                                             const configuration& in_force, member_id leader) {
-  auto left = ranks.members;
-  std::erase_if(left, [&](const member& m) { return m.id == leader; });
-  for (const auto& p : seats(left, ranks.rules.max_voters).places)
-    if (p.claim == claim::voter && !has_vote(in_force, p.id))
-      return p.id;
-  return {};
-}
 
 /// Returns the number of steps that `self` waits after losing `leader`; none if it has no vote in
 /// `in_force`. The `first` steps are reserved for other nodes.

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/claimants.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <doctest/doctest.h>
 
-#include "group.hpp"
+#include "membership/group.hpp"
 
-namespace claimants_test {
+#include <memory>
+
+namespace succession_test {
 
 using namespace understudy;
 using membership_test::at;
@@ -67,4 +69,45 @@ TEST_CASE("everyone without a vote can be told why") {
   CHECK(why_not_voter(group(5, {2, 3, 4}, 3), {1}) == "rank 1 of 5: all 3 seats are taken");
 }
 
-} // namespace claimants_test
+TEST_CASE(
+    "an open seat takes a ready claimant first, unless it stays empty to keep the group odd") {
+  const auto none = [](member_id) { return false; };
+  const auto all = [](member_id) { return true; };
+  const auto four = [](member_id id) { return id == member_id{4}; };
+  const auto now = group(6, {1, 2, 3});
+  CHECK(offer_seats(now, none, all).incoming == ids({4, 5}));
+  CHECK(successor_of(now, {2}, none, all) == member_id{6});
+  CHECK(offer_seats(now, none, four).unpaired == member_id{4});
+  CHECK(successor_of(now, {2}, none, four) == member_id{4});
+  CHECK_FALSE(successor_of(now, {2}, none, none));
+}
+
+TEST_CASE("the best successor is the voter in line that answers and has most") {
+  auto now = group(6, {1, 2, 3, 4, 5});
+  core_view view;
+  const auto best = [&] {
+    view.newest.content = std::make_shared<const configuration>(now);
+    return best_successor(view, {1});
+  };
+  CHECK_FALSE(best());
+  view.peers = {{.id = {2}, .match = {5}, .in_contact = true},
+                {.id = {3}, .match = {7}, .in_contact = true},
+                {.id = {4}, .match = {8}, .in_contact = true},
+                {.id = {5}, .match = {9}, .in_contact = false},
+                {.id = {6}, .match = {9}, .in_contact = true}}; // has no vote
+  CHECK(best() == member_id{4});
+  at(now, 4).status = standing::leaving;
+  CHECK(best() == member_id{3});
+  at(now, 3).pinned = true;
+  CHECK(best() == member_id{2});
+}
+
+TEST_CASE("a leader that must step down chooses a marked voter last") {
+  auto now = group(3, {1, 2, 3});
+  at(now, 2).status = standing::leaving;
+  const peer_progress marked{.id = {2}, .match = {9}, .in_contact = true};
+  CHECK(any_successor(now, {marked, {.id = {3}, .in_contact = true}}) == member_id{3});
+  CHECK(any_successor(now, {marked, {.id = {3}}}) == member_id{2});
+}
+
+} // namespace succession_test

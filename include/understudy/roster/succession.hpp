@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Selects the members that are next for a seat, and for leadership. Listeners, the membership
+/// monitor and the raft core all use these rules.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/roster/seats.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+[[nodiscard]] inline bool is_among(const std::vector<member_id>& in, member_id id) {
+  return std::ranges::find(in, id) != in.end();
+}
+
+/// Returns the voters that are in line. The rule for an odd group never takes their seats.
+[[nodiscard]] inline std::vector<member_id> sitting(const configuration& in) {
+  std::vector<member_id> result;
+  for (const auto& m : in.members)
+    if (in_line(m) && is_among(in.voters, m.id))
+      result.push_back(m.id);
+  return result;
+}
+
+} // namespace detail
+
+// -- next for a seat
+// ---------------------------------------------------------------------------------
+
+/// Returns the number of seats without a voter that is in line.
+[[nodiscard]] inline std::size_t open_seats(const configuration& in) {
+  const auto taken = detail::sitting(in).size();
+  const auto all = seats(in).seats;
+  return all > taken ? all - taken : 0;
+}
+
+/// Returns the members without a vote that may take an open seat, by rank; none if no seat is open.
+///
+/// Members for which `passed_over(id)` returns true keep their rank, but the next in line may ask
+/// for the seat. A claimant that never catches up therefore does not block the seat.
+template <class Predicate>
+[[nodiscard]] std::vector<member_id> claimants(const configuration& in, Predicate passed_over) {
+  std::vector<member_id> result;
+  if (open_seats(in) == 0)
+    return result;
+  const auto seating = seats(in);
+  std::size_t rank = 0;
+  for (auto id : seating.order()) {
+    const bool votes = detail::is_among(in.voters, id);
+    if (!votes && passed_over(id))
+      continue;
+    if (++rank > seating.seats)
+      break;
+    if (!votes)
+      result.push_back(id);
+  }
+  return result;
+}
+
+/// Returns the claimants with no member passed over. Every node computes the same list.
+[[nodiscard]] inline std::vector<member_id> claimants(const configuration& in) {
+  return claimants(in, [](member_id) { return false; });
+}
+
+/// The claimants, divided by whether they get a seat now.
+struct seat_offers {
+  std::vector<member_id> incoming = {}; ///< get a seat now
+  std::vector<member_id> waiting = {};  ///< may still become ready
+  member_id unpaired = {};              ///< ready, but left out to keep the group odd
+};
+
+/// Gives the open seats to the first claimants that are ready. Leaves out the last claimant if the
+/// group would grow to an even size.
+template <class PassedOver, class Ready>
+[[nodiscard]] seat_offers offer_seats(const configuration& in, PassedOver passed_over,
+                                      Ready is_ready) {
+  seat_offers result;
+  for (auto id : claimants(in, passed_over)) {
+    if (!is_ready(id))
+      result.waiting.push_back(id);
+    else if (result.incoming.size() < open_seats(in))
+      result.incoming.push_back(id);
+  }
+  const bool grows = !result.incoming.empty() && detail::sitting(in).size() == in.voters.size();
+  if (grows && (in.voters.size() + result.incoming.size()) % 2 == 0) {
+    result.unpaired = result.incoming.back();
+    result.incoming.pop_back();
+  }
+  return result;
+}
+
+/// Returns `in` with its member `who` marked as evicted.
+[[nodiscard]] inline configuration after_eviction(configuration in, member_id who) {
+  std::ranges::find(in.members, who, &member::id)->status = standing::evicted;
+  return in;
+}
+
+/// Returns the member that can take the seat of `voter` now, or none. Seats that are already open
+/// are filled first.
+template <class PassedOver, class Ready>
+[[nodiscard]] member_id successor_of(const configuration& in, member_id voter,
+                                     PassedOver passed_over, Ready is_ready) {
+  auto ready = claimants(after_eviction(in, voter), passed_over);
+  std::erase_if(ready, [&](member_id id) { return !is_ready(id); });
+  const auto taken = offer_seats(in, passed_over, is_ready).incoming.size();
+  return ready.size() > taken ? ready[taken] : member_id{};
+}
+
+/// Returns the first listener whose claim is `voter` without `leader`; none if all seats would be
+/// taken. `ranks` is committed, so all nodes that have it choose the same listener. `in_force` has
+/// the current voters.
+[[nodiscard]] inline member_id understudy_of(const configuration& ranks,
+                                             const configuration& in_force, member_id leader) {
+  auto left = ranks.members;
+  std::erase_if(left, [&](const member& m) { return m.id == leader; });
+  for (const auto& p : seats(left, ranks.rules.max_voters).places)
+    if (p.claim == claim::voter && !has_vote(in_force, p.id))
+      return p.id;
+  return {};
+}
+
+/// Returns a human-readable reason why `id` does not vote, as far as the configuration shows it;
+/// empty for a voter.
+[[nodiscard]] inline std::string why_not_voter(const configuration& in, member_id id) {
+  if (detail::is_among(in.voters, id))
+    return {};
+  const auto* who = find(in, id);
+  if (!who)
+    return "is not in the roster";
+  if (who->status == standing::leaving)
+    return "is leaving";
+  if (who->status == standing::evicted)
+    return "was evicted";
+  if (who->pinned)
+    return "is pinned as a listener";
+  const auto seating = seats(in);
+  const auto at
+      = "rank " + std::to_string(seating.rank_of(id)) + " of " + std::to_string(seating.count);
+  const auto limit = std::to_string(in.rules.max_voters);
+  switch (seating.claim_of(id)) {
+  case claim::listener:
+    return at + ": at most " + limit + " may vote";
+  case claim::temporary_listener:
+    return seating.claims == in.rules.max_voters
+               ? at + ": at most " + limit + " may vote, and an even group is no safer"
+               : at + ": the count is even, so it votes once another node enters";
+  case claim::voter:
+    return open_seats(in) == 0 ? at + ": all " + std::to_string(seating.seats) + " seats are taken"
+                               : at + ": takes a seat once it has caught up";
+  case claim::none:
+    break;
+  }
+  return "has no rank";
+}
+
+// -- next for leadership (thesis §3.10)
+// --------------------------------------------------------------
+
+/// Returns true if `peer` votes, replies, and has a running state machine.
+[[nodiscard]] inline bool can_lead(const configuration& in, const peer_progress& peer) {
+  return peer.in_contact && !peer.unfit && has_vote(in, peer.id);
+}
+
+namespace detail {
+
+/// Returns the peer with the longest log that can lead, or none. Preferred peers come before all
+/// other peers. The first peer wins a tie.
+template <class Predicate>
+[[nodiscard]] member_id fittest(const configuration& in, std::vector<peer_progress> peers,
+                                Predicate is_preferred) {
+  std::erase_if(peers, [&](const peer_progress& p) { return !can_lead(in, p); });
+  const auto best = std::ranges::max_element(peers, {}, [&](const peer_progress& p) {
+    return std::pair{is_preferred(p), p.match};
+  });
+  return best == peers.end() ? member_id{} : best->id;
+}
+
+} // namespace detail
+
+/// Returns the successor of a leader that can wait, or none. Only voters in line qualify, and
+/// voters that are caught up come first.
+[[nodiscard]] inline member_id best_successor(const core_view& view, member_id self) {
+  std::vector<peer_progress> line;
+  for (auto id : detail::sitting(*view.newest.content)) {
+    const auto peer = std::ranges::find(view.peers, id, &peer_progress::id);
+    if (id != self && peer != view.peers.end())
+      line.push_back(*peer);
+  }
+  return detail::fittest(*view.newest.content, std::move(line),
+                         [](const peer_progress& p) { return p.caught_up; });
+}
+
+/// Returns the successor of a leader that must step down, or none. Marked and pinned voters
+/// qualify too, but come last.
+[[nodiscard]] inline member_id any_successor(const configuration& in,
+                                             std::vector<peer_progress> peers) {
+  return detail::fittest(in, std::move(peers), [&](const peer_progress& p) {
+    const auto* who = find(in, p.id);
+    return who && in_line(*who);
+  });
+}
+
+} // namespace understudy
