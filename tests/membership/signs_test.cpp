@@ -34,6 +34,7 @@ TEST_CASE("in a new term everybody's clock starts anew") {
   CHECK(signs.last({2}) == start);
   signs.refresh(leader_of(now), start + 5s);
   CHECK(signs.last({2}) == start);
+  signs.restart_clocks();
   signs.refresh(leader_of(now, 10, 2), start + 6s);
   CHECK(signs.last({2}) == start + 6s);
 }

@@ -41,15 +41,17 @@ inline void describe_cluster(const core_view& view, census_reply& reply) {
     reply.committed = view.committed.index;
 }
 
-/// Requests to enter, from their arrival to the reply.
+/// Requests to enter, from their arrival to the reply. Open requests end with the leadership,
+/// because their outcome is unknown. The newcomers then ask again.
 class admission {
 public:
   explicit admission(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// Replies to a request, or tells the core to append the newcomer. The view must have a committed
-  /// configuration.
-  void request(enter_request& asked, const core_view& view, ticket_line& tickets, outbox& out) {
+  /// Replies to a request from the committed configuration, which any member can do. Passes a new
+  /// node to `leader`, which is null unless this node leads.
+  static void request(enter_request& asked, admission* leader, const core_view& view,
+                      ticket_line& tickets, outbox& out) {
     auto& newcomer = asked.newcomer;
     const auto& known = *view.committed.content;
     if (asked.cluster && asked.cluster != known.cluster)
@@ -68,9 +70,9 @@ public:
         = detail::knows_enough(known, newcomer.id, newcomer.machine_version, newcomer.name);
         !good)
       return refuse(newcomer.id, good.error().code, std::move(good.error().detail), view, out);
-    if (!view.leads)
+    if (!leader)
       return refuse(newcomer.id, errc::not_leader, {}, view, out);
-    append(asked, view, tickets, out);
+    leader->append(asked, view, tickets, out);
   }
 
   /// Takes the core's result of a change. If it failed, the newcomer is refused or asks again.
@@ -86,12 +88,8 @@ public:
     pending_.erase(found);
   }
 
-  /// Replies to the newcomers whose entry is committed. When the term or the leadership ends, the
-  /// node drops the other requests, because it cannot know their outcome. The newcomers ask again.
+  /// Replies to the newcomers whose entry is committed.
   void refresh(const core_view& view, outbox& out) {
-    if (!view.leads || view.term != term_)
-      pending_.clear();
-    term_ = view.term;
     std::erase_if(pending_, [&](const waiting& w) {
       const auto* present = find(*view.committed.content, w.id);
       if (present)
@@ -167,7 +165,6 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  term_number term_ = {};
   std::vector<waiting> pending_ = {}; ///< at most `entering_max`
 };
 

@@ -26,7 +26,7 @@ public:
   [[nodiscard]] ticket begin(ticket_line& tickets) { return asked_ = tickets.next(); }
 
   /// Takes the core's result of a change. Returns true if it is the change of this slot.
-  [[nodiscard]] bool taken(const change_taken& what, instant hold_until) {
+  bool taken(const change_taken& what, instant hold_until) {
     if (!asked_ || what.id != asked_)
       return false;
     asked_ = {};

@@ -25,20 +25,17 @@
 
 namespace understudy {
 
-/// Removes marked members, one at a time; active only on the leader.
+/// Removes marked members, one at a time.
 class dropper {
 public:
   explicit dropper(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return slot_.taken(what, now + options_->seat_retry);
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
   }
 
   void pump(monitor_context s) {
-    if (!s.view.leads || s.view.term != term_)
-      slot_ = {};
-    term_ = s.view.leads ? s.view.term : term_number{};
     if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
       return;
     for (const auto& m : s.view.newest.content->members) {
@@ -81,7 +78,6 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  term_number term_ = {};
   change_slot slot_ = {};
 };
 

@@ -36,25 +36,17 @@
 
 namespace understudy {
 
-/// Marks members as evicted, one at a time; active only on the leader.
+/// Marks members as evicted, one at a time.
 class evictor {
 public:
   explicit evictor(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return slot_.taken(what, now + options_->seat_retry);
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
   }
 
   void pump(monitor_context s) {
-    if (!s.view.leads || s.view.term != term_) {
-      slot_ = {};
-      substitutes_.clear();
-      unfit_.clear();
-    }
-    term_ = s.view.leads ? s.view.term : term_number{};
-    if (!s.view.leads)
-      return;
     watch_unfit(s);
     watch_substitutes(s);
     set_alarms(s);
@@ -284,7 +276,6 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  term_number term_ = {};
   change_slot slot_ = {};
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};

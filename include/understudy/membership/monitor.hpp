@@ -19,8 +19,8 @@
 #include <understudy/membership/entering.hpp>
 #include <understudy/membership/founding.hpp>
 #include <understudy/membership/founding_together.hpp>
-#include <understudy/membership/group_keeper.hpp>
 #include <understudy/membership/journal.hpp>
+#include <understudy/membership/leadership.hpp>
 #include <understudy/membership/leaving.hpp>
 #include <understudy/membership/membership_status.hpp>
 #include <understudy/membership/monitor_context.hpp>
@@ -56,10 +56,9 @@ public:
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
         founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
-        admission_{options_}, asker_{options_}, rank_asker_{options_}, group_{options_},
-        presence_{options_}, office_{options_}, desk_{options_}, leaver_{options_},
-        settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
-        mark_{options_->self.id, options_->returning.has_value()} {
+        asker_{options_}, rank_asker_{options_}, presence_{options_}, office_{options_},
+        desk_{options_}, leaver_{options_}, settings_watch_{options_}, version_watch_{options_},
+        tickets_{random_.next() >> 1}, mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
     state_ = options_->returning ? membership::member
              : options_->found   ? membership::founding
@@ -116,12 +115,13 @@ public:
                                     + std::to_string(what.newcomer.id.value)});
       return;
     }
-    if (is_member() && is_marked_voter(*view_.committed.content, from))
-      group_.asked_for_rank(from, view_);
-    else if (is_member())
-      admission_.request(what, view_, tickets_, out);
-    else
+    if (!is_member())
       out.send(from, enter_reply{.code = errc::not_leader, .leader = entering_.leader()});
+    else if (!is_marked_voter(*view_.committed.content, from))
+      admission::request(what, leadership_ ? &leadership_->newcomers() : nullptr, view_, tickets_,
+                         out);
+    else if (leadership_)
+      leadership_->asked_for_rank(from);
   }
 
   void on(member_id from, enter_reply& what, instant now, outbox& out) {
@@ -135,8 +135,8 @@ public:
 
   void on(member_id from, seat_request&, instant now, outbox&) {
     signs_.saw(from, now);
-    if (is_member())
-      group_.asked_for_seat(from, view_);
+    if (leadership_ && is_member())
+      leadership_->asked_for_seat(from, view_);
   }
 
   void on(member_id from, presence&, instant now, outbox&) { signs_.saw(from, now); }
@@ -153,6 +153,12 @@ public:
   // -- from this node --------------------------------------------------------------------------
 
   void on(core_view& what, instant now, outbox& out) {
+    if (leadership_ && (!what.leads || what.term != view_.term)) {
+      leadership_.reset();
+      signs_.restart_clocks();
+    }
+    if (what.leads && !leadership_)
+      leadership_.emplace(options_);
     view_ = std::move(what);
     UNDERSTUDY_ASSERT(!view_.committed.content || view_.newest.content,
                       "a committed configuration is in the log");
@@ -161,14 +167,15 @@ public:
       if (!shown_)
         arrive(out);
       settings_watch_.see(view_.committed, out);
-      admission_.refresh(view_, out);
+      if (leadership_)
+        leadership_->newcomers().refresh(view_, out);
     }
     look_for_own_place(now, out);
   }
 
   void on(change_taken& what, instant now, outbox& out) {
-    if (!group_.taken(what, now) && !office_.taken(what, scene_at(now, out)))
-      admission_.taken(what, view_, out);
+    if (!office_.taken(what, scene_at(now, out)) && leadership_)
+      leadership_->taken(what, scene_at(now, out));
   }
 
   void on(seed_met& m, instant, outbox&) {
@@ -179,7 +186,10 @@ public:
   }
   void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
   void on(seed_refused& m, instant, outbox&) { entering_.refused(m.why); }
-  void on(peer_reached& m, instant, outbox&) { group_.reached(m, view_); }
+  void on(peer_reached& m, instant, outbox&) {
+    if (leadership_)
+      leadership_->reached(m, view_);
+  }
 
   void on(peer_lost& what, instant now, outbox&) {
     leaver_.lost(what.who, view_, now);
@@ -230,7 +240,8 @@ public:
       asker_.pump(view_, now, out);
       if (!leaver_.has_begun())
         rank_asker_.pump(view_, now, out);
-      group_.pump(s, leaver_.has_begun(), leaver_.is_handing_over());
+      if (leadership_)
+        leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
       version_watch_.pump(s, desk_);
     }
     if (is_member() || entering_.accepted())
@@ -242,8 +253,9 @@ public:
 
   // -- for status ------------------------------------------------------------------------------
   [[nodiscard]] membership_status status() const {
-    membership_status result{
-        .state = state_, .obstacle = failure_, .leaving = leaver_.step(), .plan = group_.plan()};
+    membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
+    if (leadership_)
+      result.plan = leadership_->plan();
     if (undecided())
       result.obstacle = founding_.obstacle();
     if (may_ask_seeds() && entering_.is_kept_out())
@@ -260,17 +272,17 @@ public:
 
   /// Predicts the voters after `what`. Fails with `not_leader` unless this node leads.
   [[nodiscard]] expected<forecast> what_if(const std::vector<supposed>& what) const {
-    if (!leads())
+    if (!leadership_ || !is_member())
       return fail(errc::not_leader, {}, view_.leader);
-    return group_.what_if(what, view_, signs_, settled_);
+    return leadership_->what_if(what, view_, signs_, settled_);
   }
 
   /// Returns true if a majority replies and all seats are taken after `who` has left. Fails with
   /// `not_leader` unless this node leads, and with `removed` if `who` is not a member.
   [[nodiscard]] expected<bool> safe_to_stop(member_id who) const {
-    if (!leads())
+    if (!leadership_ || !is_member())
       return fail(errc::not_leader, {}, view_.leader);
-    return group_.safe_to_stop(who, view_, signs_, settled_);
+    return leadership_->safe_to_stop(who, view_, signs_, settled_);
   }
 
 private:
@@ -307,8 +319,6 @@ private:
            || (entering_.accepted() && view_.committed.content
                && view_.committed.index >= entering_.accepted_at());
   }
-
-  [[nodiscard]] bool leads() const { return view_.leads && is_member(); }
 
   /// Returns the receiver of `presence`. Until this node knows a leader or its log lists it, that
   /// is the leader that admitted it.
@@ -374,10 +384,9 @@ private:
   founding_together together_;
   lone_voter alone_;
   entering entering_;
-  admission admission_;
   seat_asker asker_;
   rank_asker rank_asker_;
-  group_keeper group_;
+  std::optional<leadership> leadership_ = {}; ///< set while this node leads
   presence_sender presence_;
   admin_handler office_;
   order_desk desk_;

@@ -74,22 +74,18 @@ public:
       : options_{std::move(options)} {}
 
   /// Records a marked voter's request for its rank.
-  void asked(member_id from, const core_view& view) {
-    begin_term(view);
-    if (view.leads && !detail::is_among(asked_, from))
+  void asked(member_id from) {
+    if (!detail::is_among(asked_, from))
       asked_.push_back(from);
   }
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return slot_.taken(what, now + options_->seat_retry);
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
   }
 
   /// Restores one rank at a time. `leaves` is true if the leader itself is leaving.
   void pump(monitor_context s, bool leaves) {
-    begin_term(s.view);
-    if (!s.view.leads)
-      return;
     const auto& now = *s.view.newest.content;
     std::erase_if(asked_, [&](member_id id) { return !can_be_reinstated(now, id); });
     if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
@@ -104,14 +100,6 @@ public:
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
 private:
-  void begin_term(const core_view& view) {
-    const auto term = view.leads ? view.term : term_number{};
-    if (std::exchange(term_, term) == term)
-      return;
-    slot_ = {};
-    asked_.clear();
-  }
-
   /// Restores the rank of `id`. The core does so only while `ready` is caught up.
   void reinstate(member_id id, member_id ready, monitor_context& s) {
     s.out.tell(change_roster{
@@ -121,7 +109,6 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  term_number term_ = {};
   change_slot slot_ = {};
   std::vector<member_id> asked_ = {}; ///< at most one entry for each voter
 };

@@ -22,7 +22,7 @@
 
 namespace understudy {
 
-/// Corrects one address at a time; active only on the leader.
+/// Corrects one address at a time.
 class relocator {
 public:
   explicit relocator(std::shared_ptr<const monitor_options> options)
@@ -32,17 +32,12 @@ public:
   /// until the roster has the address.
   void reached(const peer_reached& m, const core_view& view) { expect_at(m.who, m.address, view); }
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return slot_.taken(what, now + options_->seat_retry);
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
   }
 
   void pump(monitor_context s) {
-    if (!s.view.leads || s.view.term != term_) {
-      slot_ = {};
-      moves_.clear();
-    }
-    term_ = s.view.leads ? s.view.term : term_number{};
     if (options_->returning)
       expect_at(s.self, options_->self.address, s.view);
     if (moves_.empty() || !s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
@@ -66,14 +61,13 @@ private:
   };
 
   void expect_at(member_id id, const std::string& address, const core_view& view) {
-    const auto* who = view.leads ? find(*view.newest.content, id) : nullptr;
+    const auto* who = find(*view.newest.content, id);
     if (who && who->address != address)
       moves_[id] = {who->address, address};
   }
 
   std::shared_ptr<const monitor_options> options_;
   std::map<member_id, move> moves_;
-  term_number term_ = {};
   change_slot slot_ = {};
 };
 

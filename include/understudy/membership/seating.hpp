@@ -84,24 +84,20 @@ public:
 
   /// Records a member's request for a seat. `pump` decides on it.
   void asked(member_id from, const core_view& view) {
-    begin_term(view);
-    const auto* who = view.leads ? find(*view.committed.content, from) : nullptr;
+    const auto* who = find(*view.committed.content, from);
     if (who && in_line(*who) && !detail::is_among(asked_, from))
       asked_.push_back(from);
   }
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return slot_.taken(what, now + options_->seat_retry);
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
   }
 
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
   /// stay.
   void pump(monitor_context s, const std::vector<member_id>& substitutes, bool busy) {
-    begin_term(s.view);
-    if (!s.view.leads)
-      return;
     refresh_claims(s);
     track(substitutes, s.out);
     wake_for_bounds(s);
@@ -117,10 +113,10 @@ public:
         .base = s.view.newest.index, .voters = last_->voters, .id = slot_.begin(s.tickets)});
   }
 
-  /// Returns the newest plan; none unless this node leads.
+  /// Returns the newest plan, if there is one.
   [[nodiscard]] const std::optional<plan_result>& last() const { return last_; }
 
-  /// Returns the input of plan() for a forecast; only on the leader. It treats a listener with
+  /// Returns the input of plan() for a forecast. It treats a listener with
   /// recent contact as ready, because listeners pull all the time.
   [[nodiscard]] plan_input supposed_input(const core_view& view, const signs_of_life& signs,
                                           instant now) const {
@@ -143,20 +139,6 @@ private:
     instant since;      ///< not caught up since then
     bool noted = false; ///< the journal shows that it was passed over
   };
-
-  /// Drops the state of an earlier term. The first request of a term may arrive together with the
-  /// notice that the term has begun.
-  void begin_term(const core_view& view) {
-    const auto term = view.leads ? view.term : term_number{};
-    if (term_ == term)
-      return;
-    term_ = term;
-    asked_.clear();
-    claims_.clear();
-    tracked_.reset();
-    slot_ = {};
-    last_.reset();
-  }
 
   [[nodiscard]] bool passed_over(member_id id, instant now) const {
     const auto found = std::ranges::find(claims_, id, &claimant::id);
@@ -251,7 +233,6 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  term_number term_ = {};
   std::vector<member_id> asked_ = {}; ///< in the order of their requests
   std::vector<claimant> claims_ = {};
   std::optional<std::vector<member_id>> tracked_ = {}; ///< the last list sent to the core

@@ -44,14 +44,15 @@ public:
       gone_.insert_or_assign(what.who, now);
   }
 
+  /// Forgets all contact, because a leadership has ended.
+  void restart_clocks() {
+    seen_.clear();
+    leaving_.clear();
+    shown_ = committed_ = {};
+  }
+
   /// Updates the records from the view. Call it once per batch of messages, before reading them.
   void refresh(const core_view& view, instant now) {
-    if (!view.leads || view.term != term_) {
-      seen_.clear();
-      leaving_.clear();
-      shown_ = committed_ = {};
-    }
-    term_ = view.leads ? view.term : term_number{};
     if (!view.leads || !view.committed.content)
       return;
     if (shown_ != view.newest.index || committed_ != view.committed.index)
@@ -110,7 +111,6 @@ private:
 
   log_index shown_ = {};     ///< the newest configuration that `meet` has processed
   log_index committed_ = {}; ///< the newest committed configuration that `meet` has processed
-  term_number term_ = {};
   std::map<member_id, instant> seen_ = {};
   std::map<member_id, instant> leaving_ = {};
   std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`

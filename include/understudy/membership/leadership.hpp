@@ -2,10 +2,11 @@
 #pragma once
 
 /// \file
-/// Marks, drops, reinstates, relocates and seats members on the leader.
+/// Admits, marks, drops, reinstates, relocates and seats members on the leader.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/membership/admission.hpp>
 #include <understudy/membership/dropping.hpp>
 #include <understudy/membership/evicting.hpp>
 #include <understudy/membership/handing_over.hpp>
@@ -24,26 +25,32 @@
 
 namespace understudy {
 
-/// Makes one change of the roster or the voters at a time; active only on the leader.
-class group_keeper {
+/// The membership tasks of one term in which this node leads. Their state ends with the leadership.
+class leadership {
 public:
-  explicit group_keeper(const std::shared_ptr<const monitor_options>& options)
-      : giver_{options}, evictor_{options}, dropper_{options}, reinstater_{options},
-        relocator_{options}, hand_back_{options} {}
+  explicit leadership(const std::shared_ptr<const monitor_options>& options)
+      : admission_{options}, giver_{options}, evictor_{options}, dropper_{options},
+        reinstater_{options}, relocator_{options}, hand_back_{options} {}
+
+  [[nodiscard]] admission& newcomers() { return admission_; }
 
   /// Records a member's request for a seat.
   void asked_for_seat(member_id from, const core_view& view) { giver_.asked(from, view); }
 
   /// Records a marked voter's request for its rank.
-  void asked_for_rank(member_id from, const core_view& view) { reinstater_.asked(from, view); }
+  void asked_for_rank(member_id from) { reinstater_.asked(from); }
 
   /// Records that a member was reached at an address that the roster does not have.
   void reached(const peer_reached& m, const core_view& view) { relocator_.reached(m, view); }
 
-  /// Takes the core's result of a change. Returns true if this component asked for the change.
-  bool taken(const change_taken& what, instant now) {
-    return giver_.taken(what, now) || evictor_.taken(what, now) || dropper_.taken(what, now)
-           || reinstater_.taken(what, now) || relocator_.taken(what, now);
+  /// Passes the core's result of a change to all tasks. Each task recognizes its own tickets.
+  void taken(const change_taken& what, monitor_context s) {
+    admission_.taken(what, s.view, s.out);
+    giver_.taken(what, s.now);
+    evictor_.taken(what, s.now);
+    dropper_.taken(what, s.now);
+    reinstater_.taken(what, s.now);
+    relocator_.taken(what, s.now);
   }
 
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
@@ -59,10 +66,10 @@ public:
     hand_back_.pump(s, giver_.last());
   }
 
-  /// Returns the newest plan; none unless this node leads.
+  /// Returns the newest plan, if there is one.
   [[nodiscard]] const std::optional<plan_result>& plan() const { return giver_.last(); }
 
-  /// Predicts the voters. Only a leader can do so.
+  /// Predicts the voters after `what`.
   [[nodiscard]] expected<forecast> what_if(const std::vector<supposed>& what, const core_view& view,
                                            const signs_of_life& signs, instant now) const {
     return plan_if(giver_.supposed_input(view, signs, now), what);
@@ -77,6 +84,7 @@ public:
   }
 
 private:
+  admission admission_;
   seat_giver giver_;
   evictor evictor_;
   dropper dropper_;
