@@ -27,14 +27,16 @@
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/orders.hpp>
 #include <understudy/membership/own_mark.hpp>
-#include <understudy/membership/presence.hpp>
 #include <understudy/membership/reinstating.hpp>
+#include <understudy/membership/reminders.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/settings_watch.hpp>
 #include <understudy/membership/signs.hpp>
 #include <understudy/membership/version_watch.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,9 +58,9 @@ public:
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
         founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
-        asker_{options_}, rank_asker_{options_}, presence_{options_}, office_{options_},
-        desk_{options_}, leaver_{options_}, settings_watch_{options_}, version_watch_{options_},
-        tickets_{random_.next() >> 1}, mark_{options_->self.id, options_->returning.has_value()} {
+        asker_{options_}, office_{options_}, desk_{options_}, leaver_{options_},
+        settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
+        mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
     state_ = options_->returning ? membership::member
              : options_->found   ? membership::founding
@@ -236,16 +238,17 @@ public:
       entering_.pump(now, random_, view_.newest.content.get(), out);
     }
     leaver_.pump(s, desk_, is_outside(), mark_.has_left_before());
+    reminders_.address_to(view_.leads ? member_id{} : leader());
     if (is_member()) {
-      asker_.pump(view_, now, out);
+      asker_.pump(s, reminders_);
       if (!leaver_.has_begun())
-        rank_asker_.pump(view_, now, out);
+        ask_for_rank(*options_, s, reminders_);
       if (leadership_)
         leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
       version_watch_.pump(s, desk_);
     }
     if (is_member() || entering_.accepted())
-      presence_.pump(leader(), view_.committed.content, now, out);
+      reminders_.repeat(reminder::of_presence, presence_pause(), presence{}, s);
     desk_.pump(s, office_);
     office_.pump(s);
     desk_.collect(s, office_);
@@ -320,10 +323,19 @@ private:
                && view_.committed.index >= entering_.accepted_at());
   }
 
-  /// Returns the receiver of `presence`. Until this node knows a leader or its log lists it, that
+  /// Returns the receiver of reminders. Until this node knows a leader or its log lists it, that
   /// is the leader that admitted it.
   [[nodiscard]] member_id leader() const {
     return view_.leader || is_listed() ? view_.leader : entering_.leader();
+  }
+
+  /// Returns the time between heartbeats to the leader, which may otherwise receive nothing from a
+  /// listener.
+  [[nodiscard]] interval presence_pause() const {
+    if (!view_.committed.content)
+      return options_->presence_every;
+    const std::chrono::milliseconds evict_after{view_.committed.content->rules.evict_after_ms};
+    return std::min<interval>(options_->presence_every, evict_after / 4);
   }
 
   [[nodiscard]] monitor_context scene_at(instant now, outbox& out) {
@@ -385,9 +397,8 @@ private:
   lone_voter alone_;
   entering entering_;
   seat_asker asker_;
-  rank_asker rank_asker_;
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
-  presence_sender presence_;
+  reminders reminders_ = {};
   admin_handler office_;
   order_desk desk_;
   leaver leaver_;

@@ -13,6 +13,7 @@
 #include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/reminders.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -38,34 +39,17 @@ namespace understudy {
   return (who->status == standing::evicted && !who->pinned) || seats(in).count == 0;
 }
 
-/// Asks the leader for the rank of this node, if it is a marked voter.
-class rank_asker {
-public:
-  explicit rank_asker(std::shared_ptr<const monitor_options> options)
-      : options_{std::move(options)} {}
-
-  /// Asks the leader for as long as the committed configuration shows the mark.
-  void pump(const core_view& view, instant now, outbox& out) {
-    const auto& known = *view.committed.content;
-    if (!view.leader || view.leads || !can_be_reinstated(known, options_->self.id)) {
-      asked_ = {};
-      return;
-    }
-    if (view.leader != asked_ || now >= next_) {
-      asked_ = view.leader;
-      next_ = now + options_->retry_max;
-      out.send(view.leader, enter_request{.cluster = known.cluster,
-                                          .newcomer = options_->self,
-                                          .since = find(known, options_->self.id)->entered});
-    }
-    out.wake(next_);
-  }
-
-private:
-  std::shared_ptr<const monitor_options> options_;
-  member_id asked_ = {}; ///< the last leader that received the request
-  instant next_ = {};
-};
+/// Asks the leader for the rank of this node, while the committed configuration shows its mark.
+inline void ask_for_rank(const monitor_options& options, monitor_context s, reminders& to_leader) {
+  const auto& known = *s.view.committed.content;
+  if (!can_be_reinstated(known, s.self))
+    return to_leader.end(reminder::of_rank);
+  to_leader.repeat(reminder::of_rank, options.retry_max,
+                   enter_request{.cluster = known.cluster,
+                                 .newcomer = options.self,
+                                 .since = find(known, s.self)->entered},
+                   s);
+}
 
 /// Restores ranks on the leader.
 class reinstater {

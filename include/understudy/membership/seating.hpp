@@ -11,6 +11,7 @@
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
+#include <understudy/membership/reminders.hpp>
 #include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
@@ -30,17 +31,10 @@ public:
   explicit seat_asker(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  void pump(const core_view& view, instant now, outbox& out) {
-    if (!view.leader || view.leads || !may_ask(view, now, out)) {
-      asked_ = {};
-      return;
-    }
-    if (view.leader != asked_ || now >= next_ask_) {
-      asked_ = view.leader;
-      next_ask_ = now + options_->seat_retry;
-      out.send(view.leader, seat_request{view.last});
-    }
-    out.wake(next_ask_);
+  void pump(monitor_context s, reminders& to_leader) {
+    if (!s.view.leader || s.view.leads || !may_ask(s.view, s.now, s.out))
+      return to_leader.end(reminder::of_seat);
+    to_leader.repeat(reminder::of_seat, options_->seat_retry, seat_request{s.view.last}, s);
   }
 
 private:
@@ -71,8 +65,6 @@ private:
   std::shared_ptr<const monitor_options> options_;
   std::vector<member_id> waited_for_ = {}; ///< members that may take the open seats first
   instant waiting_since_ = {};
-  member_id asked_ = {}; ///< the leader that was asked last
-  instant next_ask_ = {};
 };
 
 /// Assigns seats on the leader. Has the core bring the claimants up to date, and changes the voters

@@ -22,9 +22,9 @@ namespace understudy {
 class following {
 public:
   /// `how.leader` is empty if the leader of this term is unknown.
-  following(core_state& state, become_follower how, instant now) : leader_{how.leader} {
-    if (leader_)
-      hear(now);
+  following(core_state& state, become_follower how, instant now) {
+    if (how.leader)
+      follow(how.leader, now);
     else if (how.stood_since)
       campaign_at_ = now + after_defeat(state, now - *how.stood_since);
     else // the only voter has no rival
@@ -32,13 +32,13 @@ public:
   }
 
   /// Returns the leader of this term, once it has sent a message to this node.
-  [[nodiscard]] member_id leader() const { return leader_; }
+  [[nodiscard]] member_id leader() const { return direct_ ? leader_ : member_id{}; }
   [[nodiscard]] instant heard() const { return heard_; }
 
   /// Returns true if this node had recent contact with the leader, and so refuses candidates.
   /// Second-hand reports do not count.
   [[nodiscard]] bool hears_leader(const core_state& state, instant now) const {
-    return leader_ && !(lost_ && watched_ == leader_) && now - heard_ < state.options.suspect_after;
+    return direct_ && !lost_ && now - heard_ < state.options.suspect_after;
   }
 
   /// AppendEntries of the current term (§5.3).
@@ -68,20 +68,24 @@ public:
 
   /// Records contact with the leader, which sent entries, a heartbeat or a snapshot chunk.
   void follow(member_id from, instant now) {
-    UNDERSTUDY_ASSERT(!leader_ || leader_ == from, "one leader in each term (§5.2)");
+    UNDERSTUDY_ASSERT(!direct_ || leader_ == from, "one leader in each term (§5.2)");
     leader_ = from;
-    hear(now);
+    heard_ = known_at_ = now;
+    direct_ = true;
+    lost_ = false;
   }
 
   /// Takes a pull source's report of the leader and of its last contact. A listener detects the
   /// loss of the leader from these reports (S5). Ignores contact from before the loss, and reports
   /// that the source itself has at second hand.
   void told_of(member_id leader, instant heard, const core_state& state, instant now) {
+    if (direct_ && leader != leader_)
+      return; // a term has one leader, so the report is wrong
     const bool alive = leader != state.self && now - heard < state.options.suspect_after;
-    if (!alive || state.is_voter() || heard <= (watched_ == leader ? watched_heard_ : lost_at_))
+    if (!alive || state.is_voter() || heard <= (leader_ == leader ? known_at_ : lost_at_))
       return;
-    watched_ = leader;
-    watched_heard_ = heard;
+    leader_ = leader;
+    known_at_ = heard;
     lost_ = false;
   }
 
@@ -98,7 +102,7 @@ public:
   /// Starts the schedule immediately if the broken connection was to the leader. With read leases
   /// only silence starts it, because the leader may still serve reads.
   void lost(member_id who, core_state& state, instant now) {
-    if (who && who == watched_ && !lost_ && lease_of(state.newest()) == interval{0})
+    if (who && who == leader_ && !lost_ && lease_of(state.newest()) == interval{0})
       lose(state, now);
   }
 
@@ -109,12 +113,12 @@ public:
   }
 
   void wake(core_state& state, instant now) {
-    if (watched_ && !lost_ && now - watched_heard_ >= patience(state))
+    if (leader_ && !lost_ && now - known_at_ >= patience(state))
       lose(state, now);
-    if (now < campaign_at_ || (watched_ && !lost_))
+    if (now < campaign_at_ || (leader_ && !lost_))
       return;
     if (const auto rest = state.abstains_for(now); rest > interval{0}) {
-      campaign_at_ = now + rest + (watched_ ? place_in_schedule(state) : spread(state));
+      campaign_at_ = now + rest + (leader_ ? place_in_schedule(state) : spread(state));
       return;
     }
     campaign_at_ = now + fallback(state);
@@ -124,26 +128,21 @@ public:
 
   /// Returns the time at which `wake` is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
-    return watched_ && !lost_ ? watched_heard_ + patience(state) : campaign_at_;
+    return leader_ && !lost_ ? known_at_ + patience(state) : campaign_at_;
   }
 
 private:
-  void hear(instant now) {
-    heard_ = watched_heard_ = now;
-    watched_ = leader_;
-    lost_ = false;
-  }
-
   void lose(core_state& state, instant now) {
     lost_ = true;
     lost_at_ = now;
-    state.lost_leader = watched_;
+    state.lost_leader = leader_;
     campaign_at_ = now + place_in_schedule(state);
   }
 
   /// Gives the candidate that received this node's vote an election timeout to win.
   void voted(core_state& state, instant now) {
-    leader_ = watched_ = {};
+    leader_ = {};
+    direct_ = false;
     campaign_at_ = now + fallback(state);
   }
 
@@ -212,11 +211,11 @@ private:
     return state.random.jittered(state.options.campaign_step * static_cast<std::int64_t>(*place));
   }
 
-  member_id leader_;
-  instant heard_ = {};         ///< time of the leader's last message to this node
-  member_id watched_;          ///< the leader whose loss starts the schedule, possibly second-hand
-  instant watched_heard_ = {}; ///< last contact with `watched_`, direct or reported
-  bool lost_ = false;          ///< `watched_` is disconnected or silent
+  member_id leader_;      ///< its loss starts the schedule; possibly known at second hand
+  bool direct_ = false;   ///< `leader_` has sent a message to this node
+  instant heard_ = {};    ///< time of the leader's last message to this node
+  instant known_at_ = {}; ///< last contact with `leader_`, direct or reported
+  bool lost_ = false;     ///< `leader_` is disconnected or silent
   instant lost_at_ = {};
   instant campaign_at_ = {};
 };

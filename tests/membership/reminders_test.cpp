@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/presence.hpp>
+#include <understudy/membership/reminders.hpp>
 
 #include <doctest/doctest.h>
 
 #include "drill.hpp"
 
-namespace presence_test {
+namespace reminders_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -51,4 +51,4 @@ TEST_CASE("in a cluster that waits less long a node says so more often than it w
   CHECK(b.count_sent<presence>(2) >= 590);
 }
 
-} // namespace presence_test
+} // namespace reminders_test
