@@ -311,4 +311,11 @@ TEST_CASE("what the driver is told of leaving stands in the status") {
   CHECK(b.node(1).it->status().leaving == leave_step::ended);
 }
 
+TEST_CASE("states print their names") {
+  std::ostringstream out;
+  out << membership::founding << ' ' << membership::entering << ' ' << membership::member << ' '
+      << membership::failed;
+  CHECK(out.str() == "founding entering member failed");
+}
+
 } // namespace monitor_test

@@ -32,7 +32,7 @@ struct source {
 
   void ask(log_position from, std::uint64_t who = 9) { put(question(from), who); }
   void put(const pull_request& what, std::uint64_t who = 9) {
-    desk.ask({who}, what, state, {{2}, 7ms}, start, at_once);
+    pulls.ask({who}, what, state, {{2}, 7ms}, start, at_once);
   }
 
   static pull_request question(log_position from) {
@@ -41,7 +41,7 @@ struct source {
 
   std::optional<pull_reply> serve(instant now = start) {
     outbox out;
-    desk.serve(state, {{2}, 7ms}, now, out);
+    pulls.serve(state, {{2}, 7ms}, now, out);
     if (out.letters.empty())
       return std::nullopt;
     REQUIRE(out.letters.size() == 1);
@@ -49,7 +49,7 @@ struct source {
   }
 
   core_state state;
-  pull_server desk;
+  pull_server pulls;
   outbox at_once; ///< immediate replies
 };
 
@@ -76,7 +76,7 @@ TEST_CASE("with nothing new a question waits until there is, or its time is up")
   source s;
   s.ask({{6}, {2}});
   CHECK_FALSE(s.serve());
-  CHECK(s.desk.deadline() == start + 50ms);
+  CHECK(s.pulls.deadline() == start + 50ms);
   SUBCASE("news") {
     s.state.advance_commit({7});
     CHECK(s.serve()->entries.size() == 1);
@@ -166,7 +166,7 @@ TEST_CASE("N7: a snapshot that is half sent is sent to its end, whatever is take
     image->image = bytes{text};
     image->digest = digest_of(image->image.view());
     s.state.image = image;
-    s.state.log.compact_through(s.desk.needed_from({through}, start, 600ms));
+    s.state.log.compact_through(s.pulls.needed_from({through}, start, 600ms));
   };
   take(4, "older state");
   auto m = source::question({{1}, {1}});
@@ -179,13 +179,13 @@ TEST_CASE("N7: a snapshot that is half sent is sent to its end, whatever is take
     m.resume = chunk.key;
     m.received = received.size();
     // The source keeps the entries after the snapshot, so that this puller can continue.
-    CHECK(s.desk.needed_from({6}, start, 600ms) == log_index{4});
+    CHECK(s.pulls.needed_from({6}, start, 600ms) == log_index{4});
     take(5, "newer state");
   }
   CHECK(received == "older state");
   s.ask({{4}, {1}});
   CHECK(s.serve()->entries.size() == 2);
-  CHECK(s.desk.needed_from({6}, start, 600ms) == log_index{4});
+  CHECK(s.pulls.needed_from({6}, start, 600ms) == log_index{4});
 }
 
 TEST_CASE("a newer question of a puller takes the place of the older") {
@@ -194,7 +194,7 @@ TEST_CASE("a newer question of a puller takes the place of the older") {
   s.ask({{3}, {1}}, 8);
   s.ask({{4}, {1}}, 8);
   outbox out;
-  s.desk.serve(s.state, {}, start, out);
+  s.pulls.serve(s.state, {}, start, out);
   REQUIRE(out.letters.size() == 2);
   CHECK(std::get<pull_reply>(out.letters[0].what).previous.index == log_index{3});
   CHECK(std::get<pull_reply>(out.letters[1].what).previous.index == log_index{4});
@@ -221,15 +221,15 @@ TEST_CASE(
 TEST_CASE("who came lately holds up compaction, who stayed away does not (M17)") {
   source s;
   s.ask({{3}, {1}});
-  CHECK(s.desk.needed_from({6}, start + 600ms, 600ms) == log_index{3});
-  CHECK(s.desk.needed_from({6}, start + 601ms, 600ms) == log_index{6});
-  CHECK(s.desk.find({9}) == nullptr);
+  CHECK(s.pulls.needed_from({6}, start + 600ms, 600ms) == log_index{3});
+  CHECK(s.pulls.needed_from({6}, start + 601ms, 600ms) == log_index{6});
+  CHECK(s.pulls.find({9}) == nullptr);
 }
 
 TEST_CASE("M20: who does not pull is told by the leader where the log ends and what is committed") {
   source s;
   outbox out;
-  s.desk.remind_absent(s.state, start, out);
+  s.pulls.remind_absent(s.state, start, out);
   REQUIRE(out.letters.size() == 1);
   CHECK(out.letters[0].to == member_id{9});
   const auto& sign = std::get<append_entries>(out.letters[0].what);
@@ -240,10 +240,10 @@ TEST_CASE("M20: who does not pull is told by the leader where the log ends and w
 TEST_CASE("the question of a puller whose link broke is forgotten") {
   source s;
   s.ask({{3}, {1}});
-  s.desk.lost({9});
+  s.pulls.lost({9});
   CHECK_FALSE(s.serve());
-  REQUIRE(s.desk.find({9}));
-  CHECK(s.desk.find({9})->link_lost);
+  REQUIRE(s.pulls.find({9}));
+  CHECK(s.pulls.find({9})->link_lost);
 }
 
 } // namespace pull_server_test

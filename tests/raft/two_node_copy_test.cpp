@@ -31,13 +31,14 @@ struct bench {
 
   void pull(std::uint64_t from, std::uint64_t who = 2, std::uint64_t term = 1) {
     outbox out;
-    desk.ask({who}, {.cluster = {77}, .from = {{from}, {term}}, .wait = 50ms}, state, {}, now, out);
+    pulls.ask({who}, {.cluster = {77}, .from = {{from}, {term}}, .wait = 50ms}, state, {}, now,
+              out);
   }
 
-  release decide() { return copy.decide(state, desk, now); }
+  release decide() { return copy.decide(state, pulls, now); }
 
   core_state state{{1}, {}, 1};
-  pull_server desk;
+  pull_server pulls;
   two_node_copy copy;
   instant now = instant{} + 1h;
 };
@@ -74,7 +75,7 @@ TEST_CASE("a second node whose link broke is not waited for at all") {
   bench b;
   b.pull(8);
   b.decide();
-  b.desk.lost({2});
+  b.pulls.lost({2});
   CHECK(b.decide().copies == 1);
 }
 

@@ -16,12 +16,12 @@
 #include <understudy/core/time.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
-#include <understudy/membership/claimants.hpp>
 #include <understudy/membership/leave_step.hpp>
 #include <understudy/membership/plan_result.hpp>
 #include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <chrono>

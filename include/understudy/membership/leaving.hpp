@@ -69,19 +69,19 @@ public:
 
   /// Takes all steps that are possible now. `outside` is true if this node is not in the roster.
   /// `marked_before` is true if its mark is from an earlier process.
-  void pump(monitor_context s, order_desk& desk, bool outside, bool marked_before = false) {
+  void pump(monitor_context s, order_desk& requests, bool outside, bool marked_before = false) {
     if (step_ == leave_step::none && !marked_before && is_marked(s))
       start({}, false, s); // an operator requested it at another node
     if (has_leader(s.view))
       leader_known_ = s.now;
-    while (is_under_way() && (keeps_seat_ ? retreat(s, desk) : advance(s, desk, outside)))
+    while (is_under_way() && (keeps_seat_ ? retreat(s, requests) : advance(s, requests, outside)))
       ;
     if (!is_under_way())
       return;
     if (is_stranded(s))
-      return end(leave_outcome::kept_seat, "no leader is known: " + undone(s), s, desk);
+      return end(leave_outcome::kept_seat, "no leader is known: " + undone(s), s, requests);
     if (s.now >= until_)
-      return end(leave_outcome::timed_out, undone(s), s, desk);
+      return end(leave_outcome::timed_out, undone(s), s, requests);
     s.out.wake(until_);
   }
 
@@ -127,8 +127,8 @@ private:
     return own && own->status == standing::leaving;
   }
 
-  void enter(leave_step next, monitor_context& s, order_desk& desk) {
-    order_.withdraw(desk);
+  void enter(leave_step next, monitor_context& s, order_desk& requests) {
+    order_.withdraw(requests);
     retry_at_ = {};
     tries_ = 0;
     show(next, s);
@@ -144,8 +144,8 @@ private:
       s.out.tell(drain_calls{});
   }
 
-  void end(leave_outcome how, std::string detail, monitor_context& s, order_desk& desk) {
-    order_.withdraw(desk);
+  void end(leave_outcome how, std::string detail, monitor_context& s, order_desk& requests) {
+    order_.withdraw(requests);
     tries_ = 0;
     step_ = leave_step::ended;
     end_ = {how, std::move(detail)};
@@ -162,55 +162,55 @@ private:
   }
 
   /// Takes the open step of a node that only stops. Returns true if another step follows.
-  bool retreat(monitor_context& s, order_desk& desk) {
+  bool retreat(monitor_context& s, order_desk& requests) {
     if (step_ == leave_step::hand_over) {
       if (s.view.leads && tries_ <= tries_max && hand_over(s))
         return false;
-      enter(leave_step::drain, s, desk);
+      enter(leave_step::drain, s, requests);
       return true;
     }
     if (drained_ && is_refused_)
-      end(leave_outcome::last_member, "nobody is left to take over", s, desk);
+      end(leave_outcome::last_member, "nobody is left to take over", s, requests);
     else if (drained_)
-      end(leave_outcome::kept_seat, {}, s, desk);
+      end(leave_outcome::kept_seat, {}, s, requests);
     return false;
   }
 
   /// Takes the open step of a leave, if possible now. Returns true if another step follows.
-  bool advance(monitor_context& s, order_desk& desk, bool outside) {
+  bool advance(monitor_context& s, order_desk& requests, bool outside) {
     const auto* own = own_entry(s);
     if (step_ <= leave_step::hand_over && outside) { // nothing to hand over
-      enter(leave_step::drain, s, desk);
+      enter(leave_step::drain, s, requests);
       return true;
     }
     if (step_ > leave_step::hand_over && own && own->status == standing::present) {
-      enter(leave_step::announce, s, desk); // its request to enter was granted after all
+      enter(leave_step::announce, s, requests); // its request to enter was granted after all
       return true;
     }
     if (step_ <= leave_step::hand_over && own && is_last_member(*s.view.newest.content, s.self)) {
       if (is_needed_by_leavers(*s.view.newest.content, s.self) && s.now < until_)
         return false;
-      end(leave_outcome::last_member, "nobody is left to take over", s, desk);
+      end(leave_outcome::last_member, "nobody is left to take over", s, requests);
       return false;
     }
     switch (step_) {
     case leave_step::announce:
       if (!own || own->status == standing::present)
-        return own && ask_for_mark(s, desk);
-      enter(leave_step::hand_over, s, desk);
+        return own && ask_for_mark(s, requests);
+      enter(leave_step::hand_over, s, requests);
       return true;
     case leave_step::hand_over:
       if (!own || !is_relieved(s))
         return false;
-      enter(leave_step::drain, s, desk);
+      enter(leave_step::drain, s, requests);
       return true;
     case leave_step::drain:
       if (drained_)
-        enter(leave_step::drop_out, s, desk);
+        enter(leave_step::drop_out, s, requests);
       return drained_;
     case leave_step::drop_out:
-      if (outside || ordered(drop_member{s.self}, s, desk))
-        end(leave_outcome::left, {}, s, desk);
+      if (outside || ordered(drop_member{s.self}, s, requests))
+        end(leave_outcome::left, {}, s, requests);
       return false;
     default:
       return false;
@@ -219,19 +219,20 @@ private:
 
   /// Asks the leader for the `leaving` mark. The leader refuses if all members leave, and this node
   /// then only stops. Returns true in that case.
-  bool ask_for_mark(monitor_context& s, order_desk& desk) {
-    const auto outcome = order_.pump(mark_member{s.self}, until_, options_->seat_retry, desk, s);
+  bool ask_for_mark(monitor_context& s, order_desk& requests) {
+    const auto outcome
+        = order_.pump(mark_member{s.self}, until_, options_->seat_retry, requests, s);
     if (!outcome || *outcome || outcome->error().code != errc::invalid_option)
       return false;
     keeps_seat_ = is_refused_ = true;
-    enter(leave_step::drain, s, desk);
+    enter(leave_step::drain, s, requests);
     return true;
   }
 
   /// Repeats an admin request. Returns true if it has just succeeded. `removed` counts as success,
   /// because a node outside the roster needs no mark or drop.
-  bool ordered(order what, monitor_context& s, order_desk& desk) {
-    const auto outcome = order_.pump(std::move(what), until_, options_->seat_retry, desk, s);
+  bool ordered(order what, monitor_context& s, order_desk& requests) {
+    const auto outcome = order_.pump(std::move(what), until_, options_->seat_retry, requests, s);
     return outcome && (*outcome || outcome->error().code == errc::removed);
   }
 

@@ -15,14 +15,12 @@
 #include <understudy/membership/admin_handler.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
-#include <understudy/membership/census.hpp>
 #include <understudy/membership/entering.hpp>
 #include <understudy/membership/founding.hpp>
 #include <understudy/membership/founding_together.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/leadership.hpp>
 #include <understudy/membership/leaving.hpp>
-#include <understudy/membership/membership_status.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/orders.hpp>
@@ -37,13 +35,50 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <ostream>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace understudy {
+
+/// The membership state of a node.
+enum class membership : std::uint8_t {
+  founding = 0, ///< started with `found` set, and has not founded a cluster yet
+  entering = 1, ///< asks for admission, or catches up to the entry that admitted it
+  member = 2,   ///< is in a committed roster
+  failed = 3,   ///< cannot found or enter, or was evicted; a restart may succeed
+};
+
+[[nodiscard]] constexpr std::string_view to_string(membership state) {
+  switch (state) {
+  case membership::founding:
+    return "founding";
+  case membership::entering:
+    return "entering";
+  case membership::member:
+    return "member";
+  case membership::failed:
+    return "failed";
+  }
+  return "unlisted";
+}
+
+inline std::ostream& operator<<(std::ostream& out, membership m) {
+  return out << to_string(m);
+}
+
+/// The status of the membership monitor.
+struct membership_status {
+  membership state = membership::entering;
+  failure obstacle = {}; ///< the reason why the node has failed or still waits
+  leave_step leaving = leave_step::none;
+  std::optional<plan_result> plan = {}; ///< the newest plan; only on the leader
+};
 
 /// The component that runs all membership tasks of a node.
 class monitor {
@@ -58,7 +93,7 @@ public:
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
         founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
-        asker_{options_}, office_{options_}, desk_{options_}, leaver_{options_},
+        asker_{options_}, admin_{options_}, requests_{options_}, leaver_{options_},
         settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
         mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
@@ -77,19 +112,6 @@ public:
     if (what.founding)
       founding_.met(from, now);
     out.send(from, census(what.founding, now));
-  }
-
-  [[nodiscard]] census_reply census(bool for_founder, instant now) {
-    return reply_to_census(
-        {.view = view_,
-         .is_member = is_member(),
-         .undecided = undecided(),
-         .founded = founded_,
-         .founds_together = together_.active(),
-         .enters = entering_.cluster(),
-         .leader = state_ == membership::entering ? entering_.leader() : member_id{},
-         .rival = founding_.rival(now)},
-        for_founder);
   }
 
   void on(member_id from, census_reply& what, instant now, outbox& out) {
@@ -145,11 +167,11 @@ public:
 
   void on(member_id from, order_request& what, instant now, outbox& out) {
     signs_.saw(from, now);
-    office_.take(from, what.id, std::move(what.what), scene_at(now, out));
+    admin_.take(from, what.id, std::move(what.what), context_at(now, out));
   }
 
   void on(member_id from, order_reply& what, instant now, outbox& out) {
-    desk_.answered(from, what.id, what.result, scene_at(now, out));
+    requests_.answered(from, what.id, what.result, context_at(now, out));
   }
 
   // -- from this node --------------------------------------------------------------------------
@@ -176,8 +198,8 @@ public:
   }
 
   void on(change_taken& what, instant now, outbox& out) {
-    if (!office_.taken(what, scene_at(now, out)) && leadership_)
-      leadership_->taken(what, scene_at(now, out));
+    if (!admin_.taken(what, context_at(now, out)) && leadership_)
+      leadership_->taken(what, context_at(now, out));
   }
 
   void on(seed_met& m, instant, outbox&) {
@@ -212,11 +234,11 @@ public:
     else if (leaver_.step() == leave_step::ended)
       out.tell(order_done{what.id, fail(errc::stopped, "this node has stopped: use another node")});
     else
-      desk_.take(what, scene_at(now, out));
+      requests_.take(what, context_at(now, out));
   }
 
   void on(leave_cluster& what, instant now, outbox& out) {
-    leaver_.start(what.limit, what.keep_seat, scene_at(now, out));
+    leaver_.start(what.limit, what.keep_seat, context_at(now, out));
   }
 
   void on(calls_drained&, instant, outbox&) { leaver_.drained(); }
@@ -226,7 +248,7 @@ public:
   void settle(instant now, outbox& out) {
     settled_ = now;
     signs_.refresh(view_, now);
-    const auto s = scene_at(now, out);
+    const auto s = context_at(now, out);
     if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
       founded_ = founding_.found(random_, out);
     together_.pump(view_, entering_, founding_.rival(now), now, random_, out);
@@ -237,7 +259,7 @@ public:
       entering_.in_touch(view_.leader_known);
       entering_.pump(now, random_, view_.newest.content.get(), out);
     }
-    leaver_.pump(s, desk_, is_outside(), mark_.has_left_before());
+    leaver_.pump(s, requests_, is_outside(), mark_.has_left_before());
     reminders_.address_to(view_.leads ? member_id{} : leader());
     if (is_member()) {
       asker_.pump(s, reminders_);
@@ -245,13 +267,13 @@ public:
         ask_for_rank(*options_, s, reminders_);
       if (leadership_)
         leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
-      version_watch_.pump(s, desk_);
+      version_watch_.pump(s, requests_);
     }
     if (is_member() || entering_.accepted())
       reminders_.repeat(reminder::of_presence, presence_pause(), presence{}, s);
-    desk_.pump(s, office_);
-    office_.pump(s);
-    desk_.collect(s, office_);
+    requests_.pump(s, admin_);
+    admin_.pump(s);
+    requests_.collect(s, admin_);
   }
 
   // -- for status ------------------------------------------------------------------------------
@@ -338,8 +360,35 @@ private:
     return std::min<interval>(options_->presence_every, evict_after / 4);
   }
 
-  [[nodiscard]] monitor_context scene_at(instant now, outbox& out) {
+  [[nodiscard]] monitor_context context_at(instant now, outbox& out) {
     return {options_->self.id, view_, signs_, now, tickets_, journal_, out};
+  }
+
+  /// Returns any cluster that this node knows. A founder must learn of it, even if this node is not
+  /// a member yet.
+  [[nodiscard]] cluster_id known_cluster() const {
+    for (const auto& known : {view_.committed.content, view_.newest.content})
+      if (known)
+        return known->cluster;
+    return founded_ ? founded_ : entering_.cluster();
+  }
+
+  /// Returns the reply to a `census_request`.
+  ///
+  /// A cluster whose first entry is not committed may still vanish, if its founder restarts and
+  /// founds another cluster. Only founders receive its id, with `founding` set, and they wait.
+  [[nodiscard]] census_reply census(bool for_founder, instant now) {
+    const bool may_vanish
+        = !view_.committed.content && (founded_ || (together_.active() && view_.newest.content));
+    census_reply reply{.cluster = !may_vanish || for_founder ? known_cluster() : cluster_id{},
+                       .founding = undecided() || (may_vanish && (founded_ || for_founder))};
+    if (is_member())
+      describe_cluster(view_, reply);
+    else if (!reply.cluster)
+      reply.leader = founding_.rival(now);
+    else if (state_ == membership::entering)
+      reply.leader = entering_.leader();
+    return reply;
   }
 
   /// Checks the committed roster for a removal that this node did not request.
@@ -362,7 +411,7 @@ private:
       return; // a leader has to transfer leadership first
     state_ = membership::failed;
     failure_ = why;
-    desk_.abandon(why, scene_at(now, out));
+    requests_.abandon(why, context_at(now, out));
   }
 
   void give_up(const std::optional<failure>& why, outbox& out) {
@@ -399,8 +448,8 @@ private:
   seat_asker asker_;
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
   reminders reminders_ = {};
-  admin_handler office_;
-  order_desk desk_;
+  admin_handler admin_;
+  order_desk requests_;
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;

@@ -22,17 +22,17 @@ public:
 
   /// Declares the versions if they differ. The committed configuration must list this node. A build
   /// that is too old for the version in use sends nothing, because the leader would always refuse.
-  void pump(monitor_context s, order_desk& desk) {
+  void pump(monitor_context s, order_desk& requests) {
     const auto& own = options_->self;
     const auto& known = *s.view.committed.content;
     const auto& shown = *find(known, s.self);
     if (own.machine_version < known.machine_version
         || (shown.protocol_version == own.protocol_version
             && shown.machine_version == own.machine_version))
-      return order_.withdraw(desk);
+      return order_.withdraw(requests);
     static_cast<void>(
         order_.pump(declare_versions{own.id, own.protocol_version, own.machine_version},
-                    s.now + options_->order_patience, options_->seat_retry, desk, s));
+                    s.now + options_->order_patience, options_->seat_retry, requests, s));
   }
 
 private:

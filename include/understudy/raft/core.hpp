@@ -122,7 +122,7 @@ public:
   // -- pulls --------------------------------------------------------------------------------
 
   void on(member_id from, pull_request& m, instant now, outbox& out) {
-    desk_.ask(from, m, state_, known_leader_now(now), now, out);
+    pulls_.ask(from, m, state_, known_leader_now(now), now, out);
   }
 
   void on(pulled_entries& m, instant now, outbox& out) {
@@ -222,7 +222,7 @@ public:
   }
 
   void on(peer_lost& m, instant now, outbox& out) {
-    desk_.lost(m.who);
+    pulls_.lost(m.who);
     if (auto* leader = roles_.as<leading>())
       leader->lost(m.who, state_, now, out);
     if (auto* follower = roles_.as<following>())
@@ -257,8 +257,8 @@ public:
       candidate->count(state_);
     take_role(now, out);
     if (leads())
-      desk_.remind_absent(state_, now, out);
-    desk_.serve(state_, known_leader_now(now), now, out);
+      pulls_.remind_absent(state_, now, out);
+    pulls_.serve(state_, known_leader_now(now), now, out);
     hand_over(now, out);
     compaction_.consider(state_, now, out);
     state_.durable.flush(now, out);
@@ -282,7 +282,7 @@ public:
   [[nodiscard]] const std::shared_ptr<const snapshot>& image() const { return state_.image; }
   [[nodiscard]] const core_state& state() const { return state_; }
   [[nodiscard]] const leading* leadership() const { return roles_.as<leading>(); }
-  [[nodiscard]] const pull_server& desk() const { return desk_; }
+  [[nodiscard]] const pull_server& pulls() const { return pulls_; }
 
 private:
   void see_term(term_number term, instant now, outbox& out) {
@@ -326,7 +326,7 @@ private:
 
   /// Returns the lowest index, at most `at`, after which a peer or puller still needs entries.
   [[nodiscard]] log_index needed_from(log_index at, instant now) {
-    const auto pulled = desk_.needed_from(at, now, state_.options.election_timeout_max);
+    const auto pulled = pulls_.needed_from(at, now, state_.options.election_timeout_max);
     const auto* leader = roles_.as<leading>();
     return leader ? leader->needed_from(pulled) : pulled;
   }
@@ -342,7 +342,7 @@ private:
   void hand_over(instant now, outbox& out) {
     release limit{state_.commit(), 1};
     if (leads())
-      limit = copy_.decide(state_, desk_, now);
+      limit = copy_.decide(state_, pulls_, now);
     copies_ = limit.copies;
     if (!leads() && state_.handed() < limit.through) {
       // To wake the replica costs more than to apply an entry, so a small batch waits for more.
@@ -395,12 +395,12 @@ private:
   }
 
   [[nodiscard]] instant next_wake(instant now) const {
-    return std::min({desk_.deadline(), roles_.deadline(state_), now + state_.options.heartbeat});
+    return std::min({pulls_.deadline(), roles_.deadline(state_), now + state_.options.heartbeat});
   }
 
   core_state state_;
   roles roles_;
-  pull_server desk_;
+  pull_server pulls_;
   pull_intake intake_;
   ballot_box ballots_;
   compaction compaction_;

@@ -29,7 +29,7 @@ struct release {
 /// Limits the entries that a leader applies to those in the second copy.
 class two_node_copy {
 public:
-  [[nodiscard]] release decide(const core_state& state, const pull_server& desk, instant now) {
+  [[nodiscard]] release decide(const core_state& state, const pull_server& pulls, instant now) {
     const auto& voters = *state.newest().content;
     if (voters.joint() || voters.voters.size() > 1) {
       in_step_ = false;
@@ -37,7 +37,7 @@ public:
                                          : voters.voters.size();
       return {state.commit(), static_cast<std::uint32_t>(majority(fewest))};
     }
-    const auto* copy = second_copy(state, desk, now);
+    const auto* copy = second_copy(state, pulls, now);
     // The listener counts from when it is within `catch_up_gap` until contact is lost. Meanwhile
     // writes wait for it, however far it lags.
     in_step_
@@ -48,7 +48,7 @@ public:
   }
 
 private:
-  static const pull_server::visit* second_copy(const core_state& state, const pull_server& desk,
+  static const pull_server::visit* second_copy(const core_state& state, const pull_server& pulls,
                                                instant now) {
     const auto& ranks = state.committed().content;
     if (!ranks)
@@ -57,7 +57,7 @@ private:
     for (const auto& p : seating.places) {
       if (p.claim != claim::temporary_listener)
         continue;
-      const auto* visit = desk.find(p.id);
+      const auto* visit = pulls.find(p.id);
       if (visit && !visit->link_lost && now - visit->at <= state.options.suspect_after
           && state.agrees_at(visit->stored))
         return visit;

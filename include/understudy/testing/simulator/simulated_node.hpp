@@ -96,8 +96,8 @@ using client_host = ensemble<client>;
   const auto& core = node.get<raft_core>();
   const auto pullers_max = core.state().options.pullers_max;
   const auto& calls = node.get<forwarder>();
-  return {{{"waiting pull requests", core.desk().waiting(), pullers_max},
-           {"known pullers", core.desk().remembered(), pullers_max},
+  return {{{"waiting pull requests", core.pulls().waiting(), pullers_max},
+           {"known pullers", core.pulls().remembered(), pullers_max},
            {"waiting queries", node.get<replica>().waiting(), replica::waiting_max},
            {"open calls", calls.waited_for(), calls.options().calls.calls_max}}};
 }
