@@ -47,8 +47,8 @@ struct shop {
   std::unique_ptr<node_body> body;
 
   shop() {
-    auto stage = std::make_shared<backstage>(member_id{7}, local_links::new_address(28),
-                                             std::make_unique<local_links>(world.system));
+    auto stage = std::make_shared<node_context>(member_id{7}, local_links::new_address(28),
+                                                std::make_unique<local_links>(world.system));
     node_actors all{world.system, stage, {.log = [lines = log](std::string_view line) {
                       lines->emplace_back(line);
                     }}};

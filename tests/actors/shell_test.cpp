@@ -109,8 +109,8 @@ struct toy_filler {
 /// A node of toy components. Its core and its writer have an actor each, or share one actor.
 struct toy_node {
   toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false)
-      : stage{std::make_shared<backstage>(member_id{id}, local_links::new_address(id * 4),
-                                          std::make_unique<local_links>(system))} {
+      : stage{std::make_shared<node_context>(member_id{id}, local_links::new_address(id * 4),
+                                             std::make_unique<local_links>(system))} {
     node_actors all{system,
                     stage,
                     {.on_event = [seen = events](const node_event& e) { seen->push_back(e); },
@@ -136,7 +136,7 @@ struct toy_node {
   [[nodiscard]] any_actor core() const { return body_->actors.front(); }
   [[nodiscard]] bool over() const { return body_->over.wait_for(0s) == std::future_status::ready; }
 
-  std::shared_ptr<backstage> stage;
+  std::shared_ptr<node_context> stage;
   std::shared_ptr<std::vector<node_event>> events = std::make_shared<std::vector<node_event>>();
   std::shared_ptr<std::vector<std::string>> log = std::make_shared<std::vector<std::string>>();
 

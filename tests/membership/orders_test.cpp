@@ -187,7 +187,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   ticket_line tickets{1};
   class journal notes;
   admin_handler handler{options};
-  order_desk sender{options};
+  admin_sender sender{options};
   own_order own;
   std::vector<ticket> given;
   const auto pump = [&](interval at) {

@@ -27,11 +27,11 @@ namespace understudy {
 
 class monitor;
 class raft_core;
-struct backstage;
+struct node_context;
 
 /// Lists a node's actors, their supervisor and the receivers of each notice. It is fixed once all
 /// actors exist. Each actor releases it when it ends.
-struct call_sheet {
+struct actor_table {
   std::array<std::vector<any_actor>, std::variant_size_v<sibling_message>> notices = {};
   std::vector<any_actor> actors = {};
   any_actor supervisor = nullptr;
@@ -40,7 +40,7 @@ struct call_sheet {
 
 /// To each actor of a node, as its first message: the list of the node's actors.
 struct connect_siblings {
-  std::shared_ptr<const call_sheet> sheet;
+  std::shared_ptr<const actor_table> table;
 };
 
 /// To each actor of a node, once all are connected: wake up. A part's `nudge` repeats it.
@@ -137,7 +137,7 @@ struct survey_from_outside {
 
 /// To the actor with a node's connections: pass incoming messages to these actors.
 struct open_doors {
-  std::shared_ptr<backstage> stage = nullptr;
+  std::shared_ptr<node_context> stage = nullptr;
   std::vector<any_actor> receivers = {}; ///< indexed by `actor_kind`
 };
 

@@ -33,8 +33,8 @@ class forwarder_actor : public basic_shell<forwarder_actor<Component>, Component
   friend typename super::work;
 
 public:
-  forwarder_actor(caf::actor_config& config, std::shared_ptr<backstage> stage, Component component,
-                  machine_interface machine)
+  forwarder_actor(caf::actor_config& config, std::shared_ptr<node_context> stage,
+                  Component component, machine_interface machine)
       : super{config, std::move(stage), std::move(component)}, machine_{machine} {}
 
   [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }

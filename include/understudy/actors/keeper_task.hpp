@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/backstage.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>
@@ -10,7 +10,7 @@ namespace understudy {
 
 /// The shared state of a node and its replica, for a new `keeper_actor`.
 struct keeper_task {
-  std::shared_ptr<backstage> stage = nullptr;
+  std::shared_ptr<node_context> stage = nullptr;
   replica state;
 };
 

@@ -29,7 +29,8 @@ class monitor_actor : public basic_shell<monitor_actor<Monitor>, Monitor, survey
   friend typename super::work;
 
 public:
-  monitor_actor(caf::actor_config& config, const std::shared_ptr<backstage>& stage, Monitor seats)
+  monitor_actor(caf::actor_config& config, const std::shared_ptr<node_context>& stage,
+                Monitor seats)
       : super{config, stage, std::move(seats),
               surveyor{stage->self, [this](member_id without) { return describe(without); }}} {}
 

@@ -4,10 +4,10 @@
 /// \file
 /// Connects the actors of one node with each other and starts them.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/contact.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
@@ -44,57 +44,57 @@ namespace detail {
 /// Collects the actors of one node before they start.
 class node_actors {
 public:
-  node_actors(caf::actor_system& system, std::shared_ptr<backstage> stage, node_hooks hooks)
+  node_actors(caf::actor_system& system, std::shared_ptr<node_context> stage, node_hooks hooks)
       : stage_{std::move(stage)} {
-    sheet_->supervisor = spawn_actor<supervisor>(system, false, stage_, std::move(hooks));
-    sheet_->notices[detail::place_of_notice<node_event>].push_back(sheet_->supervisor);
+    table_->supervisor = spawn_actor<supervisor>(system, false, stage_, std::move(hooks));
+    table_->notices[detail::place_of_notice<node_event>].push_back(table_->supervisor);
   }
 
   /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.
   template <class... Components> void enlist(const any_actor& actor) {
-    sheet_->actors.push_back(actor);
+    table_->actors.push_back(actor);
     (subscribe_to(actor, typename Components::notices{}), ...);
   }
 
   /// Adds an actor that takes `notices`.
   void enlist(const any_actor& actor, const notice_set& notices) {
-    sheet_->actors.push_back(actor);
+    table_->actors.push_back(actor);
     for (std::size_t i = 0; i < notices.size(); ++i)
       if (notices[i])
-        sheet_->notices[i].push_back(actor);
+        table_->notices[i].push_back(actor);
   }
 
   /// Adds the actor with the node's connections.
   void enlist_exchange(const any_actor& actor) {
-    sheet_->actors.push_back(actor);
-    sheet_->exchange = actor;
+    table_->actors.push_back(actor);
+    table_->exchange = actor;
   }
 
   /// Connects all actors with each other and with the seeds, and only then starts them.
   void raise_curtain(const std::vector<contact>& seeds) {
-    post_from_outside(sheet_->supervisor, node_control{connect_siblings{sheet_}});
-    for (const auto& actor : sheet_->actors)
-      post_from_outside(actor, node_control{connect_siblings{sheet_}});
+    post_from_outside(table_->supervisor, node_control{connect_siblings{table_}});
+    for (const auto& actor : table_->actors)
+      post_from_outside(actor, node_control{connect_siblings{table_}});
     for (const auto& seed : seeds) {
       auto news = stage_->peers.add_seed(seed.id, seed.address);
-      post_from_outside(sheet_->supervisor, node_control{watch_peers{std::move(news.to_watch)}});
-      post_from_outside(sheet_->supervisor, node_control{peers_gone{std::move(news.gone)}});
+      post_from_outside(table_->supervisor, node_control{watch_peers{std::move(news.to_watch)}});
+      post_from_outside(table_->supervisor, node_control{peers_gone{std::move(news.gone)}});
     }
-    for (const auto& actor : sheet_->actors)
+    for (const auto& actor : table_->actors)
       post_from_outside(actor, node_control{begin_work{}});
   }
 
-  [[nodiscard]] const any_actor& supervisor_actor() const { return sheet_->supervisor; }
-  [[nodiscard]] const std::vector<any_actor>& actors() const { return sheet_->actors; }
+  [[nodiscard]] const any_actor& supervisor_actor() const { return table_->supervisor; }
+  [[nodiscard]] const std::vector<any_actor>& actors() const { return table_->actors; }
   [[nodiscard]] const std::shared_future<void>& over() const { return stage_->exits.over(); }
 
 private:
   template <class... Ns> void subscribe_to(const any_actor& actor, type_list<Ns...>) {
-    (sheet_->notices[detail::place_of_notice<Ns>].push_back(actor), ...);
+    (table_->notices[detail::place_of_notice<Ns>].push_back(actor), ...);
   }
 
-  std::shared_ptr<backstage> stage_;
-  std::shared_ptr<call_sheet> sheet_ = std::make_shared<call_sheet>();
+  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<actor_table> table_ = std::make_shared<actor_table>();
 };
 
 } // namespace understudy

@@ -31,7 +31,7 @@
 
 namespace understudy {
 
-struct backstage;
+struct node_context;
 class node_actors;
 
 /// The actors that handles send to. A client has only `front`.
@@ -45,8 +45,8 @@ struct node_doors {
 /// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
 /// destroyed. `node`, `caller` and `cluster_client` document the functions.
 struct node_body {
-  node_body(std::shared_ptr<backstage> backstage, const node_actors& all, caf::actor_system& in,
-            node_doors open);
+  node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
+            caf::actor_system& in, node_doors open);
   node_body(const node_body&) = delete;
   node_body& operator=(const node_body&) = delete;
   ~node_body();
@@ -86,7 +86,7 @@ struct node_body {
   void crash() const;
   void freeze() const;
 
-  const std::shared_ptr<backstage> stage;
+  const std::shared_ptr<node_context> stage;
   const any_actor supervisor;
   const std::vector<any_actor> actors;
   const node_doors doors;

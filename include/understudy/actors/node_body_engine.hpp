@@ -2,11 +2,11 @@
 #pragma once
 
 #include <understudy/actors/answer_aside.hpp>
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_body.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/result_slot.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/membership/monitor.hpp>
@@ -48,9 +48,9 @@ template <class Result, class Look>
 
 } // namespace detail
 
-UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<backstage> backstage, const node_actors& all,
-                                     caf::actor_system& in, node_doors open)
-    : stage{std::move(backstage)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
+UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
+                                     const node_actors& all, caf::actor_system& in, node_doors open)
+    : stage{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
       doors{std::move(open)}, over{all.over()}, system{in} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {

@@ -4,9 +4,9 @@
 /// \file
 /// The interface through which a node starts the actors of its parts.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
 
@@ -23,7 +23,7 @@ class puller;
 struct part_start {
   caf::actor_system& system;
   node_actors& all;
-  std::shared_ptr<backstage> stage;
+  std::shared_ptr<node_context> stage;
   const node_part& recipe;
   part_context context;
 };

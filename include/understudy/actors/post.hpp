@@ -4,9 +4,9 @@
 /// \file
 /// Sends the content of an outbox to the mailboxes of actors.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/observe/events.hpp>
 
@@ -18,8 +18,8 @@ namespace understudy {
 
 /// Sends a notice to all actors of the node that take it. Skips the sender, whose components have
 /// already received it.
-inline void post_notice(const origin& from, const call_sheet& sheet, sibling_message&& notice) {
-  const auto& receivers = sheet.notices[notice.index()];
+inline void post_notice(const origin& from, const actor_table& table, sibling_message&& notice) {
+  const auto& receivers = table.notices[notice.index()];
   const auto is_sender = [&](const any_actor& who) { return who == from.sender; };
   if (receivers.empty())
     return;
@@ -31,7 +31,7 @@ inline void post_notice(const origin& from, const call_sheet& sheet, sibling_mes
 }
 
 /// Sends a letter to another node. Drops it if the directory has no actor for the receiver.
-inline void post_letter(const origin& from, backstage& stage, letter&& what) {
+inline void post_letter(const origin& from, node_context& stage, letter&& what) {
   post(from, stage.peers.find(what.to, info_of(what.what).receiver),
        from_peer{stage.self, std::move(what.what)});
 }

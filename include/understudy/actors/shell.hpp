@@ -12,10 +12,10 @@
 /// that a thousand requests make one proposal, one disk write and one message per peer. A message
 /// that arrives alone needs no `batch_over`.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/batch_output.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/report.hpp>
 #include <understudy/core/ensemble.hpp>
@@ -37,7 +37,7 @@ namespace understudy {
 /// `Derived` may hide any of the hooks at the end of the protected part.
 template <class Derived, component... Components> class shell_work {
 public:
-  shell_work(caf::event_based_actor& self, std::shared_ptr<backstage> stage, Components... parts)
+  shell_work(caf::event_based_actor& self, std::shared_ptr<node_context> stage, Components... parts)
       : self_{self}, stage_{std::move(stage)}, parts_{std::in_place, std::move(parts)...} {
     stage_->exits.enter();
     on_unexpected(self_, [this] { report_unexpected(); });
@@ -57,7 +57,7 @@ public:
     derived().ending();
     parts_.reset();
     output_ = {};
-    sheet_.reset();
+    table_.reset();
     stage_->exits.leave();
   }
 
@@ -65,8 +65,8 @@ protected:
   ~shell_work() = default;
 
   [[nodiscard]] instant now() { return self_.clock().now(); }
-  [[nodiscard]] backstage& shared() const { return *stage_; }
-  [[nodiscard]] any_actor supervisor() const { return sheet_ ? sheet_->supervisor : nullptr; }
+  [[nodiscard]] node_context& shared() const { return *stage_; }
+  [[nodiscard]] any_actor supervisor() const { return table_ ? table_->supervisor : nullptr; }
 
   template <class Component> [[nodiscard]] const Component& part() const {
     return parts_->template get<Component>();
@@ -148,7 +148,7 @@ private:
     else if (what.as<timer_due>())
       ring();
     else if (auto* to = what.as<connect_siblings>())
-      connect(std::move(to->sheet));
+      connect(std::move(to->table));
     else if (what.as<begin_work>())
       work([&] { parts_->start(now(), output_); });
     else if (what.as<close_front>())
@@ -176,12 +176,12 @@ private:
       post(origin_of(self_), any_actor{self_.ctrl()}, node_control{batch_over{}});
   }
 
-  void connect(std::shared_ptr<const call_sheet> sheet) {
-    sheet_ = std::move(sheet);
+  void connect(std::shared_ptr<const actor_table> table) {
+    table_ = std::move(table);
     const any_actor self{self_.ctrl()};
     notice_set taken_outside;
     for (std::size_t i = 0; i < taken_outside.size(); ++i)
-      for (const auto& who : sheet_->notices[i])
+      for (const auto& who : table_->notices[i])
         taken_outside[i] = taken_outside[i] || who != self;
     output_.taken_outside = taken_outside;
   }
@@ -211,8 +211,8 @@ private:
     auto& out = output_.outgoing;
     for (auto& notice : out.notices) {
       look_at(notice, from);
-      if (!derived().take(notice) && sheet_)
-        post_notice(from, *sheet_, std::move(notice));
+      if (!derived().take(notice) && table_)
+        post_notice(from, *table_, std::move(notice));
     }
     for (auto& letter : out.letters)
       post_letter(from, *stage_, std::move(letter));
@@ -279,8 +279,8 @@ private:
   }
 
   caf::event_based_actor& self_;
-  std::shared_ptr<backstage> stage_;
-  std::shared_ptr<const call_sheet> sheet_;
+  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<const actor_table> table_;
   batch_output<Components...> output_;
   std::optional<ensemble<Components...>> parts_; ///< until the actor ends
   std::vector<instant> timers_;                  ///< set and not yet received, the earliest last
@@ -295,7 +295,7 @@ class basic_shell : public caf::event_based_actor, public shell_work<Derived, Co
 public:
   using work = shell_work<Derived, Components...>; ///< has to be a friend of `Derived`
 
-  basic_shell(caf::actor_config& config, std::shared_ptr<backstage> stage, Components... parts)
+  basic_shell(caf::actor_config& config, std::shared_ptr<node_context> stage, Components... parts)
       : caf::event_based_actor(config), work{*this, std::move(stage), std::move(parts)...} {}
 
   caf::behavior make_behavior() override { return work::handlers(); }

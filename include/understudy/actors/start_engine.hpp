@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/core_actor.hpp>
 #include <understudy/actors/forwarder_actor.hpp>
 #include <understudy/actors/keeper_task.hpp>
 #include <understudy/actors/links.hpp>
+#include <understudy/actors/log_writer_actor.hpp>
 #include <understudy/actors/monitor_actor.hpp>
 #include <understudy/actors/network.hpp>
 #include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/node_start.hpp>
 #include <understudy/actors/part_spawner.hpp>
-#include <understudy/actors/scribe.hpp>
 #include <understudy/actors/shell.hpp>
+#include <understudy/actors/snapshot_writer_actor.hpp>
 #include <understudy/actors/start.hpp>
-#include <understudy/actors/storekeeper.hpp>
 #include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -45,7 +45,7 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
 [[nodiscard]] inline member_actors start_member_actors(caf::actor_system& system, node_actors& all,
-                                                       const std::shared_ptr<backstage>& stage,
+                                                       const std::shared_ptr<node_context>& stage,
                                                        const node_options& options,
                                                        node_start& start, const workplaces& places,
                                                        random_source& random,
@@ -94,7 +94,7 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 
 /// Starts the state machine's actor and returns it. Also starts the writers that the node needs.
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
-                                             const std::shared_ptr<backstage>& stage,
+                                             const std::shared_ptr<node_context>& stage,
                                              const node_options& options, node_start& start,
                                              const workplaces& places, hosted_machine what) {
   const bool detached = places.detaches_writers();
@@ -108,13 +108,13 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
                places.detaches_replica()));
   if (start.store || freezes)
     static_cast<void>(join<snapshot_writer>(
-        all, spawn_actor<scribe>(
+        all, spawn_actor<snapshot_writer_actor>(
                  system, detached, stage,
                  snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}})));
   if (start.store)
-    static_cast<void>(join<log_writer<any_store>, storekeeper::farewells>(
-        all, spawn_actor<storekeeper>(system, detached, stage,
-                                      log_writer<any_store>{std::move(*start.store)})));
+    static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
+        all, spawn_actor<log_writer_actor>(system, detached, stage,
+                                           log_writer<any_store>{std::move(*start.store)})));
   return keeper;
 }
 
@@ -137,8 +137,8 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   options.forwarder.since_of = kind.since_in;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;
-  auto stage = std::make_shared<backstage>(self.id, self.address, std::move(start->network.links),
-                                           system.clock().now());
+  auto stage = std::make_shared<node_context>(
+      self.id, self.address, std::move(start->network.links), system.clock().now());
   stage->board.update([&](status_notes& notes) {
     notes.name = self.name;
     notes.pages = options.pages;
@@ -182,7 +182,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
                                                           .log = log_to_stderr});
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
-  auto stage = std::make_shared<backstage>(self, std::string{}, std::move(opened->links));
+  auto stage = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
   node_actors all{system, stage, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)

@@ -8,10 +8,10 @@
 /// reply, and subscribers receive the reason. When CAF reports that a peer's actors have ended, the
 /// supervisor notifies the components. Within one process that happens immediately.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/message_types.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>
@@ -55,7 +55,7 @@ inline constexpr std::size_t place_of_notice
 
 class supervisor final : public caf::event_based_actor {
 public:
-  supervisor(caf::actor_config& config, std::shared_ptr<backstage> stage, node_hooks hooks)
+  supervisor(caf::actor_config& config, std::shared_ptr<node_context> stage, node_hooks hooks)
       : caf::event_based_actor(config), stage_{std::move(stage)}, hooks_{std::move(hooks)},
         context_{stage_->self, stage_->board.read().name} {
     stage_->exits.enter();
@@ -74,14 +74,14 @@ public:
   /// When this actor ends, for any reason, the node ends too.
   void on_exit() override {
     stage_->closed = true;
-    if (sheet_) {
-      for (const auto& actor : sheet_->actors)
+    if (table_) {
+      for (const auto& actor : table_->actors)
         kill(actor);
-      local_links::withdraw(system(), stage_->address, sheet_->actors);
+      local_links::withdraw(system(), stage_->address, table_->actors);
     }
     stage_->peers.close();
     stage_->board.update([](status_notes& notes) { notes.stopped = true; });
-    sheet_.reset();
+    table_.reset();
     subscribers_.clear();
     hooks_ = {};
     stage_->exits.leave();
@@ -92,7 +92,7 @@ public:
 private:
   void obey(node_control& what) {
     if (auto* to = what.as<connect_siblings>())
-      connect(std::move(to->sheet));
+      connect(std::move(to->table));
     else if (const auto* who = what.as<watch_peers>())
       look_after(*who);
     else if (const auto* gone = what.as<peers_gone>())
@@ -109,9 +109,9 @@ private:
       stop(how->abrupt);
   }
 
-  void connect(std::shared_ptr<const call_sheet> sheet) {
-    sheet_ = std::move(sheet);
-    for (const auto& actor : sheet_->actors) {
+  void connect(std::shared_ptr<const actor_table> table) {
+    table_ = std::move(table);
+    for (const auto& actor : table_->actors) {
       ++alive_;
       watch_actor(*this, actor, [this](caf::actor_id id) { on_down(id); });
     }
@@ -134,8 +134,8 @@ private:
   }
 
   void on_down(caf::actor_id id) {
-    if (sheet_
-        && std::ranges::any_of(sheet_->actors, [&](const any_actor& a) { return a->id() == id; }))
+    if (table_
+        && std::ranges::any_of(table_->actors, [&](const any_actor& a) { return a->id() == id; }))
       return own_down();
     std::erase_if(subscribers_, [&](const caf::actor& a) { return a.id() == id; });
     if (const auto found = peers_.find(id); found != peers_.end()) {
@@ -147,10 +147,10 @@ private:
   }
 
   void tell_lost(const std::vector<member_id>& members) {
-    if (!sheet_ || stage_->frozen)
+    if (!table_ || stage_->frozen)
       return;
     for (const auto member : members)
-      for (const auto& actor : sheet_->notices[detail::place_of_notice<peer_lost>])
+      for (const auto& actor : table_->notices[detail::place_of_notice<peer_lost>])
         post(origin_of(*this), actor, from_sibling{peer_lost{member, true}});
   }
 
@@ -195,8 +195,8 @@ private:
 
   /// Ends the identity of this node, so that the next start in its directory draws a new id.
   void disown(failure why) {
-    if (sheet_ && !stopping_)
-      for (const auto& actor : sheet_->notices[detail::place_of_notice<sent_away>])
+    if (table_ && !stopping_)
+      for (const auto& actor : table_->notices[detail::place_of_notice<sent_away>])
         post(origin_of(*this), actor, from_sibling{sent_away{}});
     if (!stopping_)
       give_up(std::move(why));
@@ -214,17 +214,17 @@ private:
 
   void stop(bool abrupt) {
     stage_->closed = true;
-    if (!sheet_)
+    if (!table_)
       return quit(caf::exit_reason::normal);
     if (std::exchange(stopping_, true) && !abrupt)
       return;
     stage_->board.update([](status_notes& notes) { notes.stopped = true; });
-    for (const auto& actor : sheet_->actors) {
+    for (const auto& actor : table_->actors) {
       if (abrupt) {
         kill(actor);
         continue;
       }
-      if (actor == sheet_->exchange)
+      if (actor == table_->exchange)
         continue;
       post(origin_of(*this), actor, node_control{close_front{}});
       post(origin_of(*this), actor, node_control{finish_work{}});
@@ -237,16 +237,16 @@ private:
       give_up({errc::node_broken, "one of the node's actors was terminated from outside"});
     else if (!stopping_)
       stop(false);
-    if (alive_ == 1 && sheet_->exchange)
-      post(origin_of(*this), sheet_->exchange, node_control{finish_work{}});
+    if (alive_ == 1 && table_->exchange)
+      post(origin_of(*this), table_->exchange, node_control{finish_work{}});
     if (alive_ == 0)
       quit(caf::exit_reason::normal);
   }
 
-  std::shared_ptr<backstage> stage_;
+  std::shared_ptr<node_context> stage_;
   node_hooks hooks_;
   event_context context_;
-  std::shared_ptr<const call_sheet> sheet_;
+  std::shared_ptr<const actor_table> table_;
   std::map<caf::actor_id, std::vector<member_id>> peers_;
   std::vector<caf::actor> subscribers_;
   std::uint64_t unexpected_ = 0;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/actors/answer_aside.hpp>
-#include <understudy/actors/backstage.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/watch_cursor.hpp>
 #include <understudy/wire/watch.hpp>
 

@@ -69,7 +69,7 @@ public:
 
   /// Takes all steps that are possible now. `outside` is true if this node is not in the roster.
   /// `marked_before` is true if its mark is from an earlier process.
-  void pump(monitor_context s, order_desk& requests, bool outside, bool marked_before = false) {
+  void pump(monitor_context s, admin_sender& requests, bool outside, bool marked_before = false) {
     if (step_ == leave_step::none && !marked_before && is_marked(s))
       start({}, false, s); // an operator requested it at another node
     if (has_leader(s.view))
@@ -127,7 +127,7 @@ private:
     return own && own->status == standing::leaving;
   }
 
-  void enter(leave_step next, monitor_context& s, order_desk& requests) {
+  void enter(leave_step next, monitor_context& s, admin_sender& requests) {
     order_.withdraw(requests);
     retry_at_ = {};
     tries_ = 0;
@@ -144,7 +144,7 @@ private:
       s.out.tell(drain_calls{});
   }
 
-  void end(leave_outcome how, std::string detail, monitor_context& s, order_desk& requests) {
+  void end(leave_outcome how, std::string detail, monitor_context& s, admin_sender& requests) {
     order_.withdraw(requests);
     tries_ = 0;
     step_ = leave_step::ended;
@@ -162,7 +162,7 @@ private:
   }
 
   /// Takes the open step of a node that only stops. Returns true if another step follows.
-  bool retreat(monitor_context& s, order_desk& requests) {
+  bool retreat(monitor_context& s, admin_sender& requests) {
     if (step_ == leave_step::hand_over) {
       if (s.view.leads && tries_ <= tries_max && hand_over(s))
         return false;
@@ -177,7 +177,7 @@ private:
   }
 
   /// Takes the open step of a leave, if possible now. Returns true if another step follows.
-  bool advance(monitor_context& s, order_desk& requests, bool outside) {
+  bool advance(monitor_context& s, admin_sender& requests, bool outside) {
     const auto* own = own_entry(s);
     if (step_ <= leave_step::hand_over && outside) { // nothing to hand over
       enter(leave_step::drain, s, requests);
@@ -219,7 +219,7 @@ private:
 
   /// Asks the leader for the `leaving` mark. The leader refuses if all members leave, and this node
   /// then only stops. Returns true in that case.
-  bool ask_for_mark(monitor_context& s, order_desk& requests) {
+  bool ask_for_mark(monitor_context& s, admin_sender& requests) {
     const auto outcome
         = order_.pump(mark_member{s.self}, until_, options_->seat_retry, requests, s);
     if (!outcome || *outcome || outcome->error().code != errc::invalid_option)
@@ -231,7 +231,7 @@ private:
 
   /// Repeats an admin request. Returns true if it has just succeeded. `removed` counts as success,
   /// because a node outside the roster needs no mark or drop.
-  bool ordered(order what, monitor_context& s, order_desk& requests) {
+  bool ordered(order what, monitor_context& s, admin_sender& requests) {
     const auto outcome = order_.pump(std::move(what), until_, options_->seat_retry, requests, s);
     return outcome && (*outcome || outcome->error().code == errc::removed);
   }

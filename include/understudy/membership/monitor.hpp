@@ -449,7 +449,7 @@ private:
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
   reminders reminders_ = {};
   admin_handler admin_;
-  order_desk requests_;
+  admin_sender requests_;
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;

@@ -26,9 +26,9 @@
 namespace understudy {
 
 /// Sends the admin requests of an operator at this node, and of the node itself.
-class order_desk {
+class admin_sender {
 public:
-  explicit order_desk(std::shared_ptr<const monitor_options> options)
+  explicit admin_sender(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
   /// Takes an operator's request.
@@ -174,7 +174,7 @@ class own_order {
 public:
   /// Sends the request when it is due. Returns the outcome as soon as it is known.
   [[nodiscard]] std::optional<expected<log_index>>
-  pump(order what, instant deadline, interval pause, order_desk& sender, monitor_context s) {
+  pump(order what, instant deadline, interval pause, admin_sender& sender, monitor_context s) {
     if (!id_ && s.now >= next_)
       id_ = sender.place(std::move(what), deadline, s);
     auto outcome = sender.result(id_);
@@ -188,7 +188,7 @@ public:
   }
 
   /// Drops the request and its outcome. The reply may have been lost.
-  void withdraw(order_desk& sender) {
+  void withdraw(admin_sender& sender) {
     sender.withdraw(id_);
     *this = {};
   }

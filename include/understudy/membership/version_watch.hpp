@@ -22,7 +22,7 @@ public:
 
   /// Declares the versions if they differ. The committed configuration must list this node. A build
   /// that is too old for the version in use sends nothing, because the leader would always refuse.
-  void pump(monitor_context s, order_desk& requests) {
+  void pump(monitor_context s, admin_sender& requests) {
     const auto& own = options_->self;
     const auto& known = *s.view.committed.content;
     const auto& shown = *find(known, s.self);

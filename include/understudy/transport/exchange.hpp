@@ -10,10 +10,10 @@
 ///
 /// Ids such as T1: tests/scenarios/README.md.
 
-#include <understudy/actors/backstage.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/network.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/post.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/core/bytes.hpp>
@@ -108,7 +108,7 @@ private:
     } else if (auto* to = what.as<open_doors>()) {
       open(*to);
     } else if (auto* siblings = what.as<connect_siblings>()) {
-      sheet_ = std::move(siblings->sheet);
+      table_ = std::move(siblings->table);
     } else if (what.as<finish_work>()) {
       flush();
       records_.finish(parts_.board.records().save());
@@ -187,7 +187,7 @@ private:
     std::vector<member_place> all;
     for (const auto& place : book_.places())
       all.push_back({seed_name(place), protocol::to_address(place)});
-    post_changes(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr,
+    post_changes(origin_of(*self_), table_ ? table_->supervisor : nullptr,
                  stage_->peers.learn_places(all));
     seed_places news{.contact = seed_name(m.name)};
     std::ranges::transform(found->all, std::back_inserter(news.places), seed_name);
@@ -284,11 +284,11 @@ private:
       sockets_.change(id, socket_change::close);
     for (const auto& text : out.complaints) {
       const auto own = stage_->board.read();
-      post_log(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr, parts_.log,
+      post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
                log_prefix(name_among(own.members, own.id, own.name)) + text);
     }
-    if (out.disowned && sheet_)
-      post(origin_of(*self_), sheet_->supervisor, node_control{node_disowned{*out.disowned}});
+    if (out.disowned && table_)
+      post(origin_of(*self_), table_->supervisor, node_control{node_disowned{*out.disowned}});
     set_alarm(out.wake_at);
   }
 
@@ -301,7 +301,7 @@ private:
     }
     auto known = where;
     known.who = who;
-    post_changes(origin_of(*self_), sheet_ ? sheet_->supervisor : nullptr,
+    post_changes(origin_of(*self_), table_ ? table_->supervisor : nullptr,
                  stage_->peers.learn_address(who, protocol::to_address(known)));
     tell(seed_met{contact, who});
   }
@@ -331,8 +331,8 @@ private:
 
   /// Sends a notice to all actors of the node that handle its type.
   template <class Notice> void tell(const Notice& what) {
-    if (sheet_)
-      for (const auto& actor : sheet_->notices[detail::place_of_notice<Notice>])
+    if (table_)
+      for (const auto& actor : table_->notices[detail::place_of_notice<Notice>])
         post(origin_of(*self_), actor, from_sibling{what});
   }
 
@@ -347,9 +347,9 @@ private:
   exchange_parts parts_;
   socket_table sockets_;
   detail::record_writer records_{parts_.store_records};
-  std::shared_ptr<backstage> stage_;
+  std::shared_ptr<node_context> stage_;
   std::vector<any_actor> receivers_; ///< the handlers of messages, indexed by `actor_kind`
-  std::shared_ptr<const call_sheet> sheet_;
+  std::shared_ptr<const actor_table> table_;
   protocol::name_book book_;              ///< the places of seeds that are given by name
   std::map<member_id, any_actor> guests_; ///< the link for replies to each peer
   std::map<member_id, member_id> names_;  ///< see `exchange_parts::knows_by_seed`

@@ -15,8 +15,8 @@ namespace understudy {
 /// It closes the store when the node stops. When the node crashes it destroys the store without
 /// closing it, which leaves the files as a killed process would. It retires the store when the node
 /// leaves the cluster or is evicted, so that the next start there gets a new id.
-class storekeeper final : public basic_shell<storekeeper, log_writer<any_store>> {
-  using super = basic_shell<storekeeper, log_writer<any_store>>;
+class log_writer_actor final : public basic_shell<log_writer_actor, log_writer<any_store>> {
+  using super = basic_shell<log_writer_actor, log_writer<any_store>>;
   friend typename super::work;
 
 public:
@@ -27,7 +27,7 @@ public:
     using notices = type_list<sent_away, leave_ended>;
   };
 
-  [[nodiscard]] const char* name() const override { return "understudy.storekeeper"; }
+  [[nodiscard]] const char* name() const override { return "understudy.log_writer_actor"; }
 
 private:
   bool overhear(const sibling_message& notice) {

@@ -8,14 +8,14 @@ namespace understudy {
 
 /// The actor around a node's snapshot writer. It has a thread of its own, because writing a large
 /// state takes long.
-class scribe final : public basic_shell<scribe, snapshot_writer> {
-  using super = basic_shell<scribe, snapshot_writer>;
+class snapshot_writer_actor final : public basic_shell<snapshot_writer_actor, snapshot_writer> {
+  using super = basic_shell<snapshot_writer_actor, snapshot_writer>;
   friend typename super::work;
 
 public:
   using super::super;
 
-  [[nodiscard]] const char* name() const override { return "understudy.scribe"; }
+  [[nodiscard]] const char* name() const override { return "understudy.snapshot_writer_actor"; }
 };
 
 } // namespace understudy

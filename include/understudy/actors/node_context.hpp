@@ -16,8 +16,9 @@
 namespace understudy {
 
 /// The state that the actors and handles of one node share. Thread-safe.
-struct backstage {
-  backstage(member_id id, std::string own_address, std::shared_ptr<links> links, instant begun = {})
+struct node_context {
+  node_context(member_id id, std::string own_address, std::shared_ptr<links> links,
+               instant begun = {})
       : self{id}, address{std::move(own_address)}, peers{id, std::move(links)}, board{id, begun} {}
 
   const member_id self;
