@@ -26,6 +26,8 @@ struct mark_member {
   /// An operator requested the mark. The member is also pinned, which distinguishes this mark from
   /// an automatic mark. Only the leader sets this field. It is not part of an admin request.
   bool by_operator = false;
+
+  void fields(auto visit) { visit(who, status); }
 };
 
 /// Gives a marked voter its rank back, as the last in line.
@@ -37,11 +39,15 @@ struct reinstate_member {
 struct pin_member {
   member_id who = {};
   bool pinned = true;
+
+  void fields(auto visit) { visit(who, pinned); }
 };
 
 /// Removes a member that does not vote from the roster.
 struct drop_member {
   member_id who = {};
+
+  void fields(auto visit) { visit(who); }
 };
 
 /// Updates the address of a member.
@@ -53,6 +59,8 @@ struct move_member {
 /// Replaces the replicated settings.
 struct set_rules {
   settings rules = {};
+
+  void fields(auto visit) { visit(rules); }
 };
 
 /// Records the versions that the build of a restarted member supports.
@@ -60,11 +68,15 @@ struct declare_versions {
   member_id who = {};
   std::uint32_t protocol_version = 1;
   std::uint32_t machine_version = 1;
+
+  void fields(auto visit) { visit(who, protocol_version, machine_version); }
 };
 
 /// Enables the commands of a newer state machine version. This cannot be undone.
 struct use_machine_version {
   std::uint32_t version = 1;
+
+  void fields(auto visit) { visit(version); }
 };
 
 /// Any change of a configuration that keeps the voters.
@@ -76,10 +88,12 @@ using roster_change
 /// chooses the voter with the newest log.
 struct transfer_leadership {
   member_id to = {};
+
+  void fields(auto visit) { visit(to); }
 };
 
 /// An admin request to the leader, from an operator at any node or from a node itself. The order of
-/// the alternatives is part of the wire format: append only.
+/// the alternatives and their `fields` are part of the wire format: append only.
 using order = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
                            declare_versions, use_machine_version>;
 

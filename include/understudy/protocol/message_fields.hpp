@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Encodes and checks the fields that each message lists in its `fields` (core/messages.hpp).
+/// Encodes and checks the `fields` of messages (core/messages.hpp) and of admin requests.
 ///
 /// The encoding is part of the protocol, and the files in tests/protocol/golden pin it. Decoding
 /// rejects unknown enum values, except for error codes. An unknown code may come from a later
@@ -194,29 +194,6 @@ template <class Archive> void serialize(Archive& archive, reported_forecast& f) 
   archive(f.voters, f.majority);
 }
 
-template <class Archive> void serialize(Archive& archive, mark_member& o) {
-  archive(o.who);
-  detail::closed(archive, o.status, standing::evicted);
-}
-template <class Archive> void serialize(Archive& archive, pin_member& o) {
-  archive(o.who, o.pinned);
-}
-template <class Archive> void serialize(Archive& archive, drop_member& o) {
-  archive(o.who);
-}
-template <class Archive> void serialize(Archive& archive, set_rules& o) {
-  archive(o.rules);
-}
-template <class Archive> void serialize(Archive& archive, transfer_leadership& o) {
-  archive(o.to);
-}
-template <class Archive> void serialize(Archive& archive, declare_versions& o) {
-  archive(o.who, o.protocol_version, o.machine_version);
-}
-template <class Archive> void serialize(Archive& archive, use_machine_version& o) {
-  archive(o.version);
-}
-
 // -- calls ---------------------------------------------------------------------------------------
 
 template <class Archive> void serialize(Archive& archive, query& q) {
@@ -256,6 +233,9 @@ template <class Archive> void message_field(Archive& archive, verdict& value) {
 template <class Archive> void message_field(Archive& archive, pull_verdict& value) {
   closed(archive, value, pull_verdict::refused);
 }
+template <class Archive> void message_field(Archive& archive, standing& value) {
+  closed(archive, value, standing::evicted);
+}
 template <class Archive> void message_field(Archive& archive, errc& code) {
   archive(code);
   known_error(archive, code);
@@ -281,9 +261,15 @@ void message_field(Archive& archive, std::shared_ptr<const member_report>& repor
     report = std::make_shared<const member_report>(std::move(r));
 }
 
+template <class T, class Variant = order> inline constexpr bool is_admin_request = false;
+template <class T, class... Ts>
+inline constexpr bool is_admin_request<T, std::variant<Ts...>> = (std::is_same_v<T, Ts> || ...);
+
 } // namespace detail
 
-template <class Archive, is_peer_message M> void serialize(Archive& archive, M& message) {
+template <class Archive, class M>
+  requires is_peer_message<M> || detail::is_admin_request<M>
+void serialize(Archive& archive, M& message) {
   message.fields([&](auto&... each) { (detail::message_field(archive, each), ...); });
 }
 
