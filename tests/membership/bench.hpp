@@ -314,7 +314,8 @@ private:
       return;
     }
     const bool there = *next == *n.log->newest().content;
-    n.inbox.push_back(change_taken{what.id, there ? n.log->newest().index : next_index(*n.log)});
+    n.inbox.push_back(change_taken{what.id, there ? n.log->newest().index : next_index(*n.log),
+                                   replaces && what.successor});
     if (!there)
       append(*n.log, std::move(*next));
   }

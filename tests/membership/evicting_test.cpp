@@ -59,6 +59,35 @@ TEST_CASE(
   CHECK_FALSE(b.listed(3));
 }
 
+TEST_CASE("the monitor asks once to replace a voter, and the journal follows the core") {
+  drill b{4, 3};
+  const auto base = b.log().newest().index;
+  b.replaces = true;
+  b.node(1).asked_changes.clear();
+  b.crash(2);
+  b.run(1s);
+  CHECK(b.node(1).asked_changes.empty());
+  const auto request = b.node(1).roster_changes.back();
+  CHECK(request.base == base);
+  CHECK(request.successor == member_id{4});
+  b.ask(1, change_taken{request.id, base + 2});
+  CHECK(b.line(1, decision::plan).starts_with("change 1 3 4"));
+  CHECK(b.lines(1, decision::drop) == 0);
+  b.ask(1, change_taken{request.id, base + 4});
+  CHECK(b.line(1, decision::drop) == "member 2 was evicted, and has no vote");
+}
+
+TEST_CASE("the monitor seats the successor if the core cancels a replacement") {
+  drill b{4, 3};
+  b.replaces = true;
+  b.crash(2);
+  b.run(1s);
+  REQUIRE(b.voters() == ids({1, 2, 3}));
+  b.ask(1, change_taken{b.node(1).roster_changes.back().id, fail(errc::busy)});
+  b.run(10ms);
+  CHECK(b.voters() == ids({1, 3, 4}));
+}
+
 TEST_CASE("five voters of which two crash with no listener become three") {
   drill b{5};
   REQUIRE(b.voters() == ids({1, 2, 3, 4, 5}));

@@ -222,7 +222,7 @@ TEST_CASE("a request that arrives together with the news of the own leadership i
   ticket_line tickets{7};
   journal notes;
   outbox out;
-  giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, false);
+  giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, {}, false);
   const auto told = std::ranges::find_if(out.notices, [](const sibling_message& n) {
     return std::holds_alternative<track_members>(n);
   });

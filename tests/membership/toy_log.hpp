@@ -73,10 +73,11 @@ struct seat_on_bench {
 
 /// The faults that a test can inject.
 struct bench_switches {
-  bool commits = true;                           ///< if false, entries stay uncommitted
-  bool refuses_changes = false;                  ///< the core refuses voter changes
-  bool refuses_roster = false;                   ///< the core refuses roster changes
-  interval delay_max{0};                         ///< maximum delay of a letter
+  bool commits = true;          ///< if false, entries stay uncommitted
+  bool refuses_changes = false; ///< the core refuses voter changes
+  bool replaces = false;        ///< the core begins replacements, and the test reports their steps
+  bool refuses_roster = false;  ///< the core refuses roster changes
+  interval delay_max{0};        ///< maximum delay of a letter
   std::set<member_id> lagging = {};              ///< never caught up
   std::set<member_id> silent = {};               ///< letters from and to these are lost
   std::set<member_id> unheard = {};              ///< their cores do not answer the leader's

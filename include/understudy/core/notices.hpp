@@ -216,13 +216,20 @@ struct entered_cluster {
 /// Makes the leader also replicate to these listeners, which may get a seat.
 struct track_members {
   std::vector<member_id> claimants = {};
+  std::vector<member_id> asking = {}; ///< the claimants that have sent a `seat_request`
 };
 
 /// Appends a configuration with another roster or other settings, and the same voters.
+///
+/// The eviction of a voter may name a `successor`, together with `base`. The core then also seats
+/// the successor and drops the voter (raft/replacement.hpp). It reports each of these two steps
+/// with a further `change_taken`.
 struct change_roster {
   roster_change what = {};
   ticket id = {};
-  member_id if_ready = {}; ///< if set, the change requires that this member is ready for a seat
+  member_id if_ready = {};  ///< if set, the change requires that this member is ready for a seat
+  log_index base = {};      ///< if set, the change requires that this configuration is the newest
+  member_id successor = {}; ///< the listener that gets the seat of an evicted voter
 };
 
 /// Makes `voters` the raft group by joint consensus. `base` must be committed and still be the
@@ -237,6 +244,7 @@ struct change_voters {
 struct change_taken {
   ticket id = {};
   expected<log_index> index = {};
+  bool replaces = false; ///< the core has begun a replacement, and reports its later steps
 };
 
 // -- request forwarder <-> raft core -------------------------------------------------------------

@@ -11,8 +11,11 @@
 /// The leader also replaces a voter that runs but does no work. Its state machine has stopped, or
 /// it stores no entries because its disk hangs (D14) or the leader's messages are lost. The
 /// successor must have been ready for `evict_after_ms`. If one fault stops all voters, no successor
-/// is ready and all of them stay. The leader's view may be old, so the core checks again that the
-/// successor is ready.
+/// is ready and all of them stay.
+///
+/// The monitor's view may be old. So the core checks that the configuration is unchanged, and that
+/// a required successor is ready. If one listener takes the seat, the core performs the whole
+/// replacement on this one request (raft/replacement.hpp).
 ///
 /// Ids such as S3: docs/rows.md. Ids such as M18: tests/scenarios/README.md.
 
@@ -20,7 +23,10 @@
 #include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/plan.hpp>
 #include <understudy/membership/replaced.hpp>
+#include <understudy/membership/seating.hpp>
+#include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -42,18 +48,29 @@ public:
   explicit evictor(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
 
   /// Takes the core's result of a change.
-  void taken(const change_taken& what, instant now) {
-    slot_.taken(what, now + options_->seat_retry);
+  void taken(const change_taken& what, monitor_context s) {
+    if (!slot_.taken(what, s.now + options_->seat_retry))
+      note_step(what, s);
+    else if (what.replaces)
+      under_way_ = {std::exchange(requested_, {}), *what.index};
   }
 
-  void pump(monitor_context s) {
+  /// Returns the voters that the core will seat without a further request; empty if it will not.
+  [[nodiscard]] std::vector<member_id> delegated(const core_view& view) const {
+    return view.newest.index == under_way_.marked_at ? under_way_.steps.voters
+                                                     : std::vector<member_id>{};
+  }
+
+  void pump(monitor_context s, const seat_giver& giver) {
     watch_unfit(s);
     watch_substitutes(s);
     set_alarms(s);
     if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
       return;
-    static_cast<void>(mark_first(s, &evictor::why_gone) || mark_first(s, &evictor::why_silent)
-                      || mark_first(s, &evictor::why_unfit));
+    for (const auto judge : {&evictor::why_gone, &evictor::why_silent, &evictor::why_unfit})
+      for (const auto& m : s.roster().members)
+        if (const auto found = m.status == standing::present ? (this->*judge)(m, s) : std::nullopt)
+          return evict(m.id, *found, giver, s);
   }
 
   /// Returns true while a mark is not in the log yet. The voters must not change until then.
@@ -82,9 +99,18 @@ private:
   };
   struct ground {
     std::string why;
-    member_id successor = {}; ///< must be ready
+    member_id successor = {}; ///< the member that must be ready
   };
-  using rule = std::optional<ground> (evictor::*)(const member&, const monitor_context&) const;
+  /// The steps after the mark that the core has yet to report.
+  struct open_steps {
+    ticket id;
+    std::vector<member_id> voters;
+    std::vector<journal_line> lines;
+  };
+  struct accepted_steps {
+    open_steps steps;
+    log_index marked_at;
+  };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
     return std::chrono::milliseconds{s.view.committed.content->rules.evict_after_ms};
@@ -108,22 +134,51 @@ private:
                      [&](member_id id) { return passed_over(id, s); });
   }
 
-  /// Marks the first member, in join order, for which `judge` returns a reason. Returns true if
-  /// there is one.
-  bool mark_first(monitor_context& s, rule judge) {
-    for (const auto& m : s.view.newest.content->members) {
-      if (m.status != standing::present)
-        continue;
-      auto found = (this->*judge)(m, s);
-      if (!found)
-        continue;
-      s.out.tell(change_roster{.what = mark_member{m.id, standing::evicted},
-                               .id = slot_.begin(s.tickets),
-                               .if_ready = found->successor});
-      s.note(decision::eviction, m.id, s.label(m.id) + " " + found->why);
-      return true;
+  void evict(member_id who, const ground& found, const seat_giver& giver, monitor_context& s) {
+    auto then = giver.supposed_input(s.view, s.signs, s.now);
+    then.newest = std::make_shared<const configuration>(after_eviction(s.roster(), who));
+    const auto planned = plan(then);
+    // An evicted leader hands over first, and a leader without a vote sends no seat request.
+    const bool stays = who != s.self && has_vote(s.roster(), s.self);
+    const auto successor = stays ? swapped_for(who, planned, s.roster()) : member_id{};
+    requested_ = {slot_.begin(s.tickets), planned.voters, {}};
+    if (successor)
+      requested_.lines = {{.what = decision::plan,
+                           .text = text_of(planned, s.roster()),
+                           .summary = sentence_of(planned, s.roster())},
+                          {.what = decision::drop,
+                           .who = who,
+                           .text = s.label(who) + " was evicted, and has no vote"}};
+    s.out.tell(change_roster{.what = mark_member{who, standing::evicted},
+                             .id = requested_.id,
+                             .if_ready = found.successor,
+                             .base = s.view.newest.index,
+                             .successor = successor});
+    s.note(decision::eviction, who, s.label(who) + " " + found.why);
+  }
+
+  /// Returns the member that gets the seat of `voter`, if the plan changes nothing else.
+  [[nodiscard]] static member_id swapped_for(member_id voter, const plan_result& planned,
+                                             const configuration& now) {
+    auto added = planned.voters;
+    std::erase_if(added, [&](member_id id) { return has_vote(now, id); });
+    const bool goes = has_vote(now, voter) && !detail::is_among(planned.voters, voter);
+    return goes && added.size() == 1 && planned.voters.size() == now.voters.size() ? added.front()
+                                                                                   : member_id{};
+  }
+
+  /// Writes the core's newest step of a replacement to the journal.
+  void note_step(const change_taken& what, monitor_context& s) {
+    auto& lines = under_way_.steps.lines;
+    if (what.id != under_way_.steps.id || lines.empty())
+      return;
+    if (!what.index) { // the core has cancelled the replacement
+      under_way_ = {};
+      return;
     }
-    return false;
+    const auto& step = lines.front();
+    s.note(step.what, step.who, step.text, step.summary);
+    lines.erase(lines.begin());
   }
 
   [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
@@ -277,6 +332,8 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   change_slot slot_ = {};
+  open_steps requested_ = {};     ///< the steps after the eviction in `slot_`
+  accepted_steps under_way_ = {}; ///< the last replacement that the core began
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};
 };

@@ -47,7 +47,7 @@ public:
   void taken(const change_taken& what, monitor_context s) {
     admission_.taken(what, s.view, s.out);
     giver_.taken(what, s.now);
-    evictor_.taken(what, s.now);
+    evictor_.taken(what, s);
     dropper_.taken(what, s.now);
     reinstater_.taken(what, s.now);
     relocator_.taken(what, s.now);
@@ -56,11 +56,11 @@ public:
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
   /// transfers leadership, so that the next leader changes the voters.
   void pump(monitor_context s, bool leaves, bool hands_over) {
-    evictor_.pump(s);
+    evictor_.pump(s, giver_);
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
     relocator_.pump(s);
-    giver_.pump(s, evictor_.substitutes(),
+    giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s.view),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
                     || hands_over);
     hand_back_.pump(s, giver_.last());

@@ -67,6 +67,14 @@ private:
   instant waiting_since_ = {};
 };
 
+/// Returns a plan as a line of the journal.
+[[nodiscard]] inline std::string text_of(const plan_result& result, const configuration& in) {
+  std::string text{to_string(result.reason)};
+  for (auto id : result.voters)
+    text += " " + name_among(in.members, id);
+  return text + (result.detail.empty() ? "" : ": ") + result.detail;
+}
+
 /// Assigns seats on the leader. Has the core bring the claimants up to date, and changes the voters
 /// when the plan requires it.
 class seat_giver {
@@ -88,18 +96,20 @@ public:
 
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
-  /// stay.
-  void pump(monitor_context s, const std::vector<member_id>& substitutes, bool busy) {
+  /// stay. The core changes to the voters `delegated` without a request.
+  void pump(monitor_context s, const std::vector<member_id>& substitutes,
+            const std::vector<member_id>& delegated, bool busy) {
     refresh_claims(s);
     track(substitutes, s.out);
     wake_for_bounds(s);
     if (busy || !slot_.is_free(s.view, s.now, s.out))
       return;
     auto next = plan(input_of(s));
-    if (next != last_)
+    const bool is_delegated = next.reason == plan_reason::change && next.voters == delegated;
+    if (next != last_ && !is_delegated)
       s.note(decision::plan, {}, text_of(next, s.roster()), sentence_of(next, s.roster()));
     last_ = std::move(next);
-    if (last_->reason != plan_reason::change)
+    if (last_->reason != plan_reason::change || is_delegated)
       return;
     s.out.tell(change_voters{
         .base = s.view.newest.index, .voters = last_->voters, .id = slot_.begin(s.tickets)});
@@ -108,8 +118,8 @@ public:
   /// Returns the newest plan, if there is one.
   [[nodiscard]] const std::optional<plan_result>& last() const { return last_; }
 
-  /// Returns the input of plan() for a forecast. It treats a listener with
-  /// recent contact as ready, because listeners pull all the time.
+  /// Returns the input of plan() for a forecast. It treats a listener with recent contact as ready,
+  /// because listeners pull all the time.
   [[nodiscard]] plan_input supposed_input(const core_view& view, const signs_of_life& signs,
                                           instant now) const {
     auto in = input_of(view, signs, now);
@@ -175,10 +185,10 @@ private:
     for (auto id : substitutes)
       if (!detail::is_among(all, id))
         all.push_back(id);
-    if (tracked_ == all)
+    if (tracked_ && tracked_->claimants == all && tracked_->asking == asked_)
       return;
-    tracked_ = all;
-    out.tell(track_members{std::move(all)});
+    tracked_ = track_members{std::move(all), asked_};
+    out.tell(*tracked_);
   }
 
   /// Wakes at the end of each leaving voter's time limit, because no message marks it.
@@ -190,13 +200,6 @@ private:
 
   [[nodiscard]] bool is_overdue(instant since, instant now) const {
     return now - since >= options_->leave_limit;
-  }
-
-  [[nodiscard]] static std::string text_of(const plan_result& result, const configuration& in) {
-    std::string text{to_string(result.reason)};
-    for (auto id : result.voters)
-      text += " " + name_among(in.members, id);
-    return text + (result.detail.empty() ? "" : ": ") + result.detail;
   }
 
   [[nodiscard]] plan_input input_of(const monitor_context& s) const {
@@ -227,7 +230,7 @@ private:
   std::shared_ptr<const monitor_options> options_;
   std::vector<member_id> asked_ = {}; ///< in the order of their requests
   std::vector<claimant> claims_ = {};
-  std::optional<std::vector<member_id>> tracked_ = {}; ///< the last list sent to the core
+  std::optional<track_members> tracked_ = {}; ///< the last lists sent to the core
   change_slot slot_ = {};
   std::optional<plan_result> last_ = {};
 };

@@ -44,7 +44,7 @@ public:
       gone_.insert_or_assign(what.who, now);
   }
 
-  /// Forgets all contact, because a leadership has ended.
+  /// Clears all contact, because a leadership has ended.
   void restart_clocks() {
     seen_.clear();
     leaving_.clear();

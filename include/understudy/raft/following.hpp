@@ -211,7 +211,7 @@ private:
     return state.random.jittered(state.options.campaign_step * static_cast<std::int64_t>(*place));
   }
 
-  member_id leader_;      ///< its loss starts the schedule; possibly known at second hand
+  member_id leader_;      ///< the leader whose loss starts the schedule
   bool direct_ = false;   ///< `leader_` has sent a message to this node
   instant heard_ = {};    ///< time of the leader's last message to this node
   instant known_at_ = {}; ///< last contact with `leader_`, direct or reported

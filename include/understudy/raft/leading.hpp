@@ -11,6 +11,7 @@
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/read_lease.hpp>
 #include <understudy/raft/reads.hpp>
+#include <understudy/raft/replacement.hpp>
 #include <understudy/raft/replication.hpp>
 #include <understudy/raft/transfer.hpp>
 #include <understudy/roster/roster.hpp>
@@ -80,6 +81,8 @@ public:
   void on(const change_roster& m, core_state& state, instant now, outbox& out) {
     const auto& base = state.newest();
     const auto at = state.log.last().index.next();
+    if (m.base != log_index{} && m.base != base.index)
+      return out.tell(change_taken{m.id, fail(errc::busy, "the configuration has changed")});
     if (m.if_ready && !is_ready(m.if_ready, state, now))
       return out.tell(change_taken{m.id, fail(errc::busy, "the successor is not ready")});
     auto next = apply(*base.content, m.what, at);
@@ -87,34 +90,23 @@ public:
       return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
     if (*next == *base.content) // a retry of a change that is already in the log
       return out.tell(change_taken{m.id, base.index});
+    replacement_ = replacement_in(m, *base.content, at);
     put_in_force(std::move(*next), state, now);
-    out.tell(change_taken{m.id, at});
+    out.tell(change_taken{m.id, at, replacement_.has_value()});
   }
 
-  /// Starts a joint change of the voters (§6). The newest configuration and an entry of the
-  /// leader's own term must be committed (M1). A majority of the old and of the new voters must
-  /// reply, or the change could block elections (M3). Each new voter must be ready now, even if it
-  /// was ready when the change was planned (M4).
   void on(const change_voters& m, core_state& state, instant now, outbox& out) {
-    const auto& base = state.newest();
-    const auto refuse = [&](failure why) { out.tell(change_taken{m.id, tl::unexpected{why}}); };
-    if (m.base != base.index || base.index > state.commit() || !term_committed(state))
-      return refuse({errc::busy, "the configuration has changed or is not committed"});
-    auto next = begin_joint(*base.content, m.voters);
+    auto next = joint_for(m, state, now);
     if (!next)
-      return refuse(next.error());
-    if (!quorum_of(*next, [&](member_id id) { return answers(id, state, now); }))
-      return refuse({errc::busy, "too few of the old or the new voters reply"});
-    for (const auto id : next->voters)
-      if (id != state.self && !has_vote(*base.content, id) && !is_ready(id, state, now))
-        return refuse({errc::busy, label_of(*next, id) + " is not ready to vote"});
+      return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
+    replacement_.reset();
     const auto at = state.log.last().index.next();
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at});
   }
 
   void on(const track_members& m, core_state& state, instant now) {
-    claimants_ = m.claimants;
+    tracked_ = m;
     choose_peers(state, now);
   }
 
@@ -131,7 +123,7 @@ public:
   void on(member_id from, const append_reply& m, core_state& state, instant now) {
     if (m.term != state.term())
       return;
-    const bool claims = std::ranges::find(claimants_, from) != claimants_.end();
+    const bool claims = detail::is_among(tracked_.claimants, from);
     const bool before = claims && is_ready(from, state, now);
     replication_.on(from, m, state, now);
     if (claims && before != is_ready(from, state, now))
@@ -167,6 +159,10 @@ public:
     if (state.newest().content->joint()) {
       continue_change(state, now);
       commit(state); // a group of one commits what it has just appended
+    }
+    if (replacement_) {
+      continue_replacement(*replacement_, state, now, out);
+      commit(state);
     }
     commit_timer_.committed(state.commit(), now, state.counts.commit_latency);
     weigh_committed(state);
@@ -296,7 +292,7 @@ private:
   }
 
   void choose_peers(core_state& state, instant now) {
-    replication_.choose_peers(state, claimants_, now);
+    replication_.choose_peers(state, tracked_.claimants, now);
   }
 
   /// Commits the entries that a quorum holds durably. Only an entry of this term is committed by
@@ -318,6 +314,27 @@ private:
       uncommitted_bytes_ -= state.log.at(++weighed_through_).weight_bytes();
   }
 
+  /// Returns the joint configuration that starts a change of the voters (§6), if it may start now.
+  ///
+  /// The newest configuration and an entry of the leader's own term must be committed (M1). A
+  /// majority of the old and of the new voters must reply, or the change could block elections
+  /// (M3). Each new voter must be ready now, even if it was ready when the change was planned (M4).
+  [[nodiscard]] expected<configuration> joint_for(const change_voters& m, const core_state& state,
+                                                  instant now) const {
+    const auto& base = state.newest();
+    if (m.base != base.index || base.index > state.commit() || !term_committed(state))
+      return fail(errc::busy, "the configuration has changed or is not committed");
+    auto next = begin_joint(*base.content, m.voters);
+    if (!next)
+      return next;
+    if (!quorum_of(*next, [&](member_id id) { return answers(id, state, now); }))
+      return fail(errc::busy, "too few of the old or the new voters reply");
+    for (const auto id : next->voters)
+      if (id != state.self && !has_vote(*base.content, id) && !is_ready(id, state, now))
+        return fail(errc::busy, label_of(*next, id) + " is not ready to vote");
+    return next;
+  }
+
   /// Completes a joint change, or rolls it back to the old voters.
   ///
   /// Both wait until an entry of this term is committed under the joint configuration. Until then
@@ -337,6 +354,32 @@ private:
       put_in_force(finish_joint(*newest.content), state, now);
     else if ((decided || own) && !new_voters_answer)
       put_in_force(go_back(*newest.content), state, now);
+  }
+
+  /// Takes the next step of a replacement, once the previous step is committed.
+  void continue_replacement(replacement what, core_state& state, instant now, outbox& out) {
+    const auto newest = state.newest();
+    if (newest.index > state.commit() || newest.content->joint() || transfer_.active())
+      return;
+    const auto at = state.log.last().index.next();
+    const auto take_step = [&](expected<configuration> next) {
+      if (!next)
+        return;
+      put_in_force(std::move(*next), state, now);
+      out.tell(change_taken{what.id, at});
+    };
+    if (newest.index == what.marked_at) {
+      if (const auto* old = replication_.find(what.voter); old && old->match() >= what.marked_at) {
+        replacement_.reset(); // the monitor may reinstate the voter
+        return out.tell(change_taken{what.id, fail(errc::busy, "the evicted voter replies")});
+      }
+      if (detail::is_among(tracked_.asking, what.successor) && is_ready(what.successor, state, now))
+        take_step(joint_for(what.seat_change(*newest.content), state, now));
+      return;
+    }
+    replacement_.reset();
+    if (!has_vote(*newest.content, what.voter)) // otherwise the joint change was rolled back
+      take_step(apply(*newest.content, drop_member{what.voter}, at));
   }
 
   /// Returns true if a committed configuration has removed this leader's vote (§6).
@@ -447,8 +490,9 @@ private:
   read_queue reads_;
   read_lease lease_;
   transfer transfer_;
+  std::optional<replacement> replacement_;
   commit_timer commit_timer_;
-  std::vector<member_id> claimants_;
+  track_members tracked_;
   instant expired_at_;        ///< time of the last `expire_sessions` entry
   instant proposed_at_ = {};  ///< time of the last proposal
   instant ticked_at_ = {};    ///< time of the last tick

@@ -36,8 +36,7 @@ namespace detail {
 
 } // namespace detail
 
-// -- next for a seat
-// ---------------------------------------------------------------------------------
+// -- next for a seat -----------------------------------------------------------------------------
 
 /// Returns the number of seats without a voter that is in line.
 [[nodiscard]] inline std::size_t open_seats(const configuration& in) {
@@ -165,8 +164,7 @@ template <class PassedOver, class Ready>
   return "has no rank";
 }
 
-// -- next for leadership (thesis §3.10)
-// --------------------------------------------------------------
+// -- next for leadership (thesis §3.10) ----------------------------------------------------------
 
 /// Returns true if `peer` votes, replies, and has a running state machine.
 [[nodiscard]] inline bool can_lead(const configuration& in, const peer_progress& peer) {
