@@ -132,6 +132,19 @@ TEST_CASE("a silent voter keeps its place until it was silent for evict_after") 
   CHECK(std::ranges::count(asked, member_id{4}, &change_roster::if_ready) == 1);
 }
 
+TEST_CASE("the largest evict_after_ms keeps a silent member") {
+  drill b{5, 3};
+  auto rules = b.content().rules;
+  rules.evict_after_ms = INT64_MAX;
+  b.order_at(1, set_rules{rules});
+  b.run(1s);
+  REQUIRE(b.content().rules == rules);
+  fall_silent(b, 2);
+  fall_silent(b, 5);
+  b.run(30s);
+  CHECK(b.lines(1, decision::eviction) == 0);
+}
+
 TEST_CASE("a silent voter is replaced by who is caught up, however long that takes") {
   drill b{4, 3};
   b.lagging = {{4}};

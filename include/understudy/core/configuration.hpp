@@ -12,6 +12,8 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -79,6 +81,9 @@ struct settings {
   /// (raft/read_lease.hpp).
   std::uint32_t lease_ms = 0;
 
+  [[nodiscard]] interval evict_after() const { return duration_of(evict_after_ms); }
+  [[nodiscard]] interval session_expiry() const { return duration_of(session_expiry_ms); }
+
   friend bool operator==(const settings&, const settings&) = default;
 
   template <class Archive> void save(Archive& archive) const { write(archive, 1); }
@@ -89,6 +94,11 @@ struct settings {
 
 private:
   friend struct configuration;
+
+  /// Shortens a time to about thirty years, so that sums of times cannot overflow.
+  static interval duration_of(std::int64_t ms) {
+    return std::chrono::milliseconds{std::clamp<std::int64_t>(ms, 0, 1'000'000'000'000)};
+  }
 
   /// Fields that follow the settings of the first release.
   enum class rest : std::uint8_t {

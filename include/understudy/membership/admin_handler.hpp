@@ -127,7 +127,7 @@ struct order_text {
 [[nodiscard]] inline bool is_anyone_left(const std::vector<member_id>& leavers,
                                          monitor_context& s) {
   const auto& now = *s.view.newest.content;
-  const auto silence_max = std::chrono::milliseconds{now.rules.evict_after_ms};
+  const auto silence_max = now.rules.evict_after();
   return std::ranges::any_of(now.members, [&](const member& m) {
     if (!in_line(m) || detail::is_among(leavers, m.id))
       return false;

@@ -68,7 +68,7 @@ private:
     const auto since = s.signs.leaving_since(who.id);
     if (!since)
       return std::nullopt;
-    const std::chrono::milliseconds evict_after{s.view.committed.content->rules.evict_after_ms};
+    const auto evict_after = s.view.committed.content->rules.evict_after();
     const auto due
         = std::max(*since + 2 * options_->leave_limit, s.signs.last(who.id) + evict_after);
     if (s.now >= due)

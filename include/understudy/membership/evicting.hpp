@@ -113,7 +113,7 @@ private:
   };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
-    return std::chrono::milliseconds{s.view.committed.content->rules.evict_after_ms};
+    return s.view.committed.content->rules.evict_after();
   }
 
   [[nodiscard]] static interval silence(const member& who, const monitor_context& s) {

@@ -356,7 +356,7 @@ private:
   [[nodiscard]] interval presence_pause() const {
     if (!view_.committed.content)
       return options_->presence_every;
-    const std::chrono::milliseconds evict_after{view_.committed.content->rules.evict_after_ms};
+    const auto evict_after = view_.committed.content->rules.evict_after();
     return std::min<interval>(options_->presence_every, evict_after / 4);
   }
 

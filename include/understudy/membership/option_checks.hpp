@@ -52,7 +52,7 @@ namespace understudy {
   positive_time("presence_every", o.presence_every);
   positive_time("order_patience", o.order_patience);
   positive_time("leave_limit", o.leave_limit);
-  if (o.presence_every >= std::chrono::milliseconds{o.rules.evict_after_ms})
+  if (o.presence_every >= o.rules.evict_after())
     found.push_back("presence_every (" + std::to_string(o.presence_every.count())
                     + " ns) must be less than rules.evict_after_ms ("
                     + std::to_string(o.rules.evict_after_ms) + " ms)");

@@ -151,13 +151,15 @@ public:
   void expire(log_time now) {
     std::vector<session_id> idle;
     for (const auto& [id, s] : sessions_)
-      if (s.open && s.what == session_record::kind::portable && now - s.touched >= expiry())
+      if (s.open && s.what == session_record::kind::portable
+          && now - s.touched >= rules_.session_expiry())
         idle.push_back(id);
     // The order of closing is replicated state, so it must not depend on the hash table.
     std::sort(idle.begin(), idle.end());
     for (const auto id : idle)
       shut(id, sessions_.at(id), now);
-    while (!closed_.empty() && now - sessions_.at(closed_.front()).touched >= expiry())
+    while (!closed_.empty()
+           && now - sessions_.at(closed_.front()).touched >= rules_.session_expiry())
       forget_oldest_closed();
   }
 
@@ -275,11 +277,6 @@ private:
   [[nodiscard]] bool in_window(request_number number, request_number below) const {
     const auto width = std::min<std::uint64_t>(rules_.session_window, reply_window::span_max);
     return number - below < width && number < number.next();
-  }
-
-  [[nodiscard]] interval expiry() const {
-    constexpr std::int64_t thirty_years_ms = 1'000'000'000'000; // in nanoseconds: well below 2^63
-    return std::chrono::milliseconds{std::min(rules_.session_expiry_ms, thirty_years_ms)};
   }
 
   void insert(session_id id, session_record::kind what, log_time stamp) {

@@ -36,8 +36,8 @@ public:
       give_one();
       run_.run_for(random_.between(interval{0}, patience() * 4));
     }
-    const auto limit = std::chrono::milliseconds{newest().rules.evict_after_ms}
-                       + run_.options().membership.leave_limit + patience() * 40;
+    const auto limit
+        = newest().rules.evict_after() + run_.options().membership.leave_limit + patience() * 40;
     if (!run_.run_until([this] { return is_done(); }, limit * 2))
       run_.fail_run("L6", "the voters still change long after the last admin request");
   }

@@ -226,9 +226,7 @@ private:
   }
 
   [[nodiscard]] interval patience() const { return run_.options().core.election_timeout_max; }
-  [[nodiscard]] interval evict_after() {
-    return std::chrono::milliseconds{in_force().rules.evict_after_ms};
-  }
+  [[nodiscard]] interval evict_after() { return in_force().rules.evict_after(); }
 
   typed_cluster<tally>& run_;
   random_stream random_;
