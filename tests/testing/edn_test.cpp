@@ -29,7 +29,8 @@ TEST_CASE("values are read as they are written") {
   CHECK(written(" -4 ") == "-4");
   CHECK(written("[1 [2,3] (4)]") == "[1 [2 3] [4]]");
   CHECK(written("#{:a \\) \"b\"}") == "#{:a \\) \"b\"}");
-  CHECK(written("\"x \\\"y\\\"\\n\"") == "\"x \"y\"\n\"");
+  CHECK(written("\"x \\\"y\\\"\\n\"") == "\"x \\\"y\\\"\n\"");
+  CHECK(written(R"(["a\" \"b"])") != written(R"(["a" "b"])"));
 }
 
 TEST_CASE("comments and what is taken away are space, and tags are passed over") {

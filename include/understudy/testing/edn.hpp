@@ -9,6 +9,8 @@
 /// value. The reader skips any other tag, such as `#jepsen.history.Op`, and reads its value.
 
 #include <cstddef>
+#include <iomanip>
+#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -63,7 +65,7 @@ struct edn_value {
     if (what == kind::atom)
       return text;
     if (what == kind::text)
-      return '"' + text + '"';
+      return (std::ostringstream{} << std::quoted(text)).str();
     std::string all = what == kind::sequence ? "[" : what == kind::set ? "#{" : "{";
     for (const auto& item : items)
       all += (&item == items.data() ? "" : " ") + item.written();
