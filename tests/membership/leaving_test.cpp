@@ -200,7 +200,7 @@ TEST_CASE("a successor that never catches up: the vote goes at the bound, the no
   b.leave(3, 2s);
   b.run(3s);
   CHECK(b.end_of(3) == leave_outcome::timed_out);
-  CHECK(b.node(3).ends[0].detail == "hand over: nobody took over the vote");
+  CHECK(b.node(3).ends[0].detail == "hand over: no member took over the vote");
   CHECK(b.voters() == ids({1, 2, 3}));
   b.stop(3);
   b.run(8s); // the leader's leave_limit
@@ -221,7 +221,7 @@ TEST_CASE("each step that is open at the bound is named") {
   };
   CHECK(detail_with([](drill& b) { b.leaderless(); }) == "announce: the mark is not committed");
   CHECK(detail_with([](drill& b) { b.refuses_changes = true; })
-        == "hand over: nobody took over the vote");
+        == "hand over: no member took over the vote");
   CHECK(detail_with([](drill& b) { b.drains = false; }) == "drain: calls are open");
   CHECK(detail_with([](drill& b) {
           b.loses = [](const letter& l) {
@@ -340,7 +340,7 @@ TEST_CASE("the last node ends at once, whoever else stands in the roster without
   drill b{1};
   b.leave(1);
   CHECK(b.end_of(1) == leave_outcome::last_member);
-  CHECK(steps_of(b, 1) == "announce, last member: nobody is left to take over");
+  CHECK(steps_of(b, 1) == "announce, last member: no member is left to take over");
 
   drill with_pinned{2};
   with_pinned.change(pin_member{{2}, true});

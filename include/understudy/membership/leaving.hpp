@@ -170,7 +170,7 @@ private:
       return true;
     }
     if (drained_ && is_refused_)
-      end(leave_outcome::last_member, "nobody is left to take over", s, requests);
+      end(leave_outcome::last_member, "no member is left to take over", s, requests);
     else if (drained_)
       end(leave_outcome::kept_seat, {}, s, requests);
     return false;
@@ -190,7 +190,7 @@ private:
     if (step_ <= leave_step::hand_over && own && is_last_member(*s.view.newest.content, s.self)) {
       if (is_needed_by_leavers(*s.view.newest.content, s.self) && s.now < until_)
         return false;
-      end(leave_outcome::last_member, "nobody is left to take over", s, requests);
+      end(leave_outcome::last_member, "no member is left to take over", s, requests);
       return false;
     }
     switch (step_) {
@@ -272,7 +272,8 @@ private:
       return text + ": the mark is not committed";
     case leave_step::hand_over:
       return text
-             + (s.view.leads ? ": nobody took over leadership" : ": nobody took over the vote");
+             + (s.view.leads ? ": no member took over leadership"
+                             : ": no member took over the vote");
     case leave_step::drain:
       return text + ": calls are open";
     default:

@@ -74,7 +74,7 @@ public:
 
   /// Simulates a power failure in place. Scheduled faults remain.
   void crash(const crash_choice& choice) {
-    UNDERSTUDY_ASSERT(!recording_, "a recording does not go on over a crash");
+    UNDERSTUDY_ASSERT(!recording_, "a recording ends before a crash");
     become(state_.crashed(choice));
   }
 
