@@ -122,6 +122,11 @@ if(TEST wire.codec)
     ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
 endif()
 
+# These tests run whole clusters in one thread, in real time. They need a processor of their own.
+if(TARGET test_transport)
+  set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES PROCESSORS 2)
+endif()
+
 # The sweeps take long, and run twenty times as fast when optimized. They link the simulator's
 # compiled library.
 file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
