@@ -22,11 +22,11 @@
 #define OTHERS(i) (7 - BIT(i))
 
 byte state[3];
-byte cluster[3];    /* the node is a member of it or has begun to enter it; 0: none */
+byte cluster[3];    /* the cluster that the node is in or has begun to enter; 0: none */
 byte replied[3];    /* seeds that have replied "no cluster" to the founder in this round */
 bool second[3];     /* the founder is in its second round */
 byte ahead[3];      /* founders with smaller ids, for which the founder waits */
-byte silent[3];     /* those of them without recent contact */
+byte silent[3];     /* founders in `ahead` without recent contact */
 byte restarted[3];  /* seeds to which the founder has not connected since their restart */
 bool told[3];       /* a report of a cluster is on its way to the founder */
 bool calm;          /* from now on no message is lost and no node restarts */
@@ -82,7 +82,7 @@ inline stop_waiting(who, smaller) {
   silent[who] = silent[who] & ~BIT(smaller)
 }
 
-/* Whether the first round is left out. */
+/* True if founders skip the first round. */
 #ifdef FIRST_REPLY
 #define AT_ONCE true
 #else
@@ -127,7 +127,7 @@ inline expire(i) {
   replied[i] = (KEEPS_REPLIES(i) -> replied[i] : 0)
 }
 
-/* In calm times contact is lost only to nodes that no longer found. */
+/* Once `calm` is set, a founder loses contact only with nodes that have stopped founding. */
 #define FORGET(i, j) \
   :: d_step { !calm && (silent[i] & BIT(j)) != 0 -> stop_waiting(i, j) } \
   :: d_step { calm && (ahead[i] & BIT(j)) != 0 && state[j] != ASKS -> \

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSL-1.0
  *
  * Three nodes found a cluster together, each started with `expect` 3. Node 0 has the smallest name.
- * A message may take for ever, even after its sender has lost its data. README.md beside this file
- * lists the rules and the omissions.
+ * A message may arrive arbitrarily late, even after its sender has lost its data. README.md beside
+ * this file lists the rules and the omissions.
  *
  *   -DTERMS=3          terms that a founder may claim; ordinary elections may use one more
  *   -DLOSSES=2         nodes that restart without their data
@@ -21,23 +21,25 @@
 #endif
 
 #define BIT(n) (1 << (n))
-#define MADE 4     /* maximum of configurations */
+#define MADE 4     /* maximum number of configurations */
 #define ORDINARY 7 /* `voted` after an ordinary election */
 
 /* A node gets a new id when it loses its data. */
 byte id[3];
 byte losses;
 
-/* The term and the vote: 1 + id of the founder. The newest configuration in the log; 0: none. The
- * term of the newest entry of a leader; 0: none. Whether the node may campaign with no such entry. */
+/* `voted` is 1 + the id of the founder that has the node's vote in `term`.
+ * `first` is the newest configuration in the log, or 0.
+ * `led` is the term of the newest entry of a leader, or 0.
+ * `starts` is true if the node may campaign without an entry of a leader. */
 byte term[3];
 byte voted[3];
 byte first[3];
 byte led[3];
 bool starts[3];
 
-/* The newest term that each id of node 0 has claimed, and what it has received for its own claim:
- * 1 + id of each voter, and the configuration that the voter had stored. */
+/* `claim` is the newest term that each id of node 0 has claimed. For the current claim, `voter` is
+ * 1 + the id of each voter, and `had` is the configuration that this voter had stored. */
 byte claim[3];
 byte voter[3];
 byte had[3];
@@ -61,7 +63,7 @@ byte k;
 #define LIVES(c, i) ((c) != 0 && ID_IN(c, i) == id[i])
 #define LIVING(c) (LIVES(c, 0) + LIVES(c, 1) + LIVES(c, 2))
 
-/* -- what must hold after each step ------------------------------------------------------------ */
+/* -- invariants -------------------------------------------------------------------------------- */
 
 #define LAST_TERM(i) (led[i] != 0 -> led[i] : at[first[i]])
 #define IS_AS_NEW(i, j) \
@@ -83,7 +85,7 @@ inline check() {
   k = 0
 }
 
-/* No cluster takes the place of one that has data, as long as one of its members is left (B2). */
+/* A cluster that has data is never replaced while one of its members is left (B2). */
 inline check_complete(c) {
   for (k : 1 .. made) {
     assert(stored[c] != 7 || k == c || !wrote[k] || LIVING(k) == 0)
@@ -196,7 +198,7 @@ inline forget_votes() {
        :: (LIVES(leader[t], 0) && led[0] == t) + (LIVES(leader[t], 1) && led[1] == t) + \
           (LIVES(leader[t], 2) && led[2] == t) >= 2 -> \
             wrote[leader[t]] = true; \
-            assert(stored[leader[t]] == 7)  /* no write before all have it */ \
+            assert(stored[leader[t]] == 7)  /* all have the configuration */ \
        :: else \
        fi; \
        check() }

@@ -1,9 +1,8 @@
 # cmake -DSOURCE=... -DCOMPILER=... -DINCLUDES=... -P check.cmake
 #
-# Passes if SOURCE does not compile and the compiler's words match the regular expression in its
-# first line, `// expect: <regex>`. The expression has to fit every compiler we use, so it names
-# our types, concepts and messages, not a compiler's phrases. It is CMake's dialect, and the
-# output is searched as one text.
+# Passes if SOURCE fails to compile and the output matches the regular expression in its first line,
+# `// expect: <regex>`. The expression must fit every supported compiler, so it names only our
+# types, concepts and messages. It uses CMake's dialect, and searches the output as one text.
 
 file(STRINGS "${SOURCE}" first LIMIT_COUNT 1)
 if(NOT first MATCHES "^// expect: (.+)$")
@@ -13,7 +12,7 @@ set(expected "${CMAKE_MATCH_1}")
 
 list(REMOVE_DUPLICATES INCLUDES)
 list(TRANSFORM INCLUDES PREPEND -I)
-# C locale, or quotes around names in the output depend on who runs the test.
+# Uses the C locale, because the quotes around names in the output depend on the locale.
 execute_process(
   COMMAND "${CMAKE_COMMAND}" -E env LC_ALL=C
     "${COMPILER}" -std=c++20 -fsyntax-only -DUNDERSTUDY_COMPILED ${INCLUDES} "${SOURCE}"

@@ -1,4 +1,4 @@
-# A project of its own that uses understudy as a stranger would. The test suite configures it with
+# A separate project that uses understudy as a dependency. The test suite configures it with
 # CONSUME=
 #   whole         find_package, with headers alone
 #   compiled      find_package, with the compiled engine
@@ -11,7 +11,7 @@ project(consumer LANGUAGES CXX)
 if(CONSUME STREQUAL "subdirectory")
   add_subdirectory("${UNDERSTUDY_SOURCE}" understudy)
 elseif(CONSUME STREQUAL "fetched")
-  # What is to be fetched is this tree as it is, committed or not.
+  # Creates a repository to fetch from the working tree, including uncommitted changes.
   set(origin "${CMAKE_BINARY_DIR}/origin")
   file(REMOVE_RECURSE "${origin}" "${CMAKE_BINARY_DIR}/_deps")
   foreach(part IN ITEMS CMakeLists.txt include tools)
@@ -40,12 +40,12 @@ endif()
 if(CONSUME STREQUAL "pure")
   add_executable(consumer pure.cpp)
   target_link_libraries(consumer PRIVATE understudy::pure)
-elseif(CONSUME STREQUAL "compiled") # as the pages say
+elseif(CONSUME STREQUAL "compiled") # the docs quote this case
   add_executable(service "${UNDERSTUDY_SOURCE}/tests/compatibility/smallest_cluster.cpp")
   set_target_properties(service PROPERTIES OUTPUT_NAME consumer)
   find_package(understudy REQUIRED)
   target_link_libraries(service PRIVATE understudy::compiled)
-elseif(CONSUME MATCHES "^(subdirectory|fetched)$") # what it takes long to compile is in the others
+elseif(CONSUME MATCHES "^(subdirectory|fetched)$") # the other cases cover the slow builds
   add_executable(consumer pure.cpp)
   target_link_libraries(consumer PRIVATE understudy::compiled_pure)
 else()

@@ -72,7 +72,7 @@ else()
   else()
     set(_ucaf_where)
   endif()
-  # Not cached: a changed CAF_ROOT must not leave half of the former CAF behind.
+  # Bypasses the cache, so that a changed CAF_ROOT replaces all paths of the former CAF.
   find_path(UnderstudyCAF_INCLUDE_DIR caf/config.hpp ${_ucaf_where} PATH_SUFFIXES include NO_CACHE)
   foreach(_ucaf_part IN ITEMS core io)
     find_library(UnderstudyCAF_${_ucaf_part}_LIBRARY caf_${_ucaf_part} ${_ucaf_where}

@@ -1,7 +1,7 @@
-# Finds xxHash for use from its header alone; no library is linked.
+# Finds xxHash as a header-only library.
 #
-# Defines the target understudy::xxhash. Most distributions ship xxHash without a CMake package,
-# hence this file, which is installed beside the package that needs it.
+# Defines the target understudy::xxhash. Most distributions ship xxHash without a CMake package.
+# So this file is installed beside understudy's package, which needs it.
 
 find_path(UNDERSTUDY_XXHASH_INCLUDE_DIR xxhash.h)
 mark_as_advanced(UNDERSTUDY_XXHASH_INCLUDE_DIR)

@@ -1,9 +1,9 @@
-# Offer the headers of understudy::understudy and understudy::pure with the engine in static
+# Provides the headers of understudy::understudy and understudy::pure with the engine in static
 # libraries, so that an application's files compile in seconds:
 #
 #   understudy::compiled          for applications
 #   understudy::compiled_pure     the part of it that needs no CAF
-#   understudy::compiled_testing  the simulator, for tests of machines
+#   understudy::compiled_testing  the simulator, for tests of state machines
 #
 # The *_engine.hpp headers of each module form one source file.
 
