@@ -77,13 +77,28 @@ TEST_CASE("the monitor asks once to replace a voter, and the journal follows the
   CHECK(b.line(1, decision::drop) == "member 2 was evicted, and has no vote");
 }
 
-TEST_CASE("the monitor seats the successor if the core cancels a replacement") {
+TEST_CASE("the monitor seats the successor if the core does not") {
   drill b{4, 3};
   b.replaces = true;
   b.crash(2);
   b.run(1s);
   REQUIRE(b.voters() == ids({1, 2, 3}));
-  b.ask(1, change_taken{b.node(1).roster_changes.back().id, fail(errc::busy)});
+  SUBCASE("the core cancels the replacement") {
+    b.ask(1, change_taken{b.node(1).roster_changes.back().id, fail(errc::busy)});
+    b.run(10ms);
+  }
+  SUBCASE("the core waits for another successor") {
+    b.run(monitor_options{}.catch_up_limit);
+  }
+  CHECK(b.voters() == ids({1, 3, 4}));
+}
+
+TEST_CASE("a refused eviction is repeated as soon as the configuration has changed") {
+  drill b{5, 3};
+  b.refuses_roster = true;
+  b.crash(2);
+  b.refuses_roster = false;
+  b.ask(1, local_order{{9}, pin_member{{5}}});
   b.run(10ms);
   CHECK(b.voters() == ids({1, 3, 4}));
 }

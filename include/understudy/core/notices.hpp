@@ -223,7 +223,8 @@ struct track_members {
 ///
 /// The eviction of a voter may name a `successor`, together with `base`. The core then also seats
 /// the successor and drops the voter (raft/replacement.hpp). It reports each of these two steps
-/// with a further `change_taken`.
+/// with a further `change_taken`, or `busy` if the voter stores its mark. Other cancellations
+/// appear only in the `core_view`.
 struct change_roster {
   roster_change what = {};
   ticket id = {};

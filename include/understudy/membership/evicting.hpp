@@ -52,19 +52,26 @@ public:
     if (!slot_.taken(what, s.now + options_->seat_retry))
       note_step(what, s);
     else if (what.replaces)
-      under_way_ = {std::exchange(requested_, {}), *what.index};
+      under_way_ = {std::exchange(requested_, {}), *what.index, s.now + options_->catch_up_limit};
+    else if (!what.index)
+      is_refused_ = true;
   }
 
   /// Returns the voters that the core will seat without a further request; empty if it will not.
-  [[nodiscard]] std::vector<member_id> delegated(const core_view& view) const {
-    return view.newest.index == under_way_.marked_at ? under_way_.steps.voters
-                                                     : std::vector<member_id>{};
+  /// The monitor takes over after `catch_up_limit`, because a part may have changed the request.
+  [[nodiscard]] std::vector<member_id> delegated(monitor_context& s) const {
+    if (s.view.newest.index != under_way_.marked_at || s.now >= under_way_.until)
+      return {};
+    s.out.wake(under_way_.until);
+    return under_way_.steps.voters;
   }
 
   void pump(monitor_context s, const seat_giver& giver) {
     watch_unfit(s);
     watch_substitutes(s);
     set_alarms(s);
+    if (is_refused_ && s.view.newest.index != base_)
+      slot_ = {}; // a decision on a newer configuration needs no pause
     if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
       return;
     for (const auto judge : {&evictor::why_gone, &evictor::why_silent, &evictor::why_unfit})
@@ -110,6 +117,7 @@ private:
   struct accepted_steps {
     open_steps steps;
     log_index marked_at;
+    instant until;
   };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
@@ -141,6 +149,8 @@ private:
     // An evicted leader hands over first, and a leader without a vote sends no seat request.
     const bool stays = who != s.self && has_vote(s.roster(), s.self);
     const auto successor = stays ? swapped_for(who, planned, s.roster()) : member_id{};
+    base_ = s.view.newest.index;
+    is_refused_ = false;
     requested_ = {slot_.begin(s.tickets), planned.voters, {}};
     if (successor)
       requested_.lines = {{.what = decision::plan,
@@ -152,7 +162,7 @@ private:
     s.out.tell(change_roster{.what = mark_member{who, standing::evicted},
                              .id = requested_.id,
                              .if_ready = found.successor,
-                             .base = s.view.newest.index,
+                             .base = base_,
                              .successor = successor});
     s.note(decision::eviction, who, s.label(who) + " " + found.why);
   }
@@ -167,7 +177,7 @@ private:
                                                                                    : member_id{};
   }
 
-  /// Writes the core's newest step of a replacement to the journal.
+  /// Writes a reported step to the journal, or ends a replacement that the core has cancelled.
   void note_step(const change_taken& what, monitor_context& s) {
     auto& lines = under_way_.steps.lines;
     if (what.id != under_way_.steps.id || lines.empty())
@@ -332,6 +342,8 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   change_slot slot_ = {};
+  log_index base_ = {};           ///< the configuration that the last eviction was decided on
+  bool is_refused_ = false;       ///< the core has refused the last eviction
   open_steps requested_ = {};     ///< the steps after the eviction in `slot_`
   accepted_steps under_way_ = {}; ///< the last replacement that the core began
   std::vector<substitute> substitutes_ = {};

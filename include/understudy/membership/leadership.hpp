@@ -60,7 +60,7 @@ public:
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
     relocator_.pump(s);
-    giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s.view),
+    giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
                     || hands_over);
     hand_back_.pump(s, giver_.last());

@@ -96,7 +96,7 @@ public:
 
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
-  /// stay. The core changes to the voters `delegated` without a request.
+  /// stay. `delegated` lists the voters that the core will seat without a request.
   void pump(monitor_context s, const std::vector<member_id>& substitutes,
             const std::vector<member_id>& delegated, bool busy) {
     refresh_claims(s);

@@ -6,11 +6,12 @@
 ///
 /// The leader appends the mark, a joint change to the successor, and the removal from the roster.
 /// Each step waits until the previous step is committed. Another change of the configuration, a
-/// rollback or the end of the leadership cancels the remaining steps. So does an evicted voter that
-/// stores its mark. The membership monitor then continues from the log.
+/// rollback or the end of the leadership cancels the remaining steps. The leader also cancels them
+/// if the evicted voter stores its mark. The membership monitor then continues from the log.
 ///
-/// The joint change also waits until the successor has asked for the seat (S4). The monitor passes
-/// that request on after it has seen the committed mark. So it can first evict a second dead voter.
+/// The joint change also waits until the successor has asked for the seat (S4). A listener asks
+/// only for a seat that is open in a committed configuration. So the monitor can first evict a
+/// second dead voter.
 ///
 /// Ids such as S4: docs/rows.md.
 
