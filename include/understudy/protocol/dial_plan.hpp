@@ -10,7 +10,7 @@
 ///
 /// Several endpoints can lead to one node, but only one attempt runs for each node and address.
 /// With two parallel connections, the peers could close different connections and both reconnect.
-/// Other addresses do not wait, because an attempt at an old address can hang.
+/// Attempts at other addresses run in parallel, because an attempt at an old address can hang.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
@@ -114,7 +114,9 @@ public:
       const auto who = who_is(where);
       if (who == self_ || !way.to.is_due(now, wake))
         continue;
-      const auto at = choose(where, reported(where.who), way);
+      auto at = choose(where, reported(where.who), way);
+      if (is_dialing({at.host, at.port, who})) // a moved member has a second address
+        at = choose(where, reported(where.who), way);
       way.target = {at.host, at.port, who};
       if (is_dialing(way.target))
         continue;

@@ -18,7 +18,7 @@ namespace understudy::protocol {
 struct line {
   channel end;
   std::optional<endpoint> dialed; ///< none: the peer opened the connection
-  instant since;                  ///< start of the handshake; with `peer`: its end
+  instant since;                  ///< start of the handshake, or its end if `peer` is set
   member_id peer = {};
   bool listens = true;
   bool is_probe = false;                   ///< see `dial_plan::probe`
