@@ -29,8 +29,8 @@ namespace node_program {
 
 struct http_limits {
   std::size_t connections_max = 64; ///< served at a time; further connections wait
-  std::size_t waiting_max = 256;    ///< waiting connections; any more receive 503
-  std::size_t streams_max = 2'048;  ///< responses that stream; any more receive 503
+  std::size_t waiting_max = 256;    ///< waiting connections; further requests receive 503
+  std::size_t streams_max = 2'048;  ///< responses that stream; further requests receive 503
   std::size_t reserve = 4;          ///< extra threads for the paths in `urgent`
   std::vector<std::string_view> urgent = {"/livez", "/readyz", "/metrics"};
   std::size_t body_bytes_max = (2 << 20) + (64 << 10); ///< two values in JSON

@@ -1,5 +1,4 @@
-# What the examples print at their end: those of examples/, and those of the first release that are
-# kept here as they were.
+# Lists the final output of the current examples, and of the examples of the first release.
 set(smallest_cluster_output
   "3 apples restocked, 3 in stock, 5 pears")
 set(durable_node_output

@@ -4,7 +4,7 @@
 // or beside it. README.md describes the rules.
 //
 //   identity RUNS         fails if a run breaks a property
-//   identity RUNS RULE    the same without one of the rules
+//   identity RUNS RULE    leaves out this rule
 //
 // The first fault ends the search with status 1. The program prints the shortest sequence of events
 // that it finds for this fault.

@@ -41,7 +41,7 @@ struct fact {
   byte witnesses = 0; ///< hosts that have learned of it
 };
 
-/// `disks_` and `memory_` are what the hosts have. The facts are what really happened.
+/// `disks_` and `memory_` are the hosts' state. The facts record the real history.
 class members {
 public:
   const char* fault = nullptr;
@@ -258,7 +258,7 @@ protected:
       stored_.witnesses |= bit(to);
   }
 
-  /// Host `h` receives a letter, which shows what its sender has promised.
+  /// Host `h` receives a message, which shows the promises of its sender.
   void witness(int h, int from, const letter& what) {
     promise shown{.term = what.term};
     if (what.what == kind::stored)

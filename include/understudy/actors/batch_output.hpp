@@ -40,7 +40,7 @@ template <component... Components> struct batch_output {
   static void stepped(std::size_t) {}
 
   notice_set taken_outside; ///< the kinds of notices that other actors take
-  outbox outgoing;          ///< The actor sends and clears it. Its `wake_at` is unused.
+  outbox outgoing;          ///< The actor sends and clears this outbox. Its `wake_at` is unused.
 };
 
 } // namespace understudy

@@ -136,7 +136,7 @@ struct survey_from_outside {
 };
 
 /// To the actor with a node's connections: pass incoming messages to these actors.
-struct open_doors {
+struct connect_receivers {
   std::shared_ptr<node_context> stage = nullptr;
   std::vector<any_actor> receivers = {}; ///< indexed by `actor_kind`
 };
@@ -146,8 +146,8 @@ struct node_control {
   std::variant<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
                watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
                log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
-               core_look_from_outside, look_from_outside, open_doors, calls_wait, reserve_calls,
-               release_calls, survey_from_outside>
+               core_look_from_outside, look_from_outside, connect_receivers, calls_wait,
+               reserve_calls, release_calls, survey_from_outside>
       what = {};
 
   /// Returns the message if it is of this type, and null otherwise.

@@ -41,8 +41,8 @@ struct network_wish {
 struct opened_network {
   std::string address = {}; ///< the node's own address, for the roster
   std::shared_ptr<understudy::links> links = nullptr;
-  /// The actor with the connections, or null if the network needs none. It receives `open_doors`,
-  /// and runs as long as the node.
+  /// The actor with the connections, or null if the network needs none. It receives
+  /// `connect_receivers`, and runs as long as the node.
   any_actor exchange = nullptr;
   std::uint32_t protocol_version = 1; ///< the newest supported version
   actor_runner* loop = nullptr;       ///< the event loop that serves its sockets, if any

@@ -45,8 +45,8 @@ namespace detail {
 class node_actors {
 public:
   node_actors(caf::actor_system& system, std::shared_ptr<node_context> stage, node_hooks hooks)
-      : stage_{std::move(stage)} {
-    table_->supervisor = spawn_actor<supervisor>(system, false, stage_, std::move(hooks));
+      : shared_{std::move(stage)} {
+    table_->supervisor = spawn_actor<supervisor>(system, false, shared_, std::move(hooks));
     table_->notices[detail::place_of_notice<node_event>].push_back(table_->supervisor);
   }
 
@@ -76,7 +76,7 @@ public:
     for (const auto& actor : table_->actors)
       post_from_outside(actor, node_control{connect_siblings{table_}});
     for (const auto& seed : seeds) {
-      auto news = stage_->peers.add_seed(seed.id, seed.address);
+      auto news = shared_->peers.add_seed(seed.id, seed.address);
       post_from_outside(table_->supervisor, node_control{watch_peers{std::move(news.to_watch)}});
       post_from_outside(table_->supervisor, node_control{peers_gone{std::move(news.gone)}});
     }
@@ -86,14 +86,14 @@ public:
 
   [[nodiscard]] const any_actor& supervisor_actor() const { return table_->supervisor; }
   [[nodiscard]] const std::vector<any_actor>& actors() const { return table_->actors; }
-  [[nodiscard]] const std::shared_future<void>& over() const { return stage_->exits.over(); }
+  [[nodiscard]] const std::shared_future<void>& over() const { return shared_->exits.over(); }
 
 private:
   template <class... Ns> void subscribe_to(const any_actor& actor, type_list<Ns...>) {
     (table_->notices[detail::place_of_notice<Ns>].push_back(actor), ...);
   }
 
-  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<node_context> shared_;
   std::shared_ptr<actor_table> table_ = std::make_shared<actor_table>();
 };
 

@@ -38,8 +38,8 @@ namespace understudy {
 template <class Derived, component... Components> class shell_work {
 public:
   shell_work(caf::event_based_actor& self, std::shared_ptr<node_context> stage, Components... parts)
-      : self_{self}, stage_{std::move(stage)}, parts_{std::in_place, std::move(parts)...} {
-    stage_->exits.enter();
+      : self_{self}, shared_{std::move(stage)}, parts_{std::in_place, std::move(parts)...} {
+    shared_->exits.enter();
     on_unexpected(self_, [this] { report_unexpected(); });
   }
   shell_work(const shell_work&) = delete;
@@ -58,14 +58,14 @@ public:
     parts_.reset();
     output_ = {};
     table_.reset();
-    stage_->exits.leave();
+    shared_->exits.leave();
   }
 
 protected:
   ~shell_work() = default;
 
   [[nodiscard]] instant now() { return self_.clock().now(); }
-  [[nodiscard]] node_context& shared() const { return *stage_; }
+  [[nodiscard]] node_context& shared() const { return *shared_; }
   [[nodiscard]] any_actor supervisor() const { return table_ ? table_->supervisor : nullptr; }
 
   template <class Component> [[nodiscard]] const Component& part() const {
@@ -77,7 +77,7 @@ protected:
   }
 
   /// Returns true if an injected fault makes the node ignore all input.
-  [[nodiscard]] bool frozen() const { return stage_->frozen.load(std::memory_order_relaxed); }
+  [[nodiscard]] bool frozen() const { return shared_->frozen.load(std::memory_order_relaxed); }
 
   /// Hands a notice to the components.
   void tell(sibling_message&& what) {
@@ -101,7 +101,7 @@ protected:
 
   /// Sends a letter directly, bypassing the components.
   void send(member_id to, peer_message what) {
-    post_letter(origin_of(self_), *stage_, {to, std::move(what)});
+    post_letter(origin_of(self_), *shared_, {to, std::move(what)});
   }
 
   /// Returns additional message handlers.
@@ -215,24 +215,24 @@ private:
         post_notice(from, *table_, std::move(notice));
     }
     for (auto& letter : out.letters)
-      post_letter(from, *stage_, std::move(letter));
+      post_letter(from, *shared_, std::move(letter));
     out.clear();
-    post_changes(from, supervisor(), stage_->peers.take_news());
+    post_changes(from, supervisor(), shared_->peers.take_news());
     set_timer();
-    (report(parts_->template get<Components>(), stage_->board), ...);
+    (report(parts_->template get<Components>(), shared_->board), ...);
   }
 
   /// Updates the directory and the status from an outgoing notice.
   void look_at(const sibling_message& notice, const origin& from) {
     if (const auto* view = std::get_if<core_view>(&notice)) {
       post_changes(from, supervisor(),
-                   stage_->peers.learn(view->committed.content, view->newest.content));
-      stage_->board.update([&](status_notes& notes) { notes.core = *view; });
+                   shared_->peers.learn(view->committed.content, view->newest.content));
+      shared_->board.update([&](status_notes& notes) { notes.core = *view; });
     } else if (const auto* entered = std::get_if<entered_cluster>(&notice);
                entered && entered->roster.content) {
-      post_changes(from, supervisor(), stage_->peers.learn_from_afar(*entered->roster.content));
+      post_changes(from, supervisor(), shared_->peers.learn_from_afar(*entered->roster.content));
     } else if (const auto* heard = std::get_if<members_heard>(&notice)) {
-      post_changes(from, supervisor(), stage_->peers.learn(heard->members));
+      post_changes(from, supervisor(), shared_->peers.learn(heard->members));
     }
   }
 
@@ -250,12 +250,12 @@ private:
   /// Records the sender of a message in the directory, and the leader that the message names.
   void meet(member_id from, const peer_message& what) {
     any_actor writer = self_.current_sender();
-    if (stage_->peers.meet(from, info_of(what).sender, writer))
+    if (shared_->peers.meet(from, info_of(what).sender, writer))
       post(origin_of(self_), supervisor(), node_control{watch_peers{{{from, std::move(writer)}}}});
     const auto learn = [&](const auto* reply) {
       if (reply)
         post_changes(origin_of(self_), supervisor(),
-                     stage_->peers.learn_address(reply->leader, reply->leader_address));
+                     shared_->peers.learn_address(reply->leader, reply->leader_address));
     };
     learn(std::get_if<census_reply>(&what));
     learn(std::get_if<enter_reply>(&what));
@@ -279,7 +279,7 @@ private:
   }
 
   caf::event_based_actor& self_;
-  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<node_context> shared_;
   std::shared_ptr<const actor_table> table_;
   batch_output<Components...> output_;
   std::optional<ensemble<Components...>> parts_; ///< until the actor ends

@@ -155,7 +155,7 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   if (start->network.exchange) {
     all.enlist_exchange(start->network.exchange);
     post_from_outside(start->network.exchange,
-                      node_control{open_doors{stage, {actors.begin(), actors.end()}}});
+                      node_control{connect_receivers{stage, {actors.begin(), actors.end()}}});
   }
   local_links::publish(system, self.address, actors);
   all.raise_curtain(options.seeds);
@@ -197,7 +197,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
     all.enlist_exchange(opened->exchange);
     std::vector<any_actor> actors(actor_kind_count);
     actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
-    post_from_outside(opened->exchange, node_control{open_doors{stage, std::move(actors)}});
+    post_from_outside(opened->exchange, node_control{connect_receivers{stage, std::move(actors)}});
   }
   all.raise_curtain(nodes);
   return std::make_shared<const node_body>(stage, all, system, node_doors{front});

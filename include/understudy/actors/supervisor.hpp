@@ -56,9 +56,9 @@ inline constexpr std::size_t place_of_notice
 class supervisor final : public caf::event_based_actor {
 public:
   supervisor(caf::actor_config& config, std::shared_ptr<node_context> stage, node_hooks hooks)
-      : caf::event_based_actor(config), stage_{std::move(stage)}, hooks_{std::move(hooks)},
-        context_{stage_->self, stage_->board.read().name} {
-    stage_->exits.enter();
+      : caf::event_based_actor(config), shared_{std::move(stage)}, hooks_{std::move(hooks)},
+        context_{shared_->self, shared_->board.read().name} {
+    shared_->exits.enter();
     on_unexpected(*this, [] {});
   }
 
@@ -73,18 +73,18 @@ public:
 
   /// When this actor ends, for any reason, the node ends too.
   void on_exit() override {
-    stage_->closed = true;
+    shared_->closed = true;
     if (table_) {
       for (const auto& actor : table_->actors)
         kill(actor);
-      local_links::withdraw(system(), stage_->address, table_->actors);
+      local_links::withdraw(system(), shared_->address, table_->actors);
     }
-    stage_->peers.close();
-    stage_->board.update([](status_notes& notes) { notes.stopped = true; });
+    shared_->peers.close();
+    shared_->board.update([](status_notes& notes) { notes.stopped = true; });
     table_.reset();
     subscribers_.clear();
     hooks_ = {};
-    stage_->exits.leave();
+    shared_->exits.leave();
   }
 
   [[nodiscard]] const char* name() const override { return "understudy.supervisor"; }
@@ -141,13 +141,13 @@ private:
     if (const auto found = peers_.find(id); found != peers_.end()) {
       auto members = std::move(found->second);
       peers_.erase(found);
-      std::erase_if(members, [&](member_id m) { return !stage_->peers.lose(m); });
+      std::erase_if(members, [&](member_id m) { return !shared_->peers.lose(m); });
       tell_lost(members);
     }
   }
 
   void tell_lost(const std::vector<member_id>& members) {
-    if (!table_ || stage_->frozen)
+    if (!table_ || shared_->frozen)
       return;
     for (const auto member : members)
       for (const auto& actor : table_->notices[detail::place_of_notice<peer_lost>])
@@ -157,17 +157,19 @@ private:
   // -- events -------------------------------------------------------------------------------------
 
   void announce(node_event what) {
-    if (stage_->frozen)
+    if (shared_->frozen)
       return;
     context_.complete(what);
     if (is_warning(what.what)) // before the status shows it
       complain(what);
     if (what.what == node_event::kind::machine_failed)
-      stage_->board.update([&](status_notes& notes) {
+      shared_->board.update([&](status_notes& notes) {
         notes.trouble = {errc::machine_stopped, what.detail};
       });
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
-      stage_->board.update([&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
+      shared_->board.update([&](status_notes& notes) {
+        notes.obstacle = {what.code, what.detail};
+      });
     if (hooks_.on_event)
       hooks_.on_event(what);
     for (const auto& who : subscribers_)
@@ -186,7 +188,7 @@ private:
   /// the log.
   void count_unexpected() {
     const auto count = ++unexpected_;
-    stage_->board.update([&](status_notes& notes) { notes.unexpected_messages = count; });
+    shared_->board.update([&](status_notes& notes) { notes.unexpected_messages = count; });
     if ((count & (count - 1)) == 0)
       complain("unexpected messages so far: " + std::to_string(count));
   }
@@ -203,22 +205,22 @@ private:
   }
 
   void give_up(failure why) {
-    stage_->board.update([&](status_notes& notes) { notes.trouble = why; });
+    shared_->board.update([&](status_notes& notes) { notes.trouble = why; });
     broken_ = true;
     announce({.what = node_event::kind::node_stopped,
-              .who = stage_->self,
+              .who = shared_->self,
               .code = why.code,
               .detail = std::move(why.detail)});
     stop(false);
   }
 
   void stop(bool abrupt) {
-    stage_->closed = true;
+    shared_->closed = true;
     if (!table_)
       return quit(caf::exit_reason::normal);
     if (std::exchange(stopping_, true) && !abrupt)
       return;
-    stage_->board.update([](status_notes& notes) { notes.stopped = true; });
+    shared_->board.update([](status_notes& notes) { notes.stopped = true; });
     for (const auto& actor : table_->actors) {
       if (abrupt) {
         kill(actor);
@@ -233,7 +235,7 @@ private:
 
   void own_down() {
     --alive_;
-    if (!stopping_ && !stage_->closed && !broken_)
+    if (!stopping_ && !shared_->closed && !broken_)
       give_up({errc::node_broken, "one of the node's actors was terminated from outside"});
     else if (!stopping_)
       stop(false);
@@ -243,7 +245,7 @@ private:
       quit(caf::exit_reason::normal);
   }
 
-  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<node_context> shared_;
   node_hooks hooks_;
   event_context context_;
   std::shared_ptr<const actor_table> table_;

@@ -43,7 +43,7 @@ private:
   [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
 
   const std::weak_ptr<const node_body> body_; ///< an open request must not keep the node running
-  const std::shared_ptr<node_context> stage_;
+  const std::shared_ptr<node_context> shared_;
   caf::actor_system& system_;
   const std::unique_ptr<wire::watch_reader> replies_;
   std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads

@@ -15,13 +15,13 @@ namespace understudy {
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
                                            log_index from)
-    : body_{body}, stage_{body->stage}, system_{body->system},
+    : body_{body}, shared_{body->stage}, system_{body->system},
       replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
-  ++stage_->watchers;
+  ++shared_->watchers;
 }
 
 UNDERSTUDY_SEAM watch_cursor::~watch_cursor() {
-  --stage_->watchers;
+  --shared_->watchers;
 }
 
 UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
@@ -46,7 +46,7 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
   if (const auto body = body_.lock())
-    body->call(replies_->request(wait, replies_bytes_max / stage_->watchers), wait + grace,
+    body->call(replies_->request(wait, replies_bytes_max / shared_->watchers), wait + grace,
                std::move(slot));
 }
 

@@ -95,7 +95,7 @@ struct settings {
 private:
   friend struct configuration;
 
-  /// Shortens a time to about thirty years, so that sums of times cannot overflow.
+  /// Limits a duration to about thirty years, so that sums of times cannot overflow.
   static interval duration_of(std::int64_t ms) {
     return std::chrono::milliseconds{std::clamp<std::int64_t>(ms, 0, 1'000'000'000'000)};
   }

@@ -124,7 +124,7 @@ public:
   }
 
 private:
-  /// Maximum number of notices that follow from one call. It is far above real numbers.
+  /// Maximum number of notices that follow from one call. Real calls cause far fewer.
   static constexpr std::size_t notices_max = 1'000'000;
 
   template <class C> [[nodiscard]] static constexpr std::size_t index_of() {

@@ -194,7 +194,7 @@ public:
       if (leadership_)
         leadership_->newcomers().refresh(view_, out);
     }
-    look_for_own_place(now, out);
+    check_own_membership(now, out);
   }
 
   void on(change_taken& what, instant now, outbox& out) {
@@ -392,7 +392,7 @@ private:
   }
 
   /// Checks the committed roster for a removal that this node did not request.
-  void look_for_own_place(instant now, outbox& out) {
+  void check_own_membership(instant now, outbox& out) {
     if (has_been_listed() && !leaver_.has_begun())
       if (const auto why = mark_.loss(*view_.committed.content))
         send_away(*why, now, out);

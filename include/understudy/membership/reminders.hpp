@@ -21,7 +21,7 @@ enum class reminder : std::uint8_t { of_seat, of_rank, of_presence };
 /// Sends each message to a new leader immediately, and then after each pause.
 class reminders {
 public:
-  /// Sets the receiver; none if no other node is known to lead.
+  /// Sets the receiver. An empty id pauses all reminders.
   void address_to(member_id leader) {
     if (std::exchange(leader_, leader) != leader)
       sent_at_.clear();

@@ -40,7 +40,8 @@ public:
   void on(member_id from, requests& what, instant now, part_outbox& out) {
     if (what.forwarded && roster_ && find(*roster_, from)) // that member's gate has checked them
       return out.pass_on(from, std::move(what));
-    // The duplicate of a refused request must never be applied (C4).
+    // The duplicate of a refused request must never be applied (C4 in
+    // tests/scenarios/README.md).
     if (what.batch.empty() || !seen_.first_time(from, what.batch.front().id))
       return;
     answers refused;

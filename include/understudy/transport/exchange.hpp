@@ -75,8 +75,8 @@ public:
   ~exchange() {
     for (const auto& [who, guest] : guests_)
       kill(guest); // its queued messages can no longer be sent
-    if (stage_)
-      stage_->exits.leave();
+    if (shared_)
+      shared_->exits.leave();
   }
 
   caf::behavior behavior() {
@@ -98,14 +98,14 @@ private:
 
   [[nodiscard]] instant now() const { return self_->clock().now(); }
   [[nodiscard]] bool is_deaf() const {
-    return !stage_ || stage_->frozen.load(std::memory_order_relaxed);
+    return !shared_ || shared_->frozen.load(std::memory_order_relaxed);
   }
 
   void obey(node_control& what) {
     if (what.as<batch_over>()) {
       in_batch_ = false;
       flush();
-    } else if (auto* to = what.as<open_doors>()) {
+    } else if (auto* to = what.as<connect_receivers>()) {
       open(*to);
     } else if (auto* siblings = what.as<connect_siblings>()) {
       table_ = std::move(siblings->table);
@@ -117,12 +117,12 @@ private:
   }
 
   /// Starts to accept connections, once the node's actors can receive messages.
-  void open(open_doors& to) {
-    stage_ = std::move(to.stage);
-    stage_->exits.enter();
+  void open(connect_receivers& to) {
+    shared_ = std::move(to.stage);
+    shared_->exits.enter();
     receivers_ = std::move(to.receivers);
     if (parts_.certificates)
-      stage_->board.update([&](status_notes& notes) {
+      shared_->board.update([&](status_notes& notes) {
         notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
       });
     if (parts_.doorman)
@@ -137,7 +137,7 @@ private:
     if (is_deaf())
       return;
     outbox out;
-    const auto [confirmed, led_from] = stage_->board.confirmed();
+    const auto [confirmed, led_from] = shared_->board.confirmed();
     parts_.board.records().confirm_own(confirmed, led_from);
     step(parts_.board, out);
     for (bool has_written = true; has_written; out = {}) { // a write makes space for the next
@@ -147,8 +147,8 @@ private:
     }
     if (auto unsaved = parts_.board.records().take_unsaved(now()))
       records_.begin(*self_, std::move(*unsaved));
-    if (stage_)
-      stage_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
+    if (shared_)
+      shared_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
   }
 
   /// Sends a frame, but drops it if it is addressed to a seed's name. The sender then receives the
@@ -188,7 +188,7 @@ private:
     for (const auto& place : book_.places())
       all.push_back({seed_name(place), protocol::to_address(place)});
     post_changes(origin_of(*self_), table_ ? table_->supervisor : nullptr,
-                 stage_->peers.learn_places(all));
+                 shared_->peers.learn_places(all));
     seed_places news{.contact = seed_name(m.name)};
     std::ranges::transform(found->all, std::back_inserter(news.places), seed_name);
     tell(news);
@@ -216,7 +216,7 @@ private:
   void received(caf::io::connection_handle at, const auto& data) {
     self_->configure_read(at, read_after(data.size()));
     const auto id = sockets_.line_of(at);
-    if (id != 0 && !(stage_ && stage_->closed))
+    if (id != 0 && !(shared_ && shared_->closed))
       use([&](auto& board, outbox& out) {
         board.received(id, std::as_bytes(std::span{data}), now(), out);
       });
@@ -246,9 +246,9 @@ private:
 
   /// Passes the node's current cluster and members to the switchboard.
   void learn_cluster() {
-    if (!stage_)
+    if (!shared_)
       return;
-    const auto now = stage_->board.read();
+    const auto now = shared_->board.read();
     std::map<member_id, protocol::known_member> members;
     for (const auto& m : now.members)
       members.emplace(m.id, protocol::known_member{m.name, protocol::endpoint_of(m.address),
@@ -283,7 +283,7 @@ private:
     for (const auto id : out.close)
       sockets_.change(id, socket_change::close);
     for (const auto& text : out.complaints) {
-      const auto own = stage_->board.read();
+      const auto own = shared_->board.read();
       post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
                log_prefix(name_among(own.members, own.id, own.name)) + text);
     }
@@ -302,7 +302,7 @@ private:
     auto known = where;
     known.who = who;
     post_changes(origin_of(*self_), table_ ? table_->supervisor : nullptr,
-                 stage_->peers.learn_address(who, protocol::to_address(known)));
+                 shared_->peers.learn_address(who, protocol::to_address(known)));
     tell(seed_met{contact, who});
   }
 
@@ -347,7 +347,7 @@ private:
   exchange_parts parts_;
   socket_table sockets_;
   detail::record_writer records_{parts_.store_records};
-  std::shared_ptr<node_context> stage_;
+  std::shared_ptr<node_context> shared_;
   std::vector<any_actor> receivers_; ///< the handlers of messages, indexed by `actor_kind`
   std::shared_ptr<const actor_table> table_;
   protocol::name_book book_;              ///< the places of seeds that are given by name
