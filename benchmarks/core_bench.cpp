@@ -21,7 +21,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace core_bench {
@@ -89,10 +88,10 @@ private:
   }
 
   void reply_as_replica(raft_core& core, const sibling_message& notice) {
-    if (std::holds_alternative<apply_entries>(notice)) {
+    if (notice.is<apply_entries>()) {
       applied_through done{core.handed()};
       core.on(done, now_, unused_);
-    } else if (std::holds_alternative<take_snapshot>(notice)) {
+    } else if (notice.is<take_snapshot>()) {
       snapshot_taken done{.at = core.log().at(core.handed()).position()};
       core.on(done, now_, unused_);
     }

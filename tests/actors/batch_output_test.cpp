@@ -100,7 +100,7 @@ TEST_CASE("components of one actor talk without leaving it, and settle until all
         == std::vector<std::string>{"asker settled", "writer settled", "told 2", "asker settled"});
   REQUIRE(output.outgoing.letters.size() == 1);
   CHECK(output.outgoing.letters[0].to == member_id{7});
-  CHECK(std::get<vote_reply>(output.outgoing.letters[0].what).term == term_number{2});
+  CHECK(output.outgoing.letters[0].what.get<vote_reply>().term == term_number{2});
   CHECK(output.outgoing.notices.empty());
 
   notes->clear();
@@ -124,7 +124,7 @@ TEST_CASE("what nobody inside takes is left outside, and what others want too is
   peer_message m = request_vote{.term = {4}};
   alone.receive(member_id{7}, m, noon, of_one);
   REQUIRE(of_one.outgoing.notices.size() == 1);
-  CHECK(std::holds_alternative<store_write>(of_one.outgoing.notices[0]));
+  CHECK(of_one.outgoing.notices[0].is<store_write>());
 
   ensemble both{asker{notes}, writer{notes}};
   batch_output<asker, writer> output;
@@ -133,7 +133,7 @@ TEST_CASE("what nobody inside takes is left outside, and what others want too is
   both.receive(member_id{7}, m, noon, output);
   CHECK(*notes == std::vector<std::string>{"asked", "got 4"});
   REQUIRE(output.outgoing.notices.size() == 1);
-  CHECK(std::get<store_write>(output.outgoing.notices[0]).write == generation{4});
+  CHECK(output.outgoing.notices[0].get<store_write>().write == generation{4});
 }
 
 TEST_CASE("each component is woken at its own time, and once at the beginning") {

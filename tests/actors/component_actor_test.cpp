@@ -17,11 +17,10 @@ namespace component_actor_test {
 using namespace understudy;
 using namespace test_support;
 
-template <class Variant> constexpr bool is_declared = false;
-template <class... Ts>
-constexpr bool is_declared<std::variant<Ts...>>
-    = (caf::allowed_unsafe_message_type<Ts>::value && ...);
-static_assert(is_declared<sibling_message> && is_declared<peer_message>,
+template <class... Ts> constexpr bool are_declared(type_list<Ts...>) {
+  return (caf::allowed_unsafe_message_type<Ts>::value && ...);
+}
+static_assert(are_declared(notice_types{}) && are_declared(peer_message_types{}),
               "add the new notice to actors/component_messages.hpp");
 
 struct actor_fixture : node_fixture {

@@ -55,7 +55,7 @@ struct fixture {
     static_cast<void>(asked());
     auto letters = std::exchange(out.letters, {});
     REQUIRE(letters.size() == 1);
-    auto& m = std::get<requests>(letters[0].what);
+    auto& m = letters[0].what.get<requests>();
     CHECK(!m.forwarded);
     return {letters[0].to, std::move(m.batch)};
   }
@@ -64,7 +64,7 @@ struct fixture {
   std::vector<std::pair<member_id, members_request>> asked() {
     std::vector<std::pair<member_id, members_request>> found;
     std::erase_if(out.letters, [&](const letter& l) {
-      const auto* question = std::get_if<members_request>(&l.what);
+      const auto* question = l.what.as<members_request>();
       if (question != nullptr)
         found.emplace_back(l.to, *question);
       return question != nullptr;
@@ -109,7 +109,7 @@ struct fixture {
   std::vector<local_answer> told() {
     std::vector<local_answer> found;
     for (auto& n : std::exchange(out.notices, {}))
-      if (auto* answer = std::get_if<local_answer>(&n))
+      if (auto* answer = n.as<local_answer>())
         found.push_back(std::move(*answer));
     return found;
   }
@@ -426,7 +426,7 @@ TEST_CASE("a client goes on at a member that it was never told of by its applica
   s.open(50);
   auto [to, batch] = s.sent();
   s.tell_members(a, 5, {{a, "at a"}, {{8}, "at 8"}});
-  const auto heard = std::get<members_heard>(std::exchange(s.out.notices, {}).at(0));
+  const auto heard = std::exchange(s.out.notices, {}).at(0).get<members_heard>();
   CHECK(heard.members == std::vector<member_place>{{a, "at a"}, {{8}, "at 8"}});
   s.lose(a);
   const auto [second, again] = s.sent();

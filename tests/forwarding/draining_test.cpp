@@ -91,8 +91,8 @@ TEST_CASE("the last answer is handed out before the node is called drained") {
   s.notice(drain_calls{});
   s.answer_from(a, r.id, reply{});
   REQUIRE(s.out.notices.size() == 2);
-  CHECK(std::holds_alternative<local_answer>(s.out.notices[0]));
-  CHECK(std::holds_alternative<calls_drained>(s.out.notices[1]));
+  CHECK(s.out.notices[0].is<local_answer>());
+  CHECK(s.out.notices[1].is<calls_drained>());
 }
 
 TEST_CASE("a session that is being opened for nobody any more keeps no node from leaving") {

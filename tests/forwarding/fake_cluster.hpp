@@ -308,7 +308,7 @@ private:
   void carry_out(party& p) {
     auto out = std::exchange(p.out, {});
     for (auto& n : out.notices)
-      std::visit([&](auto& what) { do_notice(p, what); }, n);
+      n.visit([&](auto& what) { do_notice(p, what); });
     for (auto& l : out.letters)
       post(p.id, std::move(l));
     if (out.wake_at && (!p.wake || *out.wake_at < *p.wake)) {

@@ -81,19 +81,18 @@ struct forwarder_fixture {
   template <class T> std::vector<T> told() {
     std::vector<T> found;
     for (auto& n : out.notices)
-      if (auto* t = std::get_if<T>(&n))
+      if (auto* t = n.as<T>())
         found.push_back(std::move(*t));
-    std::erase_if(out.notices, [](auto& n) { return std::holds_alternative<T>(n); });
+    std::erase_if(out.notices, [](auto& n) { return n.template is<T>(); });
     return found;
   }
 
   template <class T> std::vector<T> sent(member_id to) {
     std::vector<T> found;
     for (auto& l : out.letters)
-      if (auto* t = std::get_if<T>(&l.what); t && l.to == to)
+      if (auto* t = l.what.as<T>(); t && l.to == to)
         found.push_back(std::move(*t));
-    std::erase_if(out.letters,
-                  [&](auto& l) { return std::holds_alternative<T>(l.what) && l.to == to; });
+    std::erase_if(out.letters, [&](auto& l) { return l.what.template is<T>() && l.to == to; });
     return found;
   }
 

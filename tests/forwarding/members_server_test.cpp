@@ -37,7 +37,7 @@ TEST_CASE("who knows no configuration, an older one, or another cluster's is ans
   server.ask({13}, {{77}, {5}});
   const auto told = flushed(server);
   REQUIRE(told.size() == 3);
-  const auto& all = std::get<members_reply>(told[0].what);
+  const auto& all = told[0].what.get<members_reply>();
   CHECK(all.cluster == cluster_id{77});
   CHECK(all.index == log_index{5});
   CHECK(all.members == std::vector<member_place>{{{1}, "x"}, {{2}, ""}});

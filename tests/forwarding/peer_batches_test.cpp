@@ -25,7 +25,7 @@ TEST_CASE("what is for one peer leaves as one message, with what is common to al
   REQUIRE(out.letters.size() == 2);
   CHECK(out.letters[0].to == a);
   CHECK(out.letters[1].to == b);
-  const auto& first = std::get<requests>(out.letters[0].what);
+  const auto& first = out.letters[0].what.get<requests>();
   CHECK(first.forwarded);
   REQUIRE(first.batch.size() == 3);
   CHECK(first.batch[2].id == ticket{3});
@@ -53,7 +53,7 @@ TEST_CASE("a message has a limit in requests and in bytes") {
     CHECK(out.letters.size() == 3);
   }
   for (const auto& l : out.letters)
-    CHECK(std::get<answers>(l.what).batch.size() <= 3);
+    CHECK(l.what.get<answers>().batch.size() <= 3);
 }
 
 } // namespace peer_batches_test

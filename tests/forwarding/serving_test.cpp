@@ -18,7 +18,7 @@ struct fixture {
     for (const auto id : ids)
       it.propose(id, share(open_session{}));
     it.flush(out);
-    const auto batch = std::get<understudy::propose>(out.notices.back());
+    const auto batch = out.notices.back().get<understudy::propose>();
     CHECK(batch.what.size() == ids.size());
     return batch.batch;
   }

@@ -22,7 +22,6 @@
 #include <list>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace bytes_test {
@@ -98,7 +97,7 @@ private:
   std::vector<frame> damaged_requests() {
     std::vector<frame> some;
     for (const auto& what : protocol_samples::all())
-      if (std::holds_alternative<requests>(what)) {
+      if (what.is<requests>()) {
         const auto whole = protocol::encode(what);
         const auto body = whole.body.view();
         some.push_back({whole.kind, bytes{damaged({body.begin(), body.end()})}});

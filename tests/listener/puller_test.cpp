@@ -82,14 +82,14 @@ struct fixture {
     return found.front();
   }
 
-  static pull_request ask_in(const letter& l) { return std::get<pull_request>(l.what); }
+  static pull_request ask_in(const letter& l) { return l.what.get<pull_request>(); }
 
   template <class T> std::vector<T> told() {
     std::vector<T> found;
     for (auto& n : out.notices)
-      if (auto* t = std::get_if<T>(&n))
+      if (auto* t = n.as<T>())
         found.push_back(*t);
-    std::erase_if(out.notices, [](auto& n) { return std::holds_alternative<T>(n); });
+    std::erase_if(out.notices, [](auto& n) { return n.template is<T>(); });
     return found;
   }
 };
@@ -311,7 +311,7 @@ TEST_CASE("a leader is named behind the entries, which may begin the term in whi
           {.ask = s.ask_in(q).ask, .entries = {at(1, 1)}, .commit = {1}, .term = {9}, .leader = a});
   std::vector<std::size_t> order;
   for (const auto& n : s.out.notices)
-    if (std::holds_alternative<pulled_entries>(n) || std::holds_alternative<leader_hint>(n))
+    if (n.is<pulled_entries>() || n.is<leader_hint>())
       order.push_back(n.index());
   REQUIRE(order.size() == 2);
   CHECK(order[0] < order[1]); // the order of the notice types

@@ -207,7 +207,7 @@ TEST_CASE("one transfer at a time, and each has an end") {
 TEST_CASE("a node that does not lead says who does") {
   drill b{4, 3};
   b.tell(4, 2, order_request{{7}, pin_member{{4}, true}});
-  const auto& reply = std::get<order_reply>(b.sent.back().what);
+  const auto& reply = b.sent.back().what.get<order_reply>();
   CHECK(b.sent.back().to == member_id{4});
   CHECK(reply.id == ticket{7});
   CHECK(reply.result.error() == failure{errc::not_leader, {}, {1}});
@@ -216,7 +216,7 @@ TEST_CASE("a node that does not lead says who does") {
 TEST_CASE("a stranger gives no orders") {
   drill b{4, 3};
   b.tell(9, 1, order_request{{7}, pin_member{{4}, true}});
-  CHECK(std::get<order_reply>(b.sent.back().what).result.error().code == errc::removed);
+  CHECK(b.sent.back().what.get<order_reply>().result.error().code == errc::removed);
   CHECK_FALSE(find(b.content(), {4})->pinned);
 }
 
@@ -232,7 +232,7 @@ TEST_CASE("a late copy of an order is answered, and not carried out a second tim
   b.tell(2, 1, order_request{{7}, pin_member{{4}, true}});
   CHECK(outcome(b, 1, pin_member{{4}, false}) == errc::none);
   b.tell(2, 1, order_request{{7}, pin_member{{4}, true}});
-  CHECK(std::get<order_reply>(b.sent.back().what).result.has_value());
+  CHECK(b.sent.back().what.get<order_reply>().result.has_value());
   CHECK_FALSE(find(b.content(), {4})->pinned);
 }
 

@@ -97,7 +97,7 @@ TEST_CASE("a policy is asked about newcomers, not about members that ask again")
   }};
   REQUIRE(g.is_in());
   g.b.tell(2, 1, enter_request{.newcomer = bench::options(2).self});
-  const auto* again = std::get_if<enter_reply>(&g.b.sent.back().what);
+  const auto* again = g.b.sent.back().what.as<enter_reply>();
   REQUIRE(again != nullptr);
   CHECK(again->code == errc::none);
 }

@@ -37,7 +37,7 @@ struct door {
   [[nodiscard]] std::string answers(std::uint64_t id) const {
     std::string text;
     for (const auto& l : b.sent)
-      if (const auto* reply = std::get_if<enter_reply>(&l.what); reply && l.to == member_id{id})
+      if (const auto* reply = l.what.as<enter_reply>(); reply && l.to == member_id{id})
         text += (text.empty() ? "" : " ") + std::string{to_string(reply->code)};
     return text;
   }

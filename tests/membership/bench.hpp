@@ -114,7 +114,7 @@ public:
   template <class Message> [[nodiscard]] int count_sent(std::uint64_t from) const {
     return static_cast<int>(
         std::ranges::count_if(sent_by_, [&](const std::pair<member_id, std::size_t>& s) {
-          return s.first == member_id{from} && std::holds_alternative<Message>(sent[s.second].what);
+          return s.first == member_id{from} && sent[s.second].what.is<Message>();
         }));
   }
 
@@ -236,7 +236,7 @@ private:
   void carry_out(seat_on_bench& n, outbox& out) {
     const auto self = id_of(n);
     for (auto& l : out.letters) {
-      n.seat_requests += std::holds_alternative<seat_request>(l.what) ? 1 : 0;
+      n.seat_requests += l.what.is<seat_request>() ? 1 : 0;
       sent.push_back(l);
       sent_by_.push_back({self, sent.size() - 1});
       const bool lost = silent.contains(self) || silent.contains(l.to) || (loses && loses(l));
@@ -245,7 +245,7 @@ private:
                       std::pair{self, std::move(l)});
     }
     for (auto& notice : out.notices)
-      std::visit([&](auto& what) { heed(n, what); }, notice);
+      notice.visit([&](auto& what) { heed(n, what); });
     if (out.wake_at && (!n.wake_at || *out.wake_at < *n.wake_at))
       n.wake_at = std::max(*out.wake_at, now_);
   }

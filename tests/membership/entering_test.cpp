@@ -46,7 +46,7 @@ TEST_CASE("S8: a new node asks for the count, is taken in at the end, and learns
   CHECK(b.events(7, node_event::kind::entered) == 1);
   bool counted = false;
   for (const auto& l : b.sent)
-    if (const auto* reply = std::get_if<census_reply>(&l.what); reply && l.to == member_id{7})
+    if (const auto* reply = l.what.as<census_reply>(); reply && l.to == member_id{7})
       counted = reply->members == 2 && reply->leader == member_id{1}
                 && reply->leader_address == "host1" && reply->cluster == told.cluster;
   CHECK(counted);
@@ -62,7 +62,7 @@ TEST_CASE("a listener that is asked tells who leads") {
 TEST_CASE("a node that does not lead passes a request to enter on by name") {
   auto b = cluster_of(2);
   b.tell(7, 2, enter_request{.newcomer = bench::options(7).self});
-  const auto* answer = std::get_if<enter_reply>(&b.sent.back().what);
+  const auto* answer = b.sent.back().what.as<enter_reply>();
   REQUIRE(answer != nullptr);
   CHECK(answer->code == errc::not_leader);
   CHECK(answer->leader == member_id{1});
@@ -128,7 +128,7 @@ TEST_CASE("B12: an answer that is lost costs a retry, and the rank stays the sam
   auto b = cluster_of(2);
   int lost = 0;
   b.loses = [&](const letter& l) {
-    return l.to == member_id{7} && std::holds_alternative<enter_reply>(l.what) && ++lost <= 2;
+    return l.to == member_id{7} && l.what.is<enter_reply>() && ++lost <= 2;
   };
   b.start(bench::options(7, {1}));
   b.start(bench::options(8, {1}));
@@ -258,7 +258,7 @@ TEST_CASE("B5: configurations from before its own entry are history to a newcome
 
 TEST_CASE("a newcomer that meets its own entry before the answer has entered") {
   auto b = cluster_of(1);
-  b.loses = [](const letter& l) { return std::holds_alternative<enter_reply>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<enter_reply>(); };
   b.start(bench::options(2, {1}));
   b.run(10ms);
   REQUIRE(b.state(2) == membership::entering);
@@ -279,7 +279,7 @@ TEST_CASE("M12: a newcomer says since when it asks, and sticks to that") {
   const auto newest_request = [&] {
     const enter_request* found = nullptr;
     for (const auto& l : b.sent)
-      if (const auto* request = std::get_if<enter_request>(&l.what))
+      if (const auto* request = l.what.as<enter_request>())
         found = request;
     return found;
   };
@@ -287,7 +287,7 @@ TEST_CASE("M12: a newcomer says since when it asks, and sticks to that") {
   answer(8, 3);
   CHECK(newest_request() == nullptr);
   CHECK(b.sent.back().to == member_id{1});
-  CHECK(std::holds_alternative<census_request>(b.sent.back().what));
+  CHECK(b.sent.back().what.is<census_request>());
   answer(1, 40);
   b.run(1ms);
   REQUIRE(newest_request() != nullptr);
@@ -306,11 +306,11 @@ TEST_CASE("M12: a founder with seeds that was cut off asks as old as it is") {
   it.arrived({.id = {1}, .start = 101, .entered = {2}}, {5});
   it.pump(instant{1h}, random, nullptr, out); // no contact for an hour
   REQUIRE(out.letters.size() == 1);
-  CHECK(std::holds_alternative<census_request>(out.letters.back().what));
+  CHECK(out.letters.back().what.is<census_request>());
   CHECK_FALSE(it.heard({8}, census_reply{.cluster = {5}, .leader = {8}, .committed = {900}}));
   it.pump(instant{1h}, random, nullptr, out);
   REQUIRE(out.letters.size() == 2);
-  CHECK(std::get<enter_request>(out.letters.back().what).since == log_index{2});
+  CHECK(out.letters.back().what.get<enter_request>().since == log_index{2});
 }
 
 TEST_CASE("a member that is shown nothing new asks again only after a while") {

@@ -139,7 +139,7 @@ TEST_CASE("a node forgets the cluster that it enters when no seed is a member an
   b.start(bench::options(2, {1, 3}));
   const auto reported = [&b] {
     b.tell(9, 2, census_request{.founding = true});
-    return std::get<census_reply>(b.sent.back().what).cluster;
+    return b.sent.back().what.get<census_reply>().cluster;
   };
   b.tell(1, 2, census_reply{.cluster = {5}, .members = 2, .leader = {1}});
   b.tell(3, 2, census_reply{});
@@ -265,7 +265,7 @@ TEST_CASE("B1: nothing crosses between two clusters") {
   b.run(1s);
   CHECK(b.obstacle(3).code == errc::cluster_mismatch);
   b.tell(4, 2, enter_request{.cluster = one, .newcomer = bench::options(4).self});
-  const auto* answer = std::get_if<enter_reply>(&b.sent.back().what);
+  const auto* answer = b.sent.back().what.as<enter_reply>();
   REQUIRE(answer != nullptr);
   CHECK(answer->code == errc::cluster_mismatch);
   // A node with seeds in both clusters cannot choose.

@@ -10,7 +10,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace founding_together_test {
@@ -96,7 +95,7 @@ private:
       if (!loses || !loses(f.core.self, l))
         mail_.emplace_back(f.core.self, std::move(l));
     for (auto& n : out.notices)
-      if (auto* step = std::get_if<found_together>(&n)) {
+      if (auto* step = n.as<found_together>()) {
         outbox ignored;
         take_step(*step, f.core, ignored);
         f.core.next.reset();
@@ -108,7 +107,7 @@ private:
     const auto to = nodes_.find(place == at_.end() ? l.to : place->second);
     if (to == nodes_.end())
       return;
-    auto copy = std::get<founding_report>(l.what);
+    auto copy = l.what.get<founding_report>();
     to->second->it.heard(from, copy, now_);
   }
 
@@ -212,7 +211,7 @@ TEST_CASE("no configuration is made without the votes of all nodes (B1)") {
   for (const auto* name : {"a", "b", "c"})
     t.start(name, 3);
   t.loses = [](member_id from, const letter& l) {
-    return from == member_id{3} && std::get<founding_report>(l.what).vote.term > term_number{};
+    return from == member_id{3} && l.what.get<founding_report>().vote.term > term_number{};
   };
   t.run(1s);
   CHECK(t.node(2).core.term() == term_number{1});
@@ -234,7 +233,7 @@ TEST_CASE("a node that restarts before all have the configuration gets its place
   for (const auto* name : {"a", "b", "c"})
     t.start(name, 3);
   t.loses = [](member_id, const letter& l) { // c votes, and receives no configuration
-    return l.to == member_id{3} && std::get<founding_report>(l.what).first.content;
+    return l.to == member_id{3} && l.what.get<founding_report>().first.content;
   };
   t.run(1s);
   REQUIRE(t.first(2).members.back().id == member_id{3});
@@ -255,7 +254,7 @@ TEST_CASE("a founder that restarts founds the cluster that the others have store
   for (const auto* name : {"a", "b", "c"})
     t.start(name, 3);
   t.loses = [](member_id, const letter& l) {
-    return l.to == member_id{3} && std::get<founding_report>(l.what).first.content;
+    return l.to == member_id{3} && l.what.get<founding_report>().first.content;
   };
   t.run(1s);
   const auto cluster = t.first(2).cluster;
@@ -292,7 +291,7 @@ TEST_CASE("a report that arrives late changes nothing") {
   std::vector<founding_report> early;
   t.loses = [&](member_id from, const letter& l) {
     if (from == member_id{1})
-      early.push_back(std::get<founding_report>(l.what));
+      early.push_back(l.what.get<founding_report>());
     return false;
   };
   t.run(1s);

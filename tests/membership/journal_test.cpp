@@ -19,7 +19,7 @@ TEST_CASE("each line is an event too, with its kind and its text") {
   notes.note({.base = {7}, .what = decision::eviction, .who = {3}, .text = "member 3 is gone"},
              out);
   REQUIRE(out.notices.size() == 1);
-  const auto& event = std::get<node_event>(out.notices[0]);
+  const auto& event = out.notices[0].get<node_event>();
   CHECK(event.what == node_event::kind::decided);
   CHECK(event.who == member_id{3});
   CHECK(event.index == log_index{7});

@@ -225,7 +225,7 @@ TEST_CASE("each step that is open at the bound is named") {
   CHECK(detail_with([](drill& b) { b.drains = false; }) == "drain: calls are open");
   CHECK(detail_with([](drill& b) {
           b.loses = [](const letter& l) {
-            const auto* o = std::get_if<order_request>(&l.what);
+            const auto* o = l.what.as<order_request>();
             return o && std::holds_alternative<drop_member>(o->what);
           };
         })
@@ -246,8 +246,7 @@ TEST_CASE("through a change of leader and lost letters a leave goes on where it 
   drill b{5, 3};
   int letters = 0;
   b.loses = [&](const letter& l) {
-    const bool about_orders = std::holds_alternative<order_request>(l.what)
-                              || std::holds_alternative<order_reply>(l.what);
+    const bool about_orders = l.what.is<order_request>() || l.what.is<order_reply>();
     return about_orders && ++letters % 3 != 0;
   };
   b.leave(3);
@@ -260,7 +259,7 @@ TEST_CASE("through a change of leader and lost letters a leave goes on where it 
 TEST_CASE("an order whose answer was lost is not repeated once the roster shows it") {
   drill b{4, 3};
   b.drains = false;
-  b.loses = [](const letter& l) { return std::holds_alternative<order_reply>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<order_reply>(); };
   b.leave(4);
   b.run(1s);
   CHECK(b.node(4).it->status().leaving == leave_step::drain);
@@ -276,9 +275,7 @@ TEST_CASE("the last step succeeds although the node sees no roster without itsel
   b.run(1s);
   b.blind = {{4}}; // its view is frozen from here on
   int replies = 0;
-  b.loses = [&](const letter& l) {
-    return std::holds_alternative<order_reply>(l.what) && ++replies == 1;
-  };
+  b.loses = [&](const letter& l) { return l.what.is<order_reply>() && ++replies == 1; };
   b.ask(4, calls_drained{});
   b.run(1s);
   CHECK(replies == 2); // the request was repeated
@@ -292,7 +289,7 @@ TEST_CASE("a leader that does not find the node in the roster says by this that 
   b.run(1s);
   const auto seen = b.log().committed();
   b.blind = {{4}};
-  b.loses = [&](const letter& l) { return std::holds_alternative<order_reply>(l.what); };
+  b.loses = [&](const letter& l) { return l.what.is<order_reply>(); };
   b.ask(4, calls_drained{});
   b.run(1s);
   REQUIRE_FALSE(b.listed(4));
@@ -311,7 +308,7 @@ TEST_CASE("a node that is dropped while it asks to be is done") {
   b.drains = false;
   b.leave(4);
   b.run(1s);
-  b.loses = [](const letter& l) { return std::holds_alternative<order_request>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<order_request>(); };
   b.change(drop_member{{4}});
   CHECK_FALSE(b.end_of(4).has_value()); // its requests are still open
   b.ask(4, calls_drained{});

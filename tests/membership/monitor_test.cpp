@@ -76,7 +76,7 @@ TEST_CASE("once all have their place, nobody says a word more, but that it is al
   const auto entries = b.log().entries.size();
   b.run(1min);
   CHECK(std::all_of(b.sent.begin() + static_cast<std::ptrdiff_t>(letters), b.sent.end(),
-                    [](const letter& l) { return std::holds_alternative<presence>(l.what); }));
+                    [](const letter& l) { return l.what.is<presence>(); }));
   CHECK(b.log().entries.size() == entries);
 }
 
@@ -127,7 +127,7 @@ TEST_CASE("every member answers a census: the count, the leader and where it is 
   b.change(mark_member{{3}, standing::leaving});
   for (std::uint64_t id : {1u, 2u}) {
     b.tell(9, id, census_request{});
-    const auto* reply = std::get_if<census_reply>(&b.sent.back().what);
+    const auto* reply = b.sent.back().what.as<census_reply>();
     REQUIRE(reply != nullptr);
     CHECK(b.sent.back().to == member_id{9});
     CHECK(reply->cluster == b.content().cluster);
@@ -143,15 +143,15 @@ TEST_CASE("a node without a cluster says so, and whether it was told to found") 
   b.start(bench::options(1, {9}));
   b.run(0ms);
   b.tell(9, 1, census_request{});
-  CHECK_FALSE(std::get<census_reply>(b.sent.back().what).cluster);
-  CHECK_FALSE(std::get<census_reply>(b.sent.back().what).founding);
+  CHECK_FALSE(b.sent.back().what.get<census_reply>().cluster);
+  CHECK_FALSE(b.sent.back().what.get<census_reply>().founding);
   auto o = bench::founder(2);
   o.contacts = ids({9});
   b.start(o);
   b.run(0ms);
   b.tell(9, 2, census_request{});
-  CHECK_FALSE(std::get<census_reply>(b.sent.back().what).cluster);
-  CHECK(std::get<census_reply>(b.sent.back().what).founding);
+  CHECK_FALSE(b.sent.back().what.get<census_reply>().cluster);
+  CHECK(b.sent.back().what.get<census_reply>().founding);
 }
 
 TEST_CASE("a node that hears itself through a seed does not answer itself") {
@@ -276,7 +276,7 @@ TEST_CASE("B5: a roster from before its own entry tells a newcomer nothing of it
     CHECK(m.status().state == (index < 5 ? membership::entering : membership::member));
   }
   CHECK(std::ranges::none_of(out.notices, [](const sibling_message& n) {
-    const auto* e = std::get_if<node_event>(&n);
+    const auto* e = n.as<node_event>();
     return e && e->what == node_event::kind::evicted;
   }));
 }

@@ -6,7 +6,6 @@
 #include "drill.hpp"
 
 #include <memory>
-#include <variant>
 #include <vector>
 
 namespace orders_test {
@@ -19,11 +18,11 @@ using membership_test::ids;
 namespace {
 
 bool is_order(const letter& l) {
-  return std::holds_alternative<order_request>(l.what);
+  return l.what.is<order_request>();
 }
 
 bool is_reply(const letter& l) {
-  return std::holds_alternative<order_reply>(l.what);
+  return l.what.is<order_reply>();
 }
 
 } // namespace
@@ -169,7 +168,7 @@ TEST_CASE("a stranger's answer to an order counts nothing") {
   drill b{4, 3};
   b.loses = is_order;
   b.order_at(4, pin_member{{4}, true});
-  const auto id = std::get<order_request>(b.sent.back().what).id;
+  const auto id = b.sent.back().what.get<order_request>().id;
   b.tell(2, 4, order_reply{id, log_index{1}});
   CHECK_FALSE(b.answer_at(4).has_value());
   b.tell(1, 4, order_reply{id, fail(errc::not_leader)}); // the request stays open
@@ -196,7 +195,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
     const auto outcome = own.pump(pin_member{{2}, true}, instant{1h}, 5s, sender, s);
     sender.pump(s, handler);
     for (const auto& l : out.letters)
-      given.push_back(std::get<order_request>(l.what).id);
+      given.push_back(l.what.get<order_request>().id);
     return outcome;
   };
   const auto answer = [&](const expected<log_index>& what) {
@@ -235,7 +234,7 @@ TEST_CASE("a node that came back under its id is not given the answers of its ea
     m.on(what, instant{1h}, out);
     m.settle(instant{1h}, out);
     for (const auto& l : out.letters)
-      if (const auto* o = std::get_if<order_request>(&l.what))
+      if (const auto* o = l.what.as<order_request>())
         return o->id;
     return ticket{};
   };

@@ -71,7 +71,7 @@ TEST_CASE(
     "M4: who has not asked is not brought up to date, and who is not up to date gets no seat") {
   bench b;
   b.start(bench::founder(1, 3));
-  b.loses = [](const letter& l) { return std::holds_alternative<seat_request>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<seat_request>(); };
   b.start(bench::options(2, {1}));
   b.start(bench::options(3, {1}));
   b.run(1s);
@@ -140,7 +140,7 @@ TEST_CASE("M22: one change of the voters at a time") {
   b.start(bench::founder(1, 5));
   for (std::uint64_t id = 2; id <= 4; ++id)
     b.start(bench::options(id, {1}));
-  b.loses = [](const letter& l) { return std::holds_alternative<seat_request>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<seat_request>(); };
   b.run(1s);
   b.loses = {};
   b.commits = false;
@@ -223,17 +223,16 @@ TEST_CASE("a request that arrives together with the news of the own leadership i
   journal notes;
   outbox out;
   giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, {}, false);
-  const auto told = std::ranges::find_if(out.notices, [](const sibling_message& n) {
-    return std::holds_alternative<track_members>(n);
-  });
+  const auto told = std::ranges::find_if(
+      out.notices, [](const sibling_message& n) { return n.is<track_members>(); });
   REQUIRE(told != out.notices.end());
-  CHECK(std::get<track_members>(*told).claimants == ids({3}));
+  CHECK(told->get<track_members>().claimants == ids({3}));
 }
 
 TEST_CASE("what was asked of a leader in one term is not asked in the next") {
   auto b = cluster_of(3, 3, {2, 3});
   REQUIRE(b.log().tracked == ids({2, 3}));
-  b.loses = [](const letter& l) { return std::holds_alternative<seat_request>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<seat_request>(); };
   b.run(1ms);
   b.lead(1);
   CHECK(b.log().tracked.empty());
@@ -287,9 +286,8 @@ TEST_CASE("M22: while the core has not answered, the same change is not asked fo
     m.on(member_id{3}, please, bench{}.now(), out);
     m.settle(bench{}.now(), out);
   }
-  const auto changes = std::ranges::count_if(out.notices, [](const sibling_message& n) {
-    return std::holds_alternative<change_voters>(n);
-  });
+  const auto changes = std::ranges::count_if(
+      out.notices, [](const sibling_message& n) { return n.is<change_voters>(); });
   CHECK(changes == 1);
 }
 

@@ -60,7 +60,7 @@ TEST_CASE("what is shown is said once, and what is lost again") {
   CHECK(b.count_sent<order_request>(2) == 1);
   CHECK(b.lines(1, decision::instruction) == 1);
 
-  b.loses = [](const letter& l) { return std::holds_alternative<order_request>(l.what); };
+  b.loses = [](const letter& l) { return l.what.is<order_request>(); };
   come_back(b, 3, 2);
   b.run(500ms);
   CHECK(shown(b, 3) == 1);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/actors/mail.hpp>
 #include <understudy/actors/node_faults.hpp>
 #include <understudy/understudy.hpp>
 
@@ -168,7 +169,7 @@ TEST_CASE_FIXTURE(fixture, "a peer's command that can not be read is refused at 
     const request asked{.id = {1}, .body = command{{1}, {1}, {1}, torn}, .time_left = 1s};
     post(origin_of(*self), door, from_peer{{17}, requests{.batch = {asked}}});
     return {[self, &refused](const from_peer& reply) {
-      refused.set_value(std::get<answers>(reply.what).batch.at(0).result.error());
+      refused.set_value(reply.what.get<answers>().batch.at(0).result.error());
       self->quit();
     }};
   });

@@ -32,7 +32,7 @@ struct fixture {
     core.announce({2}, view, out);
     std::map<kind, node_event> events;
     for (const auto& notice : out.notices)
-      if (const auto* e = std::get_if<node_event>(&notice))
+      if (const auto* e = notice.as<node_event>())
         events[e->what] = completed(*e);
     return events;
   }

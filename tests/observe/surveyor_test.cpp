@@ -26,8 +26,8 @@ struct fixture {
   /// Lets `from` reply to the first request.
   void reply(member_id from) {
     outbox back;
-    own.on({1}, std::get<survey_request>(out.letters.at(0).what), {}, back);
-    own.on(from, std::get<survey_reply>(back.letters.at(0).what), {}, out);
+    own.on({1}, out.letters.at(0).what.get<survey_request>(), {}, back);
+    own.on(from, back.letters.at(0).what.get<survey_reply>(), {}, out);
     own.settle({}, out);
   }
 };

@@ -26,7 +26,7 @@ TEST_CASE("an added part receives only the reply to its own call, once and with 
   outbox out;
   first.wake({}, out);
   second.wake({}, out);
-  const auto of_first = std::get<local_call>(out.notices.at(0)).id;
+  const auto of_first = out.notices.at(0).get<local_call>().id;
   CHECK(is_part_ticket(of_first));
 
   first.overhear(local_answer{{7}}, {}, out);

@@ -44,7 +44,7 @@ struct rig {
     gate.on(what, {}, out);
     REQUIRE(out.passed.size() + out.notices.size() == 1);
     return out.notices.empty() ? errc::none
-                               : std::get<local_answer>(out.notices[0]).result.error().code;
+                               : out.notices[0].get<local_answer>().result.error().code;
   }
 
   part_outbox receive(member_id from, requests what) {
@@ -77,8 +77,8 @@ TEST_CASE_FIXTURE(rig, "a gate passes a watcher only if its check takes watch re
 TEST_CASE_FIXTURE(rig, "a gate splits a batch, and drops its duplicate") {
   const requests mixed{.batch = {{{1}, written(false)}, {{2}, written(true)}}};
   const auto out = receive({5}, mixed);
-  CHECK(std::get<answers>(out.letters.at(0).what).batch.at(0).id == ticket{1});
-  CHECK(std::get<requests>(std::get<1>(out.passed.at(0)).second).batch.at(0).id == ticket{2});
+  CHECK(out.letters.at(0).what.get<answers>().batch.at(0).id == ticket{1});
+  CHECK(std::get<1>(out.passed.at(0)).second.get<requests>().batch.at(0).id == ticket{2});
   const auto again = receive({5}, mixed);
   CHECK(again.empty());
   CHECK(again.passed.empty());

@@ -31,7 +31,7 @@ TEST_CASE("the refusal of a part gets a retry time and counts, unlike an error t
   CHECK(part.on_outbound({}, relayed).notices.size() == 1);
   CHECK(count == 0);
   const auto out = part.on({}, sibling_message{local_call{}});
-  CHECK(std::get<local_answer>(out.notices.at(0)).retry_after == call_options{}.retry_after);
+  CHECK(out.notices.at(0).get<local_answer>().retry_after == call_options{}.retry_after);
   CHECK(count == 1);
 }
 
@@ -45,7 +45,7 @@ TEST_CASE("each error for a client counts, and only overloaded gets a missing re
                          {{4}, reply{}}}});
   refusals.sent(out);
   CHECK(counted == std::vector{errc::overloaded, errc::overloaded, errc::rejected});
-  const auto& batch = std::get<answers>(out.letters.at(0).what).batch;
+  const auto& batch = out.letters.at(0).what.get<answers>().batch;
   CHECK(batch[0].retry_after == 7ms);
   CHECK(batch[1].retry_after == 1s);
   CHECK(batch[2].retry_after == 0s);

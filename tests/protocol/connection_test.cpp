@@ -18,7 +18,6 @@
 #include <span>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace connection_test {
@@ -173,7 +172,7 @@ TEST_CASE("both ends say who they are, and then messages go either way") {
     CHECK(p.a.it.send(m));
   exchange(p.a, p.b);
   CHECK(p.b.messages.size() == protocol_samples::all().size());
-  CHECK(std::holds_alternative<request_vote>(p.b.messages[0]));
+  CHECK(p.b.messages[0].is<request_vote>());
   CHECK_FALSE(p.b.over);
 }
 
@@ -418,8 +417,7 @@ TEST_CASE("a client that speaks as a member is shown out, and what it says is no
     exchange(client, member);
     client.it.send(m);
     exchange(client, member);
-    const bool is_call
-        = std::holds_alternative<requests>(m) || std::holds_alternative<members_request>(m);
+    const bool is_call = m.is<requests>() || m.is<members_request>();
     CHECK(member.messages.size() == (is_call ? 1 : 0));
     CHECK(member.over.has_value() != is_call);
     if (member.over)

@@ -47,7 +47,7 @@ peer_message decoded(const frame& f) {
 }
 
 template <class M> M there_and_back(const M& what) {
-  return std::get<M>(decoded(encode(what)));
+  return decoded(encode(what)).template get<M>();
 }
 
 frame with_byte(frame f, std::size_t at, unsigned value) {
@@ -87,29 +87,29 @@ TEST_CASE("every message has a kind of its own, and comes back as it was") {
     CHECK(back.index() == m.index());
     CHECK(encode(back) == there);
   }
-  CHECK(kinds.size() == std::variant_size_v<peer_message>);
+  CHECK(kinds.size() == peer_message_types::size);
 }
 
 TEST_CASE("what is in the fields is there afterwards") {
-  const auto m = std::get<append_entries>(protocol_samples::all()[2]);
+  const auto m = protocol_samples::all()[2].get<append_entries>();
   const auto back = there_and_back(m);
   REQUIRE(back.entries.size() == m.entries.size());
   for (std::size_t i = 0; i < m.entries.size(); ++i)
     CHECK(same_content(back.entries[i], m.entries[i]));
   CHECK(back.read_round == m.read_round);
 
-  const auto calls = std::get<requests>(protocol_samples::all()[17]);
+  const auto calls = protocol_samples::all()[17].get<requests>();
   const auto calls_back = there_and_back(calls);
   REQUIRE(calls_back.batch.size() == calls.batch.size());
   for (std::size_t i = 0; i < calls.batch.size(); ++i)
     CHECK(calls_back.batch[i].body == calls.batch[i].body);
 
-  const auto told = there_and_back(std::get<answers>(protocol_samples::all()[18]));
+  const auto told = there_and_back(protocol_samples::all()[18].get<answers>());
   CHECK(told.batch[0].result->body == bytes{"done"});
   CHECK(told.batch[1].result.error().detail == "later");
   CHECK(told.batch[1].retry_after == interval{7});
 
-  const auto roster = there_and_back(std::get<enter_reply>(protocol_samples::all()[12]));
+  const auto roster = there_and_back(protocol_samples::all()[12].get<enter_reply>());
   CHECK(*roster.roster.content == *protocol_samples::some_configuration());
   CHECK(there_and_back(enter_reply{}).roster.content == nullptr);
 }
@@ -156,8 +156,8 @@ TEST_CASE("what version 4 has added is written as it was from then on") {
 
 TEST_CASE("settings without a lease are what they were before there was one") {
   const auto place = encode(order_request{{1}, set_rules{}}).body.size() - 1;
-  const auto old_switch = std::get<order_request>(
-      decoded(with_byte(encode(order_request{{1}, set_rules{}}), place, 1)));
+  const auto old_switch
+      = decoded(with_byte(encode(order_request{{1}, set_rules{}}), place, 1)).get<order_request>();
   CHECK(std::get<set_rules>(old_switch.what).rules == settings{});
   for (const unsigned form : {2u, 3u, 255u})
     CHECK_FALSE(decode(with_byte(encode(order_request{{1}, set_rules{}}), place, form)));
@@ -167,7 +167,7 @@ TEST_CASE("settings with a lease are of no use to a release that knows of none")
   const auto leased = encode(order_request{{1}, set_rules{{.lease_ms = 100}}});
   const auto place = leased.body.size() - 5;
   CHECK(leased.body.text()[place] == '\x02'); // older releases read a bool here
-  const auto back = std::get<order_request>(decoded(leased));
+  const auto back = decoded(leased).get<order_request>();
   CHECK(std::get<set_rules>(back.what).rules == settings{.lease_ms = 100});
   CHECK_FALSE(decode(with_byte(leased, place + 1, 0))); // a lease of 0 is invalid
 }
@@ -227,7 +227,7 @@ TEST_CASE("T5: a value that is none of its enum is refused, with the kind of mes
 
 TEST_CASE("an error that a later release has thought of claims as little as can be") {
   auto reply = encode(order_reply{.id = {1}, .result = fail(errc::busy)});
-  const auto back = std::get<order_reply>(decoded(with_byte(reply, 9, 200)));
+  const auto back = decoded(with_byte(reply, 9, 200)).get<order_reply>();
   REQUIRE_FALSE(back.result);
   CHECK(is_uncertain(back.result.error().code));
 }

@@ -6,7 +6,6 @@
 #include "raft/support/entries.hpp"
 
 #include <cstdint>
-#include <variant>
 #include <vector>
 
 namespace compaction_test {
@@ -45,10 +44,10 @@ struct bench {
     rule.consider(state, now, out);
     std::size_t asked = 0;
     for (auto& what : out.notices) {
-      asked += std::holds_alternative<take_snapshot>(what) ? 1u : 0u;
-      if (const auto* s = std::get_if<stage_snapshot>(&what))
+      asked += what.is<take_snapshot>() ? 1u : 0u;
+      if (const auto* s = what.as<stage_snapshot>())
         on_its_way = s->what->key();
-      if (auto* done = std::get_if<order_done>(&what))
+      if (auto* done = what.as<order_done>())
         answers.push_back(*done);
     }
     return asked;
@@ -66,7 +65,7 @@ struct bench {
     outbox out;
     rule.on(what, state, {needed}, out);
     for (const auto& told : out.notices)
-      if (const auto* s = std::get_if<stage_snapshot>(&told))
+      if (const auto* s = told.as<stage_snapshot>())
         on_its_way = s->what->key();
     if (stages_at_once)
       staged();
@@ -78,7 +77,7 @@ struct bench {
     snapshot_staged what{on_its_way, code};
     rule.on(what, state, {needed}, now, out);
     for (auto& told : out.notices)
-      if (auto* done = std::get_if<order_done>(&told))
+      if (auto* done = told.as<order_done>())
         answers.push_back(*done);
   }
 

@@ -63,7 +63,7 @@ TEST_CASE(
   outbox out;
   state.durable.flush({}, out); // and is written once more
   REQUIRE(out.notices.size() == 1);
-  CHECK(std::get<store_write>(out.notices.front()).vote == ballot{{2}, {}});
+  CHECK(out.notices.front().get<store_write>().vote == ballot{{2}, {}});
 }
 
 TEST_CASE("what was recovered is durable once the store has synced, and asserted only then") {
@@ -73,7 +73,7 @@ TEST_CASE("what was recovered is durable once the store has synced, and asserted
   state.durable.flush({}, out);
   REQUIRE(out.notices.size() == 1);
   CHECK(out.letters.empty());
-  state.durable.confirmed({std::get<store_write>(out.notices.front()).write}, {}, out);
+  state.durable.confirmed({out.notices.front().get<store_write>().write}, {}, out);
   CHECK(out.letters.size() == 1);
   CHECK(state.durable.durable() == log_index{3});
 }

@@ -22,7 +22,7 @@ store_write flushed(durability& d) {
   outbox out;
   d.flush({}, out);
   REQUIRE(out.notices.size() == 1);
-  return std::get<store_write>(out.notices.front());
+  return out.notices.front().get<store_write>();
 }
 
 std::size_t sent_by(durability& d, generation confirmed) {
@@ -200,7 +200,7 @@ TEST_CASE("D5: with a full disk a vote leaves once it is stored, and overtakes w
   CHECK_FALSE(d.is_voted(vote.write));
   d.confirmed({.write = {}, .ballots = vote.write}, {}, out);
   REQUIRE(out.letters.size() == 1);
-  CHECK(std::holds_alternative<vote_reply>(out.letters[0].what));
+  CHECK(out.letters[0].what.is<vote_reply>());
   CHECK(d.is_voted(vote.write));
   CHECK(d.durable() == log_index{0});
   d.send_when_voted(out, {2}, vote_reply{}); // this reply needs no new write

@@ -120,7 +120,7 @@ TEST_CASE("the event `founded` shows a single founder as the leader and the only
   found_cluster found{{.cluster = {42}, .members = {{{1}, "a"}}, .voters = {{1}}}};
   outbox out;
   core.on(found, {}, out);
-  const auto& e = std::get<node_event>(out.notices.back());
+  const auto& e = out.notices.back().get<node_event>();
   CHECK(static_cast<bool>(e.role == role::leader));
   CHECK(e.leader == member_id{1});
   CHECK(e.leader_name == "a");
@@ -131,7 +131,7 @@ TEST_CASE("the event `founded` of a common founding lists all founders, and no l
   core_state state{{1}, {}, 1};
   outbox out;
   take_step({.vote = {{4}, {1}}, .first = of_three(), .all_stored = true}, state, out);
-  const auto& e = std::get<node_event>(out.notices.back());
+  const auto& e = out.notices.back().get<node_event>();
   CHECK(static_cast<bool>(e.role == role::follower));
   CHECK(e.leader == member_id{});
   CHECK(e.members.size() == 3);

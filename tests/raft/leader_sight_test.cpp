@@ -60,7 +60,7 @@ TEST_CASE("a leader of an earlier term is not followed, but learns the newer ter
   CHECK_FALSE(l.leader(start));
   REQUIRE(l.out.letters.size() == 1);
   CHECK(l.out.letters[0].to == a);
-  CHECK(std::get<append_reply>(l.out.letters[0].what).term == term_number{5});
+  CHECK(l.out.letters[0].what.get<append_reply>().term == term_number{5});
 }
 
 TEST_CASE("a node that has stepped down does not believe that it leads") {

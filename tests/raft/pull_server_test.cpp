@@ -45,7 +45,7 @@ struct source {
     if (out.letters.empty())
       return std::nullopt;
     REQUIRE(out.letters.size() == 1);
-    return std::get<pull_reply>(out.letters.front().what);
+    return out.letters.front().what.get<pull_reply>();
   }
 
   core_state state;
@@ -196,8 +196,8 @@ TEST_CASE("a newer question of a puller takes the place of the older") {
   outbox out;
   s.pulls.serve(s.state, {}, start, out);
   REQUIRE(out.letters.size() == 2);
-  CHECK(std::get<pull_reply>(out.letters[0].what).previous.index == log_index{3});
-  CHECK(std::get<pull_reply>(out.letters[1].what).previous.index == log_index{4});
+  CHECK(out.letters[0].what.get<pull_reply>().previous.index == log_index{3});
+  CHECK(out.letters[1].what.get<pull_reply>().previous.index == log_index{4});
 }
 
 TEST_CASE(
@@ -211,8 +211,8 @@ TEST_CASE(
   s.ask({{6}, {2}}, 9);
   s.ask({{3}, {1}}, 10);
   REQUIRE(s.at_once.letters.size() == 2);
-  CHECK(std::get<pull_reply>(s.at_once.letters[0].what).verdict == pull_verdict::refused);
-  const auto& helped = std::get<pull_reply>(s.at_once.letters[1].what);
+  CHECK(s.at_once.letters[0].what.get<pull_reply>().verdict == pull_verdict::refused);
+  const auto& helped = s.at_once.letters[1].what.get<pull_reply>();
   CHECK(helped.ask == generation{42});
   CHECK(helped.leader == member_id{2});
   CHECK(helped.entries.size() == 3);
@@ -232,7 +232,7 @@ TEST_CASE("M20: who does not pull is told by the leader where the log ends and w
   s.pulls.remind_absent(s.state, start, out);
   REQUIRE(out.letters.size() == 1);
   CHECK(out.letters[0].to == member_id{9});
-  const auto& sign = std::get<append_entries>(out.letters[0].what);
+  const auto& sign = out.letters[0].what.get<append_entries>();
   CHECK(sign.previous == s.state.log.last());
   CHECK(sign.commit == log_index{6}); // otherwise its data would count as fresh
 }

@@ -232,7 +232,7 @@ TEST_CASE("C3: a voter that comes back does not know what it has promised, and w
     core.on({2}, m, now, out);
     core.settle(now, out);
     for (const auto& l : out.letters)
-      if (const auto* said = std::get_if<vote_reply>(&l.what))
+      if (const auto* said = l.what.as<vote_reply>())
         return said->verdict;
     return verdict::removed;
   };

@@ -32,7 +32,7 @@ struct bench {
     if (out.notices.empty())
       return std::nullopt;
     REQUIRE(out.notices.size() == 1);
-    return std::get<read_ready>(out.notices.front());
+    return out.notices.front().get<read_ready>();
   }
 
   core_state state{{1}, {}, 1};
@@ -98,7 +98,7 @@ TEST_CASE(
   outbox out;
   b.queue.refuse_all(out);
   REQUIRE(out.notices.size() == 1);
-  const auto refused = std::get<read_ready>(out.notices.front());
+  const auto refused = out.notices.front().get<read_ready>();
   CHECK(refused.ask == generation{2});
   CHECK(refused.code == errc::not_leader);
 

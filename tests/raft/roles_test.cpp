@@ -42,7 +42,7 @@ struct lone_node {
   void finish(outbox& out) {
     core.settle(now, out);
     for (auto& told : out.notices)
-      if (const auto* w = std::get_if<store_write>(&told)) {
+      if (const auto* w = told.as<store_write>()) {
         outbox more;
         store_written done{w->write};
         core.on(done, now, more);

@@ -4,7 +4,6 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
-#include <variant>
 #include <vector>
 
 namespace snapshot_orders_test {
@@ -42,7 +41,7 @@ private:
   static std::vector<order_done> done_in(const outbox& out) {
     std::vector<order_done> all;
     for (const auto& what : out.notices)
-      all.push_back(std::get<order_done>(what));
+      all.push_back(what.get<order_done>());
     return all;
   }
 

@@ -39,7 +39,7 @@ struct voter {
     return box.answer({from}, m, hears_leader, state, start, sent);
   }
 
-  const vote_reply& reply() const { return std::get<vote_reply>(sent.letters.at(0).what); }
+  const vote_reply& reply() const { return sent.letters.at(0).what.get<vote_reply>(); }
 
   core_state state{{3}, {}, 1};
   ballot_box box;
@@ -160,7 +160,7 @@ TEST_CASE("a vote leaves when it is durable, a refusal at once (E2)") {
   box.answer({2}, voter::ask(6), false, state, start, out);
   CHECK(out.letters.size() == 1);
   state.durable.flush(start, out);
-  state.durable.confirmed({std::get<store_write>(out.notices.at(0)).write}, start, out);
+  state.durable.confirmed({out.notices.at(0).get<store_write>().write}, start, out);
   CHECK(out.letters.size() == 2);
 }
 
@@ -187,7 +187,7 @@ TEST_CASE("a candidate that was refused for the leader's sake is answered again 
   SUBCASE("within a step") {
     v.box.leader_lost(v.state, start + 5ms, out);
     REQUIRE(out.letters.size() == 1);
-    CHECK(std::get<vote_reply>(out.letters[0].what).verdict == verdict::granted);
+    CHECK(out.letters[0].what.get<vote_reply>().verdict == verdict::granted);
     v.box.leader_lost(v.state, start + 5ms, out);
     CHECK(out.letters.size() == 1);
   }

@@ -13,7 +13,6 @@
 #include <stdexcept>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace refounding_test {
@@ -124,7 +123,7 @@ TEST_CASE("a snapshot and what follows it are in it likewise") {
   before.on(all, {}, out);
   take_snapshot order;
   before.on(order, {}, out);
-  auto& taken = std::get<snapshot_taken>(out.notices.back());
+  auto& taken = out.notices.back().get<snapshot_taken>();
   const auto digest = digest_of(taken.image.view());
   log.left.kept.base = std::make_shared<snapshot>(snapshot{.at = taken.at,
                                                            .stamp = taken.stamp,
@@ -219,7 +218,7 @@ TEST_CASE("a core that starts with it leads by itself, and knows nobody of the o
       core.settle(now, out);
       CHECK(out.letters.empty());
       for (const auto& n : out.notices)
-        if (const auto* write = std::get_if<store_write>(&n))
+        if (const auto* write = n.as<store_write>())
           written = write->write;
       store_written done{written};
       if (!forgets)

@@ -22,7 +22,7 @@ struct fixture {
   void ask(const bytes& body) { feed.ask({.body = body, .until = instant{10s}}, {4}, {}, out); }
 
   [[nodiscard]] const expected<bytes>& result(std::size_t i) const {
-    return std::get<replica_answer>(out.notices.at(i)).result;
+    return out.notices.at(i).get<replica_answer>().result;
   }
 };
 

@@ -41,7 +41,7 @@ struct fixture {
   }
 
   [[nodiscard]] std::optional<log_time> tick_at() const {
-    return std::get<applied_through>(out.notices.back()).tick_at;
+    return out.notices.back().get<applied_through>().tick_at;
   }
 };
 

@@ -195,7 +195,7 @@ struct bench {
     std::vector<N> found;
     std::vector<sibling_message> rest;
     for (auto& message : told) {
-      if (auto* one = std::get_if<N>(&message))
+      if (auto* one = message.as<N>())
         found.push_back(std::move(*one));
       else
         rest.push_back(std::move(message));
@@ -709,7 +709,7 @@ TEST_CASE("a machine that can be frozen goes on while it is written down, as the
   frozen.on(all, {}, out);
   take_snapshot order;
   frozen.on(order, {}, out);
-  auto what = std::get<write_down>(std::move(out.notices.back()));
+  auto what = std::move(out.notices.back()).get<write_down>();
   const auto applied = frozen.applied();
   log.restock("apple", 4);
   auto more = log.all();

@@ -83,7 +83,7 @@ struct shared_log {
     source.on(take, {}, out);
     auto image = std::make_shared<snapshot>();
     image->at = entries.back().position();
-    image->image = std::get<write_down>(out.notices.back()).image();
+    image->image = out.notices.back().get<write_down>().image();
     image->digest = digest_of(image->image.view());
     image->members.content = members;
     replica node{make_port<M>()};

@@ -7,7 +7,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 
 namespace log_writer_test {
 
@@ -98,7 +97,7 @@ TEST_CASE("all that queued up goes with one sync, and one answer confirms it") {
   b.writer.settle({}, b.out);
   CHECK(b.store->syncs == 1);
   REQUIRE(b.out.notices.size() == 1);
-  CHECK(std::get<store_written>(b.out.notices[0]).write == generation{3});
+  CHECK(b.out.notices[0].get<store_written>().write == generation{3});
 }
 
 TEST_CASE("with nothing written nothing is synced") {
@@ -117,7 +116,7 @@ TEST_CASE("after a failed sync nothing is confirmed, and nothing is tried again 
   b.write(1);
   b.writer.settle({}, b.out);
   REQUIRE(b.out.notices.size() == 1);
-  CHECK(std::get<store_failed>(b.out.notices[0]).why == "input/output error");
+  CHECK(b.out.notices[0].get<store_failed>().why == "input/output error");
   b.store->fail_sync = false;
   b.write(2);
   b.writer.settle({}, b.out);
@@ -134,7 +133,7 @@ TEST_CASE("a failed write is told at once, and what came before it is not confir
   b.writer.settle({}, b.out);
   CHECK(b.store->syncs == 0);
   REQUIRE(b.out.notices.size() == 1);
-  CHECK(std::get<store_failed>(b.out.notices[0]).why == "no space");
+  CHECK(b.out.notices[0].get<store_failed>().why == "no space");
 }
 
 TEST_CASE("while the disk is full nothing is confirmed, and it is tried again (D5)") {
@@ -145,7 +144,7 @@ TEST_CASE("while the disk is full nothing is confirmed, and it is tried again (D
   const instant start{};
   b.writer.settle(start, b.out);
   REQUIRE(b.out.notices.size() == 1);
-  const auto& said = std::get<node_event>(b.out.notices[0]);
+  const auto& said = b.out.notices[0].get<node_event>();
   CHECK(said.what == kind::storage_full);
   CHECK(said.detail == "no space left");
   REQUIRE(b.out.wake_at);
@@ -164,8 +163,8 @@ TEST_CASE("while the disk is full nothing is confirmed, and it is tried again (D
   b.store->full = false;
   b.writer.settle(again + b.writer.retry_after, b.out);
   REQUIRE(b.out.notices.size() == 2);
-  CHECK(std::get<node_event>(b.out.notices[0]).what == kind::storage_ready);
-  CHECK(std::get<store_written>(b.out.notices[1]).write == generation{2});
+  CHECK(b.out.notices[0].get<node_event>().what == kind::storage_ready);
+  CHECK(b.out.notices[1].get<store_written>().write == generation{2});
 }
 
 TEST_CASE(
@@ -178,7 +177,7 @@ TEST_CASE(
   b.write(2);
   b.writer.settle({}, b.out);
   REQUIRE(b.out.notices.size() == 2);
-  const auto first = std::get<store_written>(b.out.notices[1]);
+  const auto first = b.out.notices[1].get<store_written>();
   CHECK(first.write == generation{1});
   CHECK(first.ballots == generation{2});
   b.out.clear();
@@ -187,13 +186,13 @@ TEST_CASE(
   CHECK(b.store->syncs == 2);
   CHECK(b.store->ballots == 2);
   REQUIRE(b.out.notices.size() == 1);
-  CHECK(std::get<store_written>(b.out.notices[0]).ballots == generation{3});
+  CHECK(b.out.notices[0].get<store_written>().ballots == generation{3});
   b.writer.settle({}, b.out); // nothing new
   CHECK(b.store->ballots == 2);
   b.store->full = false;
   b.out.clear();
   b.writer.settle(instant{} + b.writer.retry_after, b.out);
-  const auto whole = std::get<store_written>(b.out.notices.back());
+  const auto whole = b.out.notices.back().get<store_written>();
   CHECK(whole.write == generation{3});
   CHECK(whole.ballots <= whole.write);
 }
@@ -202,7 +201,7 @@ TEST_CASE("who confirms a write says which snapshot is not in it") {
   bench_of<leaving_store> b;
   b.write(1);
   b.writer.settle({}, b.out);
-  CHECK(std::get<store_written>(b.out.notices.at(0)).left_out == log_index{9});
+  CHECK(b.out.notices.at(0).get<store_written>().left_out == log_index{9});
 }
 
 TEST_CASE("a ballot that could not be stored stops the node, full disk or not (D4)") {
@@ -211,7 +210,7 @@ TEST_CASE("a ballot that could not be stored stops the node, full disk or not (D
   b.write(1);
   b.writer.settle({}, b.out);
   REQUIRE(b.out.notices.size() == 2);
-  CHECK(std::holds_alternative<store_failed>(b.out.notices[1]));
+  CHECK(b.out.notices[1].is<store_failed>());
   b.write(2);
   b.writer.settle({}, b.out);
   CHECK(b.out.notices.size() == 2);

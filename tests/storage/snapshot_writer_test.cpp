@@ -6,7 +6,6 @@
 #include <memory>
 #include <stdexcept>
 #include <utility>
-#include <variant>
 
 namespace snapshot_writer_test {
 
@@ -34,7 +33,7 @@ std::shared_ptr<const snapshot> some_snapshot() {
 TEST_CASE("what the replica froze is written down, with its digest") {
   const auto told = answer_to(
       write_down{.at = {{7}, {2}}, .stamp = {interval{5}}, .image = [] { return bytes{"all"}; }});
-  const auto& taken = std::get<snapshot_taken>(told);
+  const auto& taken = told.get<snapshot_taken>();
   CHECK(taken.at == log_position{{7}, {2}});
   CHECK(taken.stamp == log_time{interval{5}});
   CHECK(taken.image == bytes{"all"});
@@ -44,9 +43,9 @@ TEST_CASE("what the replica froze is written down, with its digest") {
 TEST_CASE("a state that can not be written down is told to the replica") {
   const auto told
       = answer_to(write_down{.image = []() -> bytes { throw std::runtime_error{"shy"}; }});
-  CHECK(std::get<not_written>(told).why == "shy");
+  CHECK(told.get<not_written>().why == "shy");
   const auto odd = answer_to(write_down{.image = []() -> bytes { throw 3; }});
-  CHECK_FALSE(std::get<not_written>(odd).why.empty());
+  CHECK_FALSE(odd.get<not_written>().why.empty());
 }
 
 TEST_CASE("a snapshot is brought to the disk before anybody is told") {
@@ -56,21 +55,21 @@ TEST_CASE("a snapshot is brought to the disk before anybody is told") {
     return expected<void>{};
   });
   CHECK(staged == 1);
-  CHECK(std::get<snapshot_staged>(told).what == some_snapshot()->key());
-  CHECK(std::get<snapshot_staged>(told).code == errc::none);
+  CHECK(told.get<snapshot_staged>().what == some_snapshot()->key());
+  CHECK(told.get<snapshot_staged>().code == errc::none);
 }
 
 TEST_CASE("without a stager the log writer does it all") {
-  CHECK(std::get<snapshot_staged>(answer_to(stage_snapshot{some_snapshot()})).code == errc::none);
+  CHECK(answer_to(stage_snapshot{some_snapshot()}).get<snapshot_staged>().code == errc::none);
 }
 
 TEST_CASE("a full disk is no failure, and any other is the node's end (D4)") {
   const auto full = answer_to(stage_snapshot{some_snapshot()},
                               [](const snapshot&) { return fail(errc::storage_full, "full"); });
-  CHECK(std::get<snapshot_staged>(full).code == errc::storage_full);
+  CHECK(full.get<snapshot_staged>().code == errc::storage_full);
   const auto broken = answer_to(stage_snapshot{some_snapshot()},
                                 [](const snapshot&) { return fail(errc::storage_failed, "EIO"); });
-  CHECK(std::get<store_failed>(broken).why == "EIO");
+  CHECK(broken.get<store_failed>().why == "EIO");
 }
 
 } // namespace snapshot_writer_test

@@ -20,7 +20,7 @@ namespace {
 class listener_of_calls : public asking<listener_of_calls> {
 public:
   void tell(member_id at, sibling_message what) {
-    told.emplace_back(at, std::get<local_call>(std::move(what)));
+    told.emplace_back(at, std::move(what).get<local_call>());
   }
   void answer_with(ticket id, expected<reply> what) { calls_.close(id, std::move(what)); }
   void lose(member_id at) { calls_.lose(at); }

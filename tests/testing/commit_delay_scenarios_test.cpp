@@ -8,7 +8,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <variant>
 
 namespace commit_delay_scenarios_test {
 
@@ -37,7 +36,7 @@ struct fixture : scripted_cluster {
 TEST_CASE_FIXTURE(fixture, "in a stream of commands, the commit index travels with the entries") {
   int without_entries = 0;
   run.net().drop([&](member_id, member_id, const peer_message& what) {
-    const auto* sent = std::get_if<append_entries>(&what);
+    const auto* sent = what.as<append_entries>();
     without_entries += sent && sent->entries.empty() ? 1 : 0;
     return false;
   });

@@ -110,7 +110,7 @@ TEST_CASE("M16: a listener that leads does not count itself, and is seated all t
   x.let_pull(x.d);
   const auto before = x.commit(x.d);
   const auto held = x.run.net().hold([&](member_id from, member_id, const peer_message& m) {
-    return from == x.b && std::holds_alternative<append_reply>(m);
+    return from == x.b && m.is<append_reply>();
   });
   std::size_t answered = 0;
   x.watch<append_reply>([&](member_id from, member_id, const append_reply& m) {

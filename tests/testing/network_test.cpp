@@ -6,7 +6,6 @@
 #include <chrono>
 #include <cstdint>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace network_test {
@@ -34,7 +33,7 @@ struct bench {
   }
 
   static std::uint64_t term_of(const in_flight& what) {
-    return std::get<timeout_now>(what.what).term.value;
+    return what.what.get<timeout_now>().term.value;
   }
 
   network net;

@@ -4,7 +4,6 @@
 #include <doctest/doctest.h>
 
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace ordering_test {
@@ -32,9 +31,8 @@ TEST_CASE("each order goes to the node that is asked, under a number of its own"
   run.leave({9});
   REQUIRE(run.told.size() == 3);
   CHECK(run.told[0].first == member_id{7});
-  CHECK(std::get<local_order>(run.told[0].second).id
-        != std::get<order_snapshot>(run.told[1].second).id);
-  CHECK(std::holds_alternative<leave_cluster>(run.told[2].second));
+  CHECK(run.told[0].second.get<local_order>().id != run.told[1].second.get<order_snapshot>().id);
+  CHECK(run.told[2].second.is<leave_cluster>());
 }
 
 TEST_CASE("whom an operator sends away is told to the run") {

@@ -6,7 +6,6 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
-#include <variant>
 
 namespace random_run_test {
 
@@ -48,7 +47,7 @@ TEST_CASE("L1: a cluster that finds no leader once all faults are over is found"
                     [](auto& run) {
                       run.schedule(2s, [&run] {
                         run.net().drop([](member_id, member_id, const peer_message& what) {
-                          return std::holds_alternative<vote_reply>(what);
+                          return what.is<vote_reply>();
                         });
                         run.crash(run.leader());
                       });

@@ -19,7 +19,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace test_support {
@@ -105,7 +104,7 @@ struct scripted_cluster {
   /// Calls `see` for every `Message` that is sent from now on, and lets it pass.
   template <class Message, class See> void watch(See see) {
     run.net().drop([see](member_id from, member_id to, const peer_message& what) mutable {
-      if (const auto* m = std::get_if<Message>(&what))
+      if (const auto* m = what.as<Message>())
         see(from, to, *m);
       return false;
     });
@@ -114,7 +113,7 @@ struct scripted_cluster {
   /// Drops every `Message` for which `about(from, to, message)` holds.
   template <class Message, class About> network::rule_id drop(About about) {
     return run.net().drop([about](member_id from, member_id to, const peer_message& what) {
-      const auto* m = std::get_if<Message>(&what);
+      const auto* m = what.as<Message>();
       return m && about(from, to, *m);
     });
   }

@@ -173,9 +173,8 @@ TEST_CASE("a node whose clock is far ahead makes the others vote, and no more") 
 
 TEST_CASE("messages can be held and let go by what they are") {
   bench x;
-  const auto rule = x.run.net().hold([](member_id, member_id, const peer_message& m) {
-    return std::holds_alternative<append_reply>(m);
-  });
+  const auto rule = x.run.net().hold(
+      [](member_id, member_id, const peer_message& m) { return m.is<append_reply>(); });
   const auto sold = x.run.submit(x.run.leader(), inventory::restock{"fig", 1});
   x.run.run_for(100ms);
   CHECK_FALSE(x.run.answer(sold));

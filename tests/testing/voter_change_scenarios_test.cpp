@@ -132,9 +132,8 @@ TEST_CASE("M2: a second change of the voters waits until the first one is made")
   x.e = x.run.enter("e");
   x.wait([&] { return x.is_joint(x.a); });
   const auto first = x.run.look(x.a).newest.index;
-  const auto held = x.run.net().hold([](member_id, member_id, const peer_message& m) {
-    return std::holds_alternative<append_reply>(m);
-  });
+  const auto held = x.run.net().hold(
+      [](member_id, member_id, const peer_message& m) { return m.is<append_reply>(); });
   x.run.tell(x.a, change_voters{first, {x.a, x.b, x.d}, ticket{1}});
   x.run.give_order(x.a, mark_member{x.c, standing::evicted});
   x.wait([&] { return x.mark(x.a, x.c) == standing::evicted; }, 100ms);

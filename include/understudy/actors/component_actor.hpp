@@ -23,7 +23,7 @@ namespace detail {
 
 template <class T>
 using outbound_signature
-    = std::conditional_t<is_alternative<T, peer_message>, handles<void, outbound, member_id, T>,
+    = std::conditional_t<is_peer_message<T>, handles<void, outbound, member_id, T>,
                          handles<void, outbound, T>>;
 
 template <class... Ms, class... Ns, class... Os>

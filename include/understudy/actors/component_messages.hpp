@@ -12,7 +12,6 @@
 
 #include <cstdint>
 #include <type_traits>
-#include <variant>
 
 namespace understudy::detail {
 
@@ -72,8 +71,10 @@ template <understudy::is_peer_message M> struct type_name<M> {
 
 template <type_id_t Id>
   requires understudy::detail::is_peer_message_id<Id>
-struct type_by_id<Id> : std::variant_alternative<Id - understudy::detail::peer_message_ids::begin,
-                                                 understudy::peer_message> {};
+struct type_by_id<Id> {
+  using type = understudy::type_at<Id - understudy::detail::peer_message_ids::begin,
+                                   understudy::peer_message_types>;
+};
 
 template <type_id_t Id>
   requires understudy::detail::is_peer_message_id<Id>

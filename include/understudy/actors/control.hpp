@@ -20,7 +20,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -32,7 +31,7 @@ struct node_context;
 /// Lists a node's actors, their supervisor and the receivers of each notice. It is fixed once all
 /// actors exist. Each actor releases it when it ends.
 struct actor_table {
-  std::array<std::vector<any_actor>, std::variant_size_v<sibling_message>> notices = {};
+  std::array<std::vector<any_actor>, notice_types::size> notices = {};
   std::vector<any_actor> actors = {};
   any_actor supervisor = nullptr;
   any_actor exchange = nullptr; ///< owns the connections; ends last, to send the final messages
@@ -141,17 +140,19 @@ struct connect_receivers {
   std::vector<any_actor> receivers = {}; ///< indexed by `actor_kind`
 };
 
+struct control_types
+    : type_list<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
+                watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
+                log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
+                core_look_from_outside, look_from_outside, connect_receivers, calls_wait,
+                reserve_calls, release_calls, survey_from_outside> {};
+
 /// Carries any control message, so that CAF compiles code for one type only.
 struct node_control {
-  std::variant<batch_over, timer_due, connect_siblings, begin_work, close_front, finish_work,
-               watch_peers, peers_gone, component_broke, node_disowned, message_unexpected,
-               log_line, stop_node, order_from_outside, leave_from_outside, snapshot_from_outside,
-               core_look_from_outside, look_from_outside, connect_receivers, calls_wait,
-               reserve_calls, release_calls, survey_from_outside>
-      what = {};
+  flat_variant<control_types> what = {};
 
   /// Returns the message if it is of this type, and null otherwise.
-  template <class Message> [[nodiscard]] Message* as() { return std::get_if<Message>(&what); }
+  template <class Message> [[nodiscard]] Message* as() { return what.as<Message>(); }
 };
 
 } // namespace understudy

@@ -8,7 +8,6 @@
 #include <map>
 #include <memory>
 #include <utility>
-#include <variant>
 
 namespace understudy {
 
@@ -42,7 +41,7 @@ private:
   }
 
   bool take(sibling_message& notice) {
-    auto* carried_out = std::get_if<order_done>(&notice);
+    auto* carried_out = notice.as<order_done>();
     if (!carried_out)
       return false;
     if (auto waiting = orders_.extract(carried_out->id))

@@ -83,7 +83,7 @@ private:
 
   /// A call that began before `leave()` is taken, even if its `calls_wait` is late.
   bool overhear(const sibling_message& notice) {
-    if (std::holds_alternative<drain_calls>(notice))
+    if (notice.is<drain_calls>())
       take_intake();
     return false;
   }
@@ -130,7 +130,7 @@ private:
   /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
   /// every state machine. A node or client of another version can send such a command.
   void screen(member_id from, peer_message& letter) {
-    auto* what = std::get_if<requests>(&letter);
+    auto* what = letter.as<requests>();
     if (!what)
       return;
     answers refused;
@@ -148,9 +148,9 @@ private:
   }
 
   bool take(sibling_message& notice) {
-    if (std::holds_alternative<calls_drained>(notice))
+    if (notice.is<calls_drained>())
       set_futures(); // before `leave()` can complete
-    auto* answer = std::get_if<local_answer>(&notice);
+    auto* answer = notice.as<local_answer>();
     if (!answer || is_part_ticket(answer->id))
       return false;
     if (!callers_.find(answer->id)) // a part may reply twice

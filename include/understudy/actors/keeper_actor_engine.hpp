@@ -8,7 +8,6 @@
 
 #include <memory>
 #include <utility>
-#include <variant>
 
 namespace understudy {
 
@@ -26,7 +25,7 @@ private:
   caf::message_handler extra_handlers() { return keeper_.own_handlers(); }
 
   bool take(sibling_message& notice) {
-    if (const auto* applied = std::get_if<applied_through>(&notice))
+    if (const auto* applied = notice.as<applied_through>())
       keeper_.batch_applied(applied->index);
     return false;
   }

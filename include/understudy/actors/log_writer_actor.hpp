@@ -6,8 +6,6 @@
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/log_writer.hpp>
 
-#include <variant>
-
 namespace understudy {
 
 /// The actor around a node's log writer. It has a thread of its own, because it waits for the disk.
@@ -31,8 +29,8 @@ public:
 
 private:
   bool overhear(const sibling_message& notice) {
-    const auto* ended = std::get_if<leave_ended>(&notice);
-    const bool away = std::holds_alternative<sent_away>(notice);
+    const auto* ended = notice.as<leave_ended>();
+    const bool away = notice.is<sent_away>();
     if (away || (ended && ended->how == leave_outcome::left))
       retire();
     return away || ended;

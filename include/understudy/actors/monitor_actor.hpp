@@ -16,7 +16,6 @@
 #include <memory>
 #include <set>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -94,12 +93,12 @@ private:
   }
 
   bool take(sibling_message& notice) {
-    if (auto* carried_out = std::get_if<order_done>(&notice)) {
+    if (auto* carried_out = notice.as<order_done>()) {
       if (auto waiting = orders_.extract(carried_out->id))
         waiting.mapped()->answer(std::move(carried_out->result));
       return !is_part_ticket(carried_out->id);
     }
-    const auto* ended = std::get_if<leave_ended>(&notice);
+    const auto* ended = notice.as<leave_ended>();
     if (!ended)
       return false;
     for (auto& waiting : std::exchange(leaving_, {}))

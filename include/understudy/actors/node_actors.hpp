@@ -47,7 +47,7 @@ public:
   node_actors(caf::actor_system& system, std::shared_ptr<node_context> stage, node_hooks hooks)
       : shared_{std::move(stage)} {
     table_->supervisor = spawn_actor<supervisor>(system, false, shared_, std::move(hooks));
-    table_->notices[detail::place_of_notice<node_event>].push_back(table_->supervisor);
+    table_->notices[index_in<node_event, notice_types>].push_back(table_->supervisor);
   }
 
   /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.
@@ -90,7 +90,7 @@ public:
 
 private:
   template <class... Ns> void subscribe_to(const any_actor& actor, type_list<Ns...>) {
-    (table_->notices[detail::place_of_notice<Ns>].push_back(actor), ...);
+    (table_->notices[index_in<Ns, notice_types>].push_back(actor), ...);
   }
 
   std::shared_ptr<node_context> shared_;

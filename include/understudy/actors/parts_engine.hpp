@@ -20,7 +20,6 @@
 #include <mutex>
 #include <optional>
 #include <utility>
-#include <variant>
 
 namespace understudy {
 
@@ -41,7 +40,7 @@ public:
 
   caf::behavior make_behavior() override {
     const auto deliver_notice = [this](from_sibling& notice) {
-      if (auto* view = std::get_if<core_view>(&notice.what))
+      if (auto* view = notice.what.as<core_view>())
         *view = exchange_view(std::nullopt).value_or(*view);
       tell(std::move(notice.what));
     };
@@ -52,7 +51,7 @@ public:
   [[nodiscard]] bool merges(caf::mailbox_element& what) {
     if (!what.content().match_elements<from_sibling>())
       return false;
-    const auto* view = std::get_if<core_view>(&what.content().get_as<from_sibling>(0).what);
+    const auto* view = what.content().get_as<from_sibling>(0).what.as<core_view>();
     return view && exchange_view(*view);
   }
 

@@ -27,7 +27,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -224,14 +223,14 @@ private:
 
   /// Updates the directory and the status from an outgoing notice.
   void look_at(const sibling_message& notice, const origin& from) {
-    if (const auto* view = std::get_if<core_view>(&notice)) {
+    if (const auto* view = notice.as<core_view>()) {
       post_changes(from, supervisor(),
                    shared_->peers.learn(view->committed.content, view->newest.content));
       shared_->board.update([&](status_notes& notes) { notes.core = *view; });
-    } else if (const auto* entered = std::get_if<entered_cluster>(&notice);
+    } else if (const auto* entered = notice.as<entered_cluster>();
                entered && entered->roster.content) {
       post_changes(from, supervisor(), shared_->peers.learn_from_afar(*entered->roster.content));
-    } else if (const auto* heard = std::get_if<members_heard>(&notice)) {
+    } else if (const auto* heard = notice.as<members_heard>()) {
       post_changes(from, supervisor(), shared_->peers.learn(heard->members));
     }
   }
@@ -257,8 +256,8 @@ private:
         post_changes(origin_of(self_), supervisor(),
                      shared_->peers.learn_address(reply->leader, reply->leader_address));
     };
-    learn(std::get_if<census_reply>(&what));
-    learn(std::get_if<enter_reply>(&what));
+    learn(what.as<census_reply>());
+    learn(what.as<enter_reply>());
   }
 
   /// Stops the node and returns false if `step` throws. After a broken invariant the state of the

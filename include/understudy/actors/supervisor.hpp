@@ -38,21 +38,6 @@ struct node_hooks {
   log_sink log = log_to_stderr;
 };
 
-namespace detail {
-
-template <class N, class... Ns> constexpr std::size_t place_among(const std::variant<Ns...>*) {
-  std::size_t place = 0;
-  static_cast<void>(((std::is_same_v<N, Ns> || (++place, false)) || ...));
-  return place;
-}
-
-/// The index of `N` in `sibling_message`.
-template <class N>
-inline constexpr std::size_t place_of_notice
-    = place_among<N>(static_cast<const sibling_message*>(nullptr));
-
-} // namespace detail
-
 class supervisor final : public caf::event_based_actor {
 public:
   supervisor(caf::actor_config& config, std::shared_ptr<node_context> stage, node_hooks hooks)
@@ -65,7 +50,7 @@ public:
   caf::behavior make_behavior() override {
     return chain([this](node_control& what) { obey(what); },
                  [this](from_sibling& notice) {
-                   if (auto* event = std::get_if<node_event>(&notice.what))
+                   if (auto* event = notice.what.as<node_event>())
                      announce(std::move(*event));
                  },
                  [this](subscribe& who) { add_subscriber(std::move(who.to)); });
@@ -150,7 +135,7 @@ private:
     if (!table_ || shared_->frozen)
       return;
     for (const auto member : members)
-      for (const auto& actor : table_->notices[detail::place_of_notice<peer_lost>])
+      for (const auto& actor : table_->notices[index_in<peer_lost, notice_types>])
         post(origin_of(*this), actor, from_sibling{peer_lost{member, true}});
   }
 
@@ -198,7 +183,7 @@ private:
   /// Ends the identity of this node, so that the next start in its directory draws a new id.
   void disown(failure why) {
     if (table_ && !stopping_)
-      for (const auto& actor : table_->notices[detail::place_of_notice<sent_away>])
+      for (const auto& actor : table_->notices[index_in<sent_away, notice_types>])
         post(origin_of(*this), actor, from_sibling{sent_away{}});
     if (!stopping_)
       give_up(std::move(why));

@@ -16,6 +16,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/flat_variant.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
@@ -27,7 +28,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -383,15 +383,9 @@ namespace detail::message_rows {
 template <class M> struct row : message_info {};
 
 template <class... Ms> struct table {
-  using variant = std::variant<Ms...>;
+  using types = type_list<Ms...>;
 
   constexpr explicit table(row<Ms>... all) : rows{all...} {}
-
-  template <class M> [[nodiscard]] static constexpr std::size_t index_of() {
-    std::size_t index = 0;
-    static_cast<void>(((std::is_same_v<M, Ms> || (++index, false)) || ...));
-    return index;
-  }
 
   std::array<message_info, sizeof...(Ms)> rows;
 };
@@ -430,23 +424,22 @@ inline constexpr table messages{
 
 } // namespace detail::message_rows
 
+struct peer_message_types : decltype(detail::message_rows::messages)::types {};
+
 /// Any message between nodes.
-using peer_message = decltype(detail::message_rows::messages)::variant;
+using peer_message = flat_variant<peer_message_types>;
 
 /// The properties of all messages, in the order of `peer_message`.
 inline constexpr const auto& message_table = detail::message_rows::messages.rows;
 
 /// The index of `M` in `peer_message` and `message_table`. For other types it is the table's size.
-template <class M>
-inline constexpr std::size_t message_index_of
-    = decltype(detail::message_rows::messages)::index_of<M>();
+template <class M> inline constexpr std::size_t message_index_of = index_in<M, peer_message_types>;
 
 template <class M>
 concept is_peer_message = (message_index_of<M> < message_table.size());
 
-/// Returns the row of `what`. It is a template so that applications do not instantiate the variant.
-template <class Variant = peer_message>
-[[nodiscard]] constexpr const message_info& info_of(const std::type_identity_t<Variant>& what) {
+/// Returns the row of `what`.
+[[nodiscard]] inline const message_info& info_of(const peer_message& what) {
   return message_table[what.index()];
 }
 

@@ -11,6 +11,7 @@
 /// Ids such as R3: tests/scenarios/README.md.
 
 #include <understudy/core/ballot.hpp>
+#include <understudy/core/flat_variant.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
@@ -426,16 +427,20 @@ struct members_heard {
   std::vector<member_place> members = {};
 };
 
+struct notice_types
+    : type_list<store_write, store_written, store_failed, apply_entries, restore_snapshot,
+                take_snapshot, applied_through, snapshot_taken, write_down, not_written,
+                stage_snapshot, snapshot_staged, machine_failed, rebuild_state, core_view,
+                pulled_entries, pulled_chunk, pulled_divergence, stored_through, leader_hint,
+                found_cluster, entered_cluster, track_members, change_roster, change_voters,
+                change_taken, transfer_leadership, propose, proposed, read_request, read_ready,
+                applied_outcomes, ask_replica, replica_answer, peer_lost, local_call, local_answer,
+                node_event, nodes_known, seed_met, local_order, order_snapshot, order_done,
+                leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
+                seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together> {
+};
+
 /// Any notice between the components of a node.
-using sibling_message = std::variant<
-    store_write, store_written, store_failed, apply_entries, restore_snapshot, take_snapshot,
-    applied_through, snapshot_taken, write_down, not_written, stage_snapshot, snapshot_staged,
-    machine_failed, rebuild_state, core_view, pulled_entries, pulled_chunk, pulled_divergence,
-    stored_through, leader_hint, found_cluster, entered_cluster, track_members, change_roster,
-    change_voters, change_taken, transfer_leadership, propose, proposed, read_request, read_ready,
-    applied_outcomes, ask_replica, replica_answer, peer_lost, local_call, local_answer, node_event,
-    nodes_known, seed_met, local_order, order_snapshot, order_done, leave_cluster, leave_ended,
-    sent_away, drain_calls, calls_drained, members_heard, seed_places, cluster_met, lead_alone,
-    seed_refused, peer_reached, found_together>;
+using sibling_message = flat_variant<notice_types>;
 
 } // namespace understudy

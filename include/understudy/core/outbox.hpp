@@ -68,9 +68,6 @@ public:
   std::optional<instant> wake_at;
 };
 
-/// A list of message types.
-template <class... Ts> struct type_list {};
-
 /// The interface that every driver requires of a component.
 ///
 /// - `peer_messages` and `notices` list the types that it handles. `on(member_id from, M&, instant,

@@ -14,25 +14,11 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
-#include <type_traits>
-#include <variant>
 
 namespace understudy {
 
 /// One bit for each kind of notice, at its index in `sibling_message`.
-using notice_set = std::bitset<std::variant_size_v<sibling_message>>;
-
-namespace detail {
-
-template <class T, class List> struct is_listed : std::false_type {};
-
-template <class T, class... Ts>
-struct is_listed<T, type_list<Ts...>> : std::bool_constant<(std::is_same_v<T, Ts> || ...)> {};
-
-} // namespace detail
-
-/// True if the type_list `List` contains `T`.
-template <class T, class List> inline constexpr bool is_listed = detail::is_listed<T, List>::value;
+using notice_set = std::bitset<notice_types::size>;
 
 /// True if component `C` takes the notice `N` from the node's other components or its driver.
 template <class C, class N>
@@ -44,26 +30,17 @@ inline constexpr bool handles_peer = is_listed<M, typename C::peer_messages>;
 
 namespace detail {
 
-template <class... Cs, class... Ns> constexpr auto notice_table(const std::variant<Ns...>*) {
-  static_assert(sizeof...(Cs) <= 32, "an actor can host at most 32 components");
-  const auto row = []<class N>(type_list<N>) {
-    std::uint32_t mask = 0;
-    std::uint32_t bit = 1;
-    ((mask |= handles_notice<Cs, N> ? bit : 0U, bit <<= 1), ...);
-    return mask;
-  };
-  return std::array<std::uint32_t, sizeof...(Ns)>{row(type_list<Ns>{})...};
+/// Returns a mask with one bit for each of `Lists` that contains `T`.
+template <class T, class... Lists> consteval std::uint32_t lists_with() {
+  static_assert(sizeof...(Lists) <= 32, "an actor can host at most 32 components");
+  std::uint32_t mask = 0;
+  std::uint32_t bit = 1;
+  ((mask |= is_listed<T, Lists> ? bit : 0U, bit <<= 1), ...);
+  return mask;
 }
 
-template <class... Cs, class... Ms> constexpr auto peer_table(const std::variant<Ms...>*) {
-  static_assert(sizeof...(Cs) <= 32, "an actor can host at most 32 components");
-  const auto row = []<class M>(type_list<M>) {
-    std::uint32_t mask = 0;
-    std::uint32_t bit = 1;
-    ((mask |= handles_peer<Cs, M> ? bit : 0U, bit <<= 1), ...);
-    return mask;
-  };
-  return std::array<std::uint32_t, sizeof...(Ms)>{row(type_list<Ms>{})...};
+template <class... Lists, class... Ts> consteval auto routes_of(type_list<Ts...>) {
+  return std::array{lists_with<Ts, Lists...>()...};
 }
 
 } // namespace detail
@@ -71,14 +48,13 @@ template <class... Cs, class... Ms> constexpr auto peer_table(const std::variant
 /// Maps `sibling_message::index()` to a mask of the components `Cs` that take the notice. Bit k is
 /// the k-th component. A notice with mask 0, such as `node_event`, is for the driver.
 template <class... Cs>
-inline constexpr auto notice_routes
-    = detail::notice_table<Cs...>(static_cast<const sibling_message*>(nullptr));
+inline constexpr auto notice_routes = detail::routes_of<typename Cs::notices...>(notice_types{});
 
 /// Maps `peer_message::index()` to a mask of the components `Cs` that take the message. Mask 0
 /// means that the node does not handle it.
 template <class... Cs>
 inline constexpr auto peer_routes
-    = detail::peer_table<Cs...>(static_cast<const peer_message*>(nullptr));
+    = detail::routes_of<typename Cs::peer_messages...>(peer_message_types{});
 
 namespace detail {
 
@@ -97,24 +73,12 @@ template <class C> bool deliver_listed(type_list<>, C&, sibling_message&, instan
 template <class C, class... Ms>
 bool deliver_listed(type_list<Ms...>, C& c, member_id from, peer_message& what, instant now,
                     outbox& out) {
-  const auto attempt = [&]<class M>(type_list<M>) {
-    auto* m = std::get_if<M>(&what);
-    if (m)
-      c.on(from, *m, now, out);
-    return m != nullptr;
-  };
-  return (attempt(type_list<Ms>{}) || ...);
+  return ((what.is<Ms>() && (c.on(from, *what.as<Ms>(), now, out), true)) || ...);
 }
 
 template <class C, class... Ns>
 bool deliver_listed(type_list<Ns...>, C& c, sibling_message& what, instant now, outbox& out) {
-  const auto attempt = [&]<class N>(type_list<N>) {
-    auto* n = std::get_if<N>(&what);
-    if (n)
-      c.on(*n, now, out);
-    return n != nullptr;
-  };
-  return (attempt(type_list<Ns>{}) || ...);
+  return ((what.is<Ns>() && (c.on(*what.as<Ns>(), now, out), true)) || ...);
 }
 
 } // namespace detail

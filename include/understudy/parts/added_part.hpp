@@ -50,16 +50,16 @@ public:
 
 private:
   template <class Call, class Order> [[nodiscard]] static ticket* ticket_in(sibling_message& what) {
-    if (auto* asked = std::get_if<Call>(&what))
+    if (auto* asked = what.as<Call>())
       return &asked->id;
-    auto* ordered = std::get_if<Order>(&what);
+    auto* ordered = what.as<Order>();
     return ordered ? &ordered->id : nullptr;
   }
 
   /// Appends `output` to `out`. Gives each request a ticket that is unique in the node.
   void carry_out(part_outbox output, outbox& out) {
     for (auto& notice : output.notices) {
-      if (std::holds_alternative<order_snapshot>(notice)) // a node handle would get the reply
+      if (notice.is<order_snapshot>()) // a node handle would get the reply
         part_.fail("it cannot send order_snapshot: use node.snapshot_now()");
       if (auto* id = ticket_in<local_call, local_order>(notice)) {
         const auto unique = part_ticket(position_, ++requests_);

@@ -38,11 +38,11 @@ template <class Source>
 using part_from = decltype(as_factory(std::declval<Source>())(std::declval<const part_context&>()));
 
 template <class List, class... Ts> constexpr bool has_all(type_list<Ts...>) {
-  return (is_listed<Ts, List>::value && ...);
+  return (is_listed<Ts, List> && ...);
 }
 
 template <class List, class... Ts> constexpr bool has_any(type_list<Ts...>) {
-  return (is_listed<Ts, List>::value || ...);
+  return (is_listed<Ts, List> || ...);
 }
 
 template <part_place Place, bool Replaces, class Source>

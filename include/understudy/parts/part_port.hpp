@@ -54,7 +54,7 @@ public:
 /// A set of message types.
 struct message_set {
   notice_set notices = {};
-  std::bitset<std::variant_size_v<peer_message>> peer_messages = {};
+  std::bitset<peer_message_types::size> peer_messages = {};
 
   [[nodiscard]] bool has(const sibling_message& what) const { return notices[what.index()]; }
   [[nodiscard]] bool has(const peer_message& what) const { return peer_messages[what.index()]; }

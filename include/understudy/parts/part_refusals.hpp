@@ -9,7 +9,6 @@
 
 #include <functional>
 #include <utility>
-#include <variant>
 
 namespace understudy {
 
@@ -44,12 +43,12 @@ public:
 
 private:
   template <class Use> static void each_error(sibling_message& what, const Use& use) {
-    if (auto* one = std::get_if<local_answer>(&what); one && !one->result)
+    if (auto* one = what.as<local_answer>(); one && !one->result)
       use(one->result.error().code, one->retry_after);
   }
 
   template <class Use> static void each_error(peer_message& what, const Use& use) {
-    if (auto* all = std::get_if<answers>(&what))
+    if (auto* all = what.as<answers>())
       for (auto& one : all->batch)
         if (!one.result)
           use(one.result.error().code, one.retry_after);

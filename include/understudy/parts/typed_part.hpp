@@ -32,23 +32,18 @@ concept part_component = requires(P p, instant now, part_outbox& out) {
 
 namespace detail {
 
-template <class T, class Variant> inline constexpr bool is_alternative = false;
-template <class T, class... Ts>
-inline constexpr bool is_alternative<T, std::variant<Ts...>>
-    = is_listed<T, type_list<Ts...>>::value;
-
 template <class P> struct outbound_of : std::type_identity<type_list<>> {};
 template <class P>
   requires requires { typename P::outbound_messages; }
 struct outbound_of<P> : std::type_identity<typename P::outbound_messages> {};
 
 template <class T> void insert_type(message_set& set) {
-  static_assert(is_alternative<T, sibling_message> || is_alternative<T, peer_message>,
+  static_assert(is_listed<T, notice_types> || is_peer_message<T>,
                 "a part lists only types of core/notices.hpp and core/messages.hpp");
-  if constexpr (is_alternative<T, sibling_message>)
-    set.notices.set(sibling_message{T{}}.index());
+  if constexpr (is_listed<T, notice_types>)
+    set.notices.set(index_in<T, notice_types>);
   else
-    set.peer_messages.set(peer_message{T{}}.index());
+    set.peer_messages.set(message_index_of<T>);
 }
 
 template <class... Ts, class... Us> message_set set_of(type_list<Ts...>, type_list<Us...>) {
@@ -60,8 +55,8 @@ template <class... Ts, class... Us> message_set set_of(type_list<Ts...>, type_li
 
 /// Calls `use` with the content of `what` if that is a `T`.
 template <class T, class Variant, class Use> void visit_as(Variant& what, const Use& use) {
-  if constexpr (is_alternative<T, Variant>)
-    if (auto* content = std::get_if<T>(&what))
+  if constexpr (is_listed<T, typename Variant::types>)
+    if (auto* content = what.template as<T>())
       use(*content);
 }
 

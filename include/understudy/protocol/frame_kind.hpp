@@ -31,7 +31,7 @@ enum class frame_kind : std::uint8_t {
 template <is_peer_message M>
 inline constexpr frame_kind frame_kind_of{message_table[message_index_of<M>].kind};
 
-[[nodiscard]] constexpr frame_kind kind_of(const peer_message& what) {
+[[nodiscard]] inline frame_kind kind_of(const peer_message& what) {
   return frame_kind{info_of(what).kind};
 }
 

@@ -38,7 +38,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy::protocol {
@@ -171,15 +170,15 @@ public:
 
   /// Records what the node `from` confirms with a message.
   void note(member_id from, const peer_message& what) {
-    if (const auto* asked = std::get_if<request_vote>(&what)) {
+    if (const auto* asked = what.as<request_vote>()) {
       if (asked->round == round::vote)
         confirm(from, {.vote = {asked->term, from}});
-    } else if (const auto* vote = std::get_if<vote_reply>(&what)) {
+    } else if (const auto* vote = what.as<vote_reply>()) {
       if (vote->round == round::vote && vote->verdict == verdict::granted)
         confirm(from, {.vote = {vote->asked, self_}});
-    } else if (const auto* entries = std::get_if<append_entries>(&what)) {
+    } else if (const auto* entries = what.as<append_entries>()) {
       confirm(from, {.vote = {entries->term, from}});
-    } else if (const auto* stored = std::get_if<append_reply>(&what)) {
+    } else if (const auto* stored = what.as<append_reply>()) {
       if (stored->accepted && stored->term == confirmed_.vote.term && led_from_ != log_index{}
           && stored->match >= led_from_)
         confirm(from, {.vote = {stored->term, {}}, .last = stored->match});

@@ -36,7 +36,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -50,14 +49,14 @@ namespace detail {
   state.on(order, {}, out);
   if (const auto& failed = state.stopped())
     return fail(errc::machine_stopped, failed->why);
-  if (auto* frozen = std::get_if<write_down>(&out.notices.back())) {
+  if (auto* frozen = out.notices.back().as<write_down>()) {
     auto what = std::move(*frozen);
     snapshot_writer{}.on(what, {}, out);
   }
-  if (const auto* failed = std::get_if<not_written>(&out.notices.back()))
+  if (const auto* failed = out.notices.back().as<not_written>())
     return fail(errc::machine_stopped,
                 "the state machine threw while writing a snapshot: " + failed->why);
-  return std::get<snapshot_taken>(std::move(out.notices.back()));
+  return std::move(out.notices.back()).get<snapshot_taken>();
 }
 
 } // namespace detail

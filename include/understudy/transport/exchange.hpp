@@ -332,7 +332,7 @@ private:
   /// Sends a notice to all actors of the node that handle its type.
   template <class Notice> void tell(const Notice& what) {
     if (table_)
-      for (const auto& actor : table_->notices[detail::place_of_notice<Notice>])
+      for (const auto& actor : table_->notices[index_in<Notice, notice_types>])
         post(origin_of(*self_), actor, from_sibling{what});
   }
 

@@ -123,7 +123,7 @@ public:
     std::vector<std::uint64_t> numbers;
     for (const auto& m : at(by).messages)
       if (m.from.value == from)
-        numbers.push_back(std::get<understudy::timeout_now>(m.what).term.value);
+        numbers.push_back(m.what.get<understudy::timeout_now>().term.value);
     return numbers;
   }
 

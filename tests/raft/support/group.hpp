@@ -40,7 +40,7 @@ struct mail {
   member_id to;
   peer_message what;
 
-  template <class M> [[nodiscard]] const M* as() const { return std::get_if<M>(&what); }
+  template <class M> [[nodiscard]] const M* as() const { return what.as<M>(); }
 };
 
 /// The cores, the mail between them, and the clock.
@@ -106,7 +106,7 @@ public:
   template <class N> std::vector<N> told(std::uint64_t id) {
     std::vector<N> all;
     for (const auto& n : at({id}).told)
-      if (const auto* one = std::get_if<N>(&n))
+      if (const auto* one = n.as<N>())
         all.push_back(*one);
     return all;
   }
@@ -275,7 +275,7 @@ private:
       return; // an outer call handles the notices in order
     for (; !notices_.empty(); notices_.pop_front()) {
       const auto who = notices_.front().first;
-      std::visit([&](auto& one) { attend(who, at(who), one); }, notices_.front().second);
+      notices_.front().second.visit([&](auto& one) { attend(who, at(who), one); });
     }
     attending_ = false;
   }

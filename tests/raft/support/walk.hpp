@@ -158,7 +158,7 @@ private:
     if (std::exchange(attending_, true))
       return; // an outer call handles the notices in order
     for (; !notices_.empty(); notices_.pop_front())
-      std::visit([&](auto& one) { attend(*notices_.front().first, one); }, notices_.front().second);
+      notices_.front().second.visit([&](auto& one) { attend(*notices_.front().first, one); });
     attending_ = false;
   }
 
@@ -170,7 +170,7 @@ private:
     if (m.from == away_ || m.to == away_)
       return;
     auto& n = at(m.to);
-    if (const auto* r = std::get_if<pull_reply>(&m.what))
+    if (const auto* r = m.what.as<pull_reply>())
       return take_pulled(n, *r);
     call(n, [&](outbox& out) { deliver(n.core, m.from, m.what, now_, out); });
   }
@@ -341,11 +341,11 @@ private:
     if (options_.volatile_log)
       return;
     const auto stored = *n.disk.recover();
-    const auto* v = std::get_if<vote_reply>(&l.what);
+    const auto* v = l.what.as<vote_reply>();
     if (v && v->round == round::vote && v->verdict == verdict::granted
         && stored.vote != ballot{v->asked, l.to})
       throw violation{"I14: a vote left before it was durable"};
-    const auto* a = std::get_if<append_reply>(&l.what);
+    const auto* a = l.what.as<append_reply>();
     if (!a || !a->accepted)
       return;
     const auto base = stored.base ? stored.base->at.index : log_index{};

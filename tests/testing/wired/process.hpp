@@ -128,22 +128,22 @@ public:
   void stepped(std::size_t) {}
 
   void observed(sibling_message&& what) {
-    if (const auto* answer = std::get_if<local_answer>(&what))
+    if (const auto* answer = what.as<local_answer>())
       rules_.answered(*answer);
-    else if (const auto* e = std::get_if<node_event>(&what))
+    else if (const auto* e = what.as<node_event>())
       if (e->what == node_event::kind::evicted)
         retire();
   }
 
   /// Learns addresses from notices, and delays the writes to the disk.
   bool postponed(std::size_t component, sibling_message& what) {
-    if (const auto* view = std::get_if<core_view>(&what))
+    if (const auto* view = what.as<core_view>())
       learn(*view);
-    else if (const auto* entered = std::get_if<entered_cluster>(&what))
+    else if (const auto* entered = what.as<entered_cluster>())
       link(entered->roster.content);
     if (component != static_cast<std::size_t>(place_of::writer))
       return false;
-    if (const auto* write = std::get_if<store_write>(&what))
+    if (const auto* write = what.as<store_write>())
       data.life.disk->begin(*write);
     disk_free_ = std::max(disk_free_, now() + random_.between(100us, 5ms));
     net_.at(disk_free_, [this, component, what] {
@@ -196,9 +196,9 @@ private:
       tell(seed_met{{where.port}, who});
     }
     for (auto& m : out.messages) {
-      if (const auto* census = std::get_if<census_reply>(&m.what))
+      if (const auto* census = m.what.as<census_reply>())
         link(census->leader_address);
-      else if (const auto* entry = std::get_if<enter_reply>(&m.what))
+      else if (const auto* entry = m.what.as<enter_reply>())
         link(entry->leader_address);
       node_.receive(m.from, m.what, now(), *this);
     }

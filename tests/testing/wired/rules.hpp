@@ -120,10 +120,10 @@ private:
   }
 
   [[nodiscard]] static confirmed_state promise_in(const peer_message& what, const process& to) {
-    if (const auto* vote = std::get_if<vote_reply>(&what))
+    if (const auto* vote = what.as<vote_reply>())
       if (vote->round == round::vote && vote->verdict == verdict::granted)
         return {.vote = {vote->asked, to.self().id}};
-    if (const auto* stored = std::get_if<append_reply>(&what))
+    if (const auto* stored = what.as<append_reply>())
       if (stored->accepted && to.core().leads() && to.core().vote().term == stored->term
           && to.core().log().term_at(stored->match) == stored->term)
         return {.vote = {stored->term, {}}, .last = stored->match};

@@ -23,7 +23,6 @@
 #include <string_view>
 #include <tuple>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy::testing {
@@ -33,9 +32,9 @@ namespace detail {
 /// Returns every kind of message as a trace shows it, with the labels of its numbers.
 [[nodiscard]] inline std::vector<summary> message_kinds() {
   std::vector<summary> kinds;
-  [&]<std::size_t... I>(std::index_sequence<I...>) {
-    (kinds.push_back(summary_of(peer_message{std::in_place_index<I>})), ...);
-  }(std::make_index_sequence<std::variant_size_v<peer_message>>{});
+  [&]<class... Ms>(type_list<Ms...>) {
+    (kinds.push_back(summary_of(peer_message{Ms{}})), ...);
+  }(peer_message_types{});
   kinds.push_back(summary_of(peer_message{request_vote{.term = {}, .round = round::pre_vote}}));
   kinds.push_back(summary_of(peer_message{vote_reply{.term = {}, .round = round::pre_vote}}));
   kinds.push_back(summary_of(peer_message{append_reply{.term = {}, .accepted = true}}));
@@ -109,7 +108,7 @@ struct message_filter {
     if (!kinds.empty() && std::ranges::find(kinds, seen.name) == kinds.end())
       return false;
     if (cargo != cargo::any) {
-      const auto* m = std::get_if<append_entries>(&what);
+      const auto* m = what.as<append_entries>();
       if (!m || std::ranges::none_of(m->entries, [&](const entry& e) { return carries(e, cargo); }))
         return false;
     }

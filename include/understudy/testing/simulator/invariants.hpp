@@ -29,7 +29,6 @@
 #include <span>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace understudy::testing {
@@ -352,18 +351,18 @@ private:
   void check_sent(const node_record& n, const observation& o, cluster_record& home,
                   const letter& sent) {
     check_size(o, sent);
-    if (const auto* m = std::get_if<vote_reply>(&sent.what)) {
+    if (const auto* m = sent.what.as<vote_reply>()) {
       if (m->verdict == verdict::granted && m->round == round::vote)
         home.votes.granted(o.id, sent.to, m->asked, o.stored ? o.stored->vote : o.vote);
-    } else if (const auto* ask = std::get_if<request_vote>(&sent.what)) {
+    } else if (const auto* ask = sent.what.as<request_vote>()) {
       note_candidate(o, home, *ask);
-    } else if (const auto* ok = std::get_if<append_reply>(&sent.what)) {
+    } else if (const auto* ok = sent.what.as<append_reply>()) {
       check_confirmed(o, *ok, n.log, log_of_leader(home.past, ok->term));
-    } else if (const auto* got = std::get_if<snapshot_reply>(&sent.what)) {
+    } else if (const auto* got = sent.what.as<snapshot_reply>()) {
       check_confirmed(o, *got);
-    } else if (const auto* question = std::get_if<pull_request>(&sent.what)) {
+    } else if (const auto* question = sent.what.as<pull_request>()) {
       check_asked(o, *question);
-    } else if (const auto* news = std::get_if<pull_reply>(&sent.what)) {
+    } else if (const auto* news = sent.what.as<pull_reply>()) {
       check_pulled(o, home.past, *news);
     }
   }

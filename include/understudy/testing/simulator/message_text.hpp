@@ -115,7 +115,7 @@ struct peer_summaries {
 };
 
 /// The names of notices, in the order of `sibling_message`.
-inline constexpr std::array<std::string_view, std::variant_size_v<sibling_message>> notice_names{
+inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "store_write",      "store_written",     "store_failed",        "apply_entries",
     "restore_snapshot", "take_snapshot",     "applied_through",     "snapshot_taken",
     "write_down",       "not_written",       "stage_snapshot",      "snapshot_staged",
@@ -134,7 +134,7 @@ inline constexpr std::array<std::string_view, std::variant_size_v<sibling_messag
 } // namespace detail
 
 [[nodiscard]] inline summary summary_of(const peer_message& what) {
-  auto result = std::visit(detail::peer_summaries{}, what);
+  auto result = what.visit(detail::peer_summaries{});
   if (result.name.empty())
     result.name = info_of(what).name;
   return result;

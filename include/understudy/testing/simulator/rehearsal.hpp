@@ -27,7 +27,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 namespace understudy::testing {
 
@@ -66,7 +65,7 @@ private:
     to.on(one, {}, out);
     to.settle({}, out);
     for (auto& notice : out.notices)
-      if (auto* told = std::get_if<applied_outcomes>(&notice))
+      if (auto* told = notice.as<applied_outcomes>())
         return std::move(told->batch.front().result);
     return fail(errc::machine_stopped);
   }
@@ -124,9 +123,9 @@ private:
       made->stamp = from.stamp;
       made->image = std::move(image);
     };
-    if (const auto* frozen = std::get_if<write_down>(&out.notices.back()))
+    if (const auto* frozen = out.notices.back().as<write_down>())
       fill(*frozen, frozen->image());
-    else if (auto* taken = std::get_if<snapshot_taken>(&out.notices.back()))
+    else if (auto* taken = out.notices.back().as<snapshot_taken>())
       fill(*taken, std::move(taken->image));
     made->digest = digest_of(made->image.view());
     if (const auto* members = past_.configuration_at(at))

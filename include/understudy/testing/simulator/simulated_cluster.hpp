@@ -326,19 +326,19 @@ private:
 
   /// Lets the disk begin a write that a busy log writer takes only later.
   void postponed(party& p, std::size_t component, const sibling_message& what) {
-    const auto* write = std::get_if<store_write>(&what);
+    const auto* write = what.as<store_write>();
     if (write && component == static_cast<std::size_t>(place_of::writer))
       lives_.at(p.id).disk->begin(*write);
   }
 
   void observed(party& p, sibling_message&& what) {
-    if (auto* a = std::get_if<local_answer>(&what); a && !is_part_ticket(a->id))
+    if (auto* a = what.as<local_answer>(); a && !is_part_ticket(a->id))
       calls_.close(a->id, std::move(a->result));
-    else if (auto* e = std::get_if<node_event>(&what))
+    else if (auto* e = what.as<node_event>())
       note(p, *e);
-    else if (auto* done = std::get_if<order_done>(&what))
+    else if (auto* done = what.as<order_done>())
       ++(done->result ? counters_.orders : counters_.orders_refused);
-    else if (auto* ended = std::get_if<leave_ended>(&what))
+    else if (auto* ended = what.as<leave_ended>())
       base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
   }
 

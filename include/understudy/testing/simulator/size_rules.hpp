@@ -22,7 +22,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace understudy::testing {
@@ -116,16 +115,16 @@ inline void check_size(const observation& o, const letter& sent) {
   if (!o.limits)
     return;
   const auto& limits = *o.limits;
-  if (const auto* news = std::get_if<append_entries>(&sent.what)) {
+  if (const auto* news = sent.what.as<append_entries>()) {
     detail::check_batch(o.id, "entries in a message", news->entries, limits.append_entries_max,
                         limits.append_bytes_max);
-  } else if (const auto* answer = std::get_if<pull_reply>(&sent.what)) {
+  } else if (const auto* answer = sent.what.as<pull_reply>()) {
     detail::check_batch(o.id, "entries for a puller", answer->entries, limits.window_entries,
                         limits.append_bytes_max);
     if (answer->chunk)
       detail::require_room(o.id, "bytes of a snapshot for a puller", answer->chunk->data.size(),
                            limits.snapshot_chunk_bytes);
-  } else if (const auto* piece = std::get_if<install_snapshot>(&sent.what)) {
+  } else if (const auto* piece = sent.what.as<install_snapshot>()) {
     detail::require_room(o.id, "bytes of a snapshot in a message", piece->chunk.data.size(),
                          limits.snapshot_chunk_bytes);
   }

@@ -331,7 +331,7 @@ private:
   void happen(arrival& a) {
     auto* to = find(a.letter.to);
     const auto from = a.letter.from;
-    const bool too_late = to != a.meant && std::holds_alternative<requests>(a.letter.what);
+    const bool too_late = to != a.meant && a.letter.what.template is<requests>();
     const bool arrives = to && to->alive && !too_late && network_.admits(a.letter);
     trace_.add({now(), arrives ? step::arrival : step::lost, a.letter.to, from,
                 summary_of(a.letter.what)});

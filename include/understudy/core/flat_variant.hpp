@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// A variant for the long lists of messages.
+///
+/// `std::variant` nests one union for each alternative. Its code grows with the square of their
+/// number, and each symbol spells out the whole list. This class has one buffer, and three small
+/// functions for each alternative. Short lists use `std::variant`.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/core/type_list.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <new>
+#include <type_traits>
+#include <utility>
+
+namespace understudy {
+
+namespace detail {
+
+template <class T> T* object_at(void* place) noexcept {
+  return std::launder(static_cast<T*>(place));
+}
+
+/// Copies, moves and destroys objects of one type.
+struct lifetime_functions {
+  void (*copy)(void* to, void* from);
+  void (*move)(void* to, void* from) noexcept;
+  void (*destroy)(void* place) noexcept;
+};
+
+template <class T> struct lifetime_of {
+  static_assert(std::is_nothrow_move_constructible_v<T>, "a flat_variant always has a value");
+
+  static void copy(void* to, void* from) { ::new (to) T(*object_at<const T>(from)); }
+  static void move(void* to, void* from) noexcept { ::new (to) T(std::move(*object_at<T>(from))); }
+  static void destroy(void* place) noexcept { object_at<T>(place)->~T(); }
+};
+
+template <class... Ts> consteval auto lifetimes_of(type_list<Ts...>) {
+  return std::array{lifetime_functions{lifetime_of<Ts>::copy, lifetime_of<Ts>::move,
+                                       lifetime_of<Ts>::destroy}...};
+}
+
+template <class... Ts> struct buffer_for {
+  alignas(Ts...) std::array<std::byte, std::max({sizeof(Ts)...})> bytes;
+};
+
+template <class... Ts> buffer_for<Ts...> buffer_of(type_list<Ts...>);
+
+} // namespace detail
+
+/// Holds one value of a type in `List`. By default that is the first type.
+///
+/// `List` is a struct that derives from a `type_list`, so that symbols have only the struct's name.
+template <class List> class flat_variant {
+public:
+  using types = List;
+
+  flat_variant() : flat_variant{type_at<0, List>{}} {}
+
+  template <class Value, class T = std::remove_cvref_t<Value>>
+    requires is_listed<T, List>
+  // NOLINTNEXTLINE(bugprone-forwarding-reference-overload): the constraint excludes this class
+  flat_variant(Value&& value) : index_{index_in<T, List>} {
+    ::new (place()) T(std::forward<Value>(value));
+  }
+
+  flat_variant(const flat_variant& other) : index_{other.index_} {
+    lifetime().copy(place(), other.place());
+  }
+
+  flat_variant(flat_variant&& other) noexcept : index_{other.index_} {
+    lifetime().move(place(), other.place());
+  }
+
+  flat_variant& operator=(flat_variant other) noexcept {
+    lifetime().destroy(place());
+    index_ = other.index_;
+    lifetime().move(place(), other.place());
+    return *this;
+  }
+
+  ~flat_variant() { lifetime().destroy(place()); }
+
+  /// Returns the position of the value's type in `List`.
+  [[nodiscard]] std::size_t index() const noexcept { return index_; }
+
+  template <class T> [[nodiscard]] bool is() const noexcept {
+    static_assert(is_listed<T, List>, "the variant has no such type");
+    return index_ == index_in<T, List>;
+  }
+
+  /// Returns the value if it is a `T`, and null otherwise.
+  template <class T> [[nodiscard]] T* as() noexcept {
+    return is<T>() ? detail::object_at<T>(place()) : nullptr;
+  }
+  template <class T> [[nodiscard]] const T* as() const noexcept {
+    return is<T>() ? detail::object_at<T>(place()) : nullptr;
+  }
+
+  /// Returns the value, which must be a `T`.
+  template <class T> [[nodiscard]] T& get() {
+    return const_cast<T&>(std::as_const(*this).template get<T>());
+  }
+  template <class T> [[nodiscard]] const T& get() const {
+    UNDERSTUDY_ASSERT(is<T>(), "a variant holds the expected type");
+    return *detail::object_at<T>(place());
+  }
+
+  /// Returns `visitor(value)`. The result must have the same type for all alternatives.
+  template <class Visitor> decltype(auto) visit(Visitor&& visitor) {
+    return [&]<class... Ts>(type_list<Ts...>) -> decltype(auto) {
+      return this->dispatch<Ts...>(visitor);
+    }(List{});
+  }
+  template <class Visitor> decltype(auto) visit(Visitor&& visitor) const {
+    return [&]<class... Ts>(type_list<Ts...>) -> decltype(auto) {
+      return this->dispatch<const Ts...>(visitor);
+    }(List{});
+  }
+
+private:
+  [[nodiscard]] void* place() const noexcept { return &buffer_; }
+
+  [[nodiscard]] const detail::lifetime_functions& lifetime() const noexcept {
+    static constexpr auto table = detail::lifetimes_of(List{});
+    return table[index_];
+  }
+
+  template <class T, class Visitor> static decltype(auto) call(Visitor& visitor, void* value) {
+    return visitor(*detail::object_at<T>(value));
+  }
+
+  template <class... Ts, class Visitor> decltype(auto) dispatch(Visitor& visitor) const {
+    static constexpr std::array table{&call<Ts, Visitor>...};
+    return table[index_](visitor, place());
+  }
+
+  mutable decltype(detail::buffer_of(List{})) buffer_; ///< the accessors restore `const`
+  std::uint8_t index_;
+};
+
+} // namespace understudy

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lists of types, for tables that the compiler evaluates.
+
+#include <cstddef>
+#include <tuple>
+#include <type_traits>
+
+namespace understudy {
+
+template <class... Ts> struct type_list {
+  static constexpr std::size_t size = sizeof...(Ts);
+};
+
+namespace detail {
+
+template <class T, class... Ts> consteval std::size_t position_of(type_list<Ts...>) {
+  std::size_t index = 0;
+  static_cast<void>(((std::is_same_v<T, Ts> || (++index, false)) || ...));
+  return index;
+}
+
+template <class... Ts> std::tuple<Ts...> tuple_of(type_list<Ts...>);
+
+} // namespace detail
+
+/// The position of `T` in `List`, or the size of the list if it has no `T`.
+template <class T, class List>
+inline constexpr std::size_t index_in = detail::position_of<T>(List{});
+
+/// True if `List` contains `T`.
+template <class T, class List> inline constexpr bool is_listed = index_in<T, List> < List::size;
+
+/// The type at position `I` of `List`.
+template <std::size_t I, class List>
+using type_at = std::tuple_element_t<I, decltype(detail::tuple_of(List{}))>;
+
+} // namespace understudy
