@@ -8,6 +8,7 @@
 #include <node/metrics.hpp>
 
 #include <algorithm>
+#include <sstream>
 #include <string>
 
 namespace metrics_test {
@@ -17,7 +18,11 @@ using namespace node_program;
 
 TEST_CASE("docs/metrics.md has the output of node --metrics-help") {
   const auto page = read_text_file(UNDERSTUDY_DOCS "/metrics.md").value();
-  CHECK(page.find(metrics_as_markdown() + '\n') != page.npos);
+  const auto tables = metrics_as_markdown();
+  std::istringstream rows{tables};
+  for (std::string row; std::getline(rows, row);)
+    CHECK_MESSAGE(page.find(row) != page.npos, "add this row: " << row);
+  CHECK(page.find(tables + '\n') != page.npos);
 }
 
 TEST_CASE("exactly the names of counters end in _total") {

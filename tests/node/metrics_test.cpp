@@ -44,7 +44,7 @@ TEST_CASE_FIXTURE(node_fixture, "the leader reports commit times and the lag of 
   for (int i = 1; i <= 5; ++i)
     CHECK(value(first.submit(inventory::restock{"apple", 1})) == i);
   wait(first, [&](const node_status& s) {
-    return s.measures.commit_latency.count() >= 5 && s.member(stalled.id())->lag >= 5u
+    return s.measures.core.commit_latency.count() >= 5 && s.member(stalled.id())->lag >= 5u
            && std::ranges::count(s.members, std::optional<std::uint64_t>{0}, &member_status::lag)
                   == 1;
   });

@@ -18,7 +18,7 @@ using nlohmann::json;
 TEST_CASE_FIXTURE(node_fixture, "a listener's page has the state and the forecast of the others") {
   grow_to(4, 3);
   value(nodes[1].submit(inventory::restock{"apple", 1}));
-  wait(nodes[1], [](const node_status& s) { return s.measures.requests == 1; });
+  wait(nodes[1], [](const node_status& s) { return s.measures.calls.taken == 1; });
   const page shown{nodes[3]};
   const auto state = json::parse(shown.get("/state").body);
   const auto& members = state.at("members");

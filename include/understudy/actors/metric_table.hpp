@@ -5,8 +5,14 @@
 /// The table of a node's metrics. The text for Prometheus, docs/metrics.md and the names that
 /// `node_metric` accepts come from it.
 ///
-/// A new metric needs a row here. A new measurement also needs a field in `node_measures`, which
-/// report.hpp sets.
+/// A metric is a row in this file. A row can read every field of these counters:
+///
+/// - `s.measures.core`: raft/counters.hpp
+/// - `s.measures.replica`: replica/counters.hpp
+/// - `s.measures.store`: storage/counters.hpp
+/// - `s.measures.calls` and `s.reconciled`: forwarding/counters.hpp
+/// - `s.pulls`: listener/counters.hpp
+/// - `s.connections`: core/connection_counters.hpp
 
 #include <understudy/actors/status.hpp>
 #include <understudy/core/certificate_dates.hpp>
@@ -159,13 +165,13 @@ struct table {
        lag_by_peer},
       {"understudy_commit_duration_seconds", histogram, "seconds",
        "time from appending a request to committing it, while this node leads",
-       [](status s) -> samples { return s.measures.commit_latency; }},
+       [](status s) -> samples { return s.measures.core.commit_latency; }},
       {"understudy_fsync_duration_seconds", histogram, "seconds",
        "time to write and sync one batch of the log; only on durable nodes",
-       [](status s) -> samples { return s.measures.fsync_latency; }},
+       [](status s) -> samples { return s.measures.store.sync_latency; }},
       {"understudy_snapshots_total", counter, "snapshots",
        "snapshots that this node has taken or received",
-       [](status s) -> samples { return s.measures.snapshots; }},
+       [](status s) -> samples { return s.measures.snapshots(); }},
       {"understudy_last_snapshot_timestamp_seconds", gauge, "seconds",
        "Unix time at which this node took or received its newest snapshot; 0 if it has none",
        [](status s) -> samples {
@@ -176,9 +182,9 @@ struct table {
 
       {"understudy_calls_total", counter, "calls",
        "calls of the application and of clients, without watchers",
-       [](status s) -> samples { return s.measures.requests; }},
+       [](status s) -> samples { return s.measures.calls.taken; }},
       {"understudy_watchers", gauge, "watchers", "watchers that wait for a change at this node",
-       [](status s) -> samples { return s.measures.watchers; }},
+       [](status s) -> samples { return s.measures.replica.watchers; }},
       {"understudy_open_calls", gauge, "calls",
        "calls that this node has accepted and not answered yet",
        [](status s) -> samples { return s.open_calls; }},

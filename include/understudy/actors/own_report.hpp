@@ -39,9 +39,9 @@ namespace understudy {
                        .problem = problem_of(status),
                        .why_not_voter = status.why_not_voter,
                        .pages = status.pages,
-                       .requests = status.measures.requests,
-                       .commits = status.measures.commit_latency.count(),
-                       .commit_seconds = status.measures.commit_latency.sum_seconds};
+                       .requests = status.measures.calls.taken,
+                       .commits = status.measures.core.commit_latency.count(),
+                       .commit_seconds = status.measures.core.commit_latency.sum_seconds};
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
     if (auto text = sentence_of(*i); !text.empty())

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Copies the state of each kind of component to its node's status, after each batch.
+/// Copies the state of each kind of component to its node's status, after each batch. It copies
+/// counters as whole structs, so metric_table.hpp can read each of their fields.
 
 #include <understudy/actors/status_board.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -15,7 +16,6 @@
 #include <understudy/storage/log_writer.hpp>
 
 #include <chrono>
-#include <utility>
 
 namespace understudy {
 
@@ -34,7 +34,7 @@ inline void report(const replica& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.applied = from.applied();
     notes.sessions = from.sessions().open_count();
-    notes.measures.watchers = from.watchers();
+    notes.measures.replica = from.counters();
   });
 }
 
@@ -43,18 +43,17 @@ inline void report(const raft_core& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.last = from.log().last().index;
     notes.commit = from.commit();
-    const auto& counts = from.state().counts;
-    notes.measures.commit_latency = counts.commit_latency;
-    const auto snapshots = counts.snapshots + counts.installs;
-    if (std::exchange(notes.measures.snapshots, snapshots) != snapshots)
+    const auto before = notes.measures.snapshots();
+    notes.measures.core = from.state().counts;
+    if (notes.measures.snapshots() != before)
       notes.measures.last_snapshot = std::chrono::system_clock::now();
   });
 }
 
 inline void report(const log_writer<any_store>& from, status_board& board) {
   board.update([&](status_notes& notes) {
-    notes.measures.fsync_latency = from.store().sync_latency();
-    if (notes.measures.snapshots == 0)
+    notes.measures.store = from.store().counters();
+    if (notes.measures.snapshots() == 0)
       notes.measures.last_snapshot = from.store().first_snapshot_time();
   });
 }
@@ -73,7 +72,6 @@ inline void report(const forwarder& from, status_board& board) {
     notes.retries = from.retries();
     notes.reconciled = from.reconciled();
     notes.measures.calls = from.counters();
-    notes.measures.requests = from.taken();
   });
 }
 

@@ -9,13 +9,15 @@
 #include <understudy/core/connection_counters.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
+#include <understudy/raft/counters.hpp>
+#include <understudy/replica/counters.hpp>
+#include <understudy/storage/counters.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -70,15 +72,17 @@ struct member_status {
   std::optional<std::uint64_t> lag = {};
 };
 
-/// The measurements of a node since its start, for its metrics.
+/// The counters of a node's components since its start. The counters of the puller and of the
+/// connections are fields of `node_status`.
 struct node_measures {
-  latency_histogram commit_latency = {}; ///< of each request that this node committed as the leader
-  latency_histogram fsync_latency = {};  ///< of each successful `sync` of the store
-  std::uint64_t snapshots = 0;           ///< taken or received
-  std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
+  core_counters core = {};
+  replica_counters replica = {};
+  store_counters store = {};
   call_counters calls = {};
-  std::uint64_t requests = 0; ///< from the application and from clients, without watchers
-  std::size_t watchers = 0;   ///< waiting for a change
+  std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
+
+  /// Returns the number of snapshots that the node has taken or received.
+  [[nodiscard]] std::uint64_t snapshots() const { return core.snapshots + core.installs; }
 };
 
 /// The state of one node at one moment.

@@ -10,14 +10,10 @@
 /// Ids such as B7: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/time.hpp>
+#include <understudy/core/settings.hpp>
 
-#include <algorithm>
-#include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,87 +55,6 @@ struct member {
   const auto id = address.rfind('/');
   return id == address.npos ? std::string_view{} : address.substr(0, id);
 }
-
-/// The settings that all nodes share. They are set at founding, and change only through the log.
-/// Each field has a row in setting_table.hpp.
-struct settings {
-  std::uint32_t max_voters = 5; ///< T, the maximum number of voters; 1 to 63
-  std::uint32_t min_voters = 3; ///< evictions do not take the group below this; 1 to max_voters
-  std::int64_t evict_after_ms = 10'000;      ///< silence before a member counts as gone; > 0
-  std::uint32_t sessions_max = 100'000;      ///< open sessions in the whole cluster; > 0
-  std::int64_t session_expiry_ms = 600'000;  ///< idle log time after which a session ends; > 0
-  std::uint32_t session_window = 1'024;      ///< unanswered requests a session may have; > 0
-  std::uint32_t session_bytes_max = 1 << 20; ///< stored replies a session may hold; > 0
-  std::uint32_t command_bytes_max = 1 << 20; ///< largest encoded command; > 0
-
-  /// Time for which a leader serves reads without asking a quorum. It starts when the leader sent
-  /// the last round that a quorum has echoed. 0 to 60,000, where 0 turns leases off. A lease above
-  /// the longest election timeout has no benefit.
-  ///
-  /// With a lease, an election waits for an election timeout after the leader's last message, even
-  /// if the connection broke. It also waits for twice the lease plus two heartbeats
-  /// (raft/read_lease.hpp).
-  std::uint32_t lease_ms = 0;
-
-  [[nodiscard]] interval evict_after() const { return duration_of(evict_after_ms); }
-  [[nodiscard]] interval session_expiry() const { return duration_of(session_expiry_ms); }
-
-  friend bool operator==(const settings&, const settings&) = default;
-
-  template <class Archive> void save(Archive& archive) const { write(archive, 1); }
-  template <class Archive> void load(Archive& archive) {
-    if (read(archive) != 1)
-      throw std::range_error{"contains a version of the state machine, which is not a setting"};
-  }
-
-private:
-  friend struct configuration;
-
-  /// Limits a duration to about thirty years, so that sums of times cannot overflow.
-  static interval duration_of(std::int64_t ms) {
-    return std::chrono::milliseconds{std::clamp<std::int64_t>(ms, 0, 1'000'000'000'000)};
-  }
-
-  /// Fields that follow the settings of the first release.
-  enum class rest : std::uint8_t {
-    nothing = 0,
-    a_switch = 1, ///< only old releases write it; without effect
-    lease = 2,
-    lease_and_version = 3,
-  };
-
-  /// Writes the settings and the version of the state machine. Without a lease and with version 1,
-  /// the encoding is that of the first release. Otherwise releases without these fields cannot read
-  /// it. That is intended, because such releases would not obey them.
-  template <class Archive> void write(Archive& archive, std::uint32_t machine_version) const {
-    const auto form = machine_version != 1 ? rest::lease_and_version
-                      : lease_ms != 0      ? rest::lease
-                                           : rest::nothing;
-    archive(max_voters, min_voters, evict_after_ms, sessions_max, session_expiry_ms, session_window,
-            session_bytes_max, command_bytes_max, form);
-    if (form != rest::nothing)
-      archive(lease_ms);
-    if (form == rest::lease_and_version)
-      archive(machine_version);
-  }
-
-  /// Reads the settings. Returns the version of the state machine.
-  template <class Archive> std::uint32_t read(Archive& archive) {
-    auto form = rest::nothing;
-    archive(max_voters, min_voters, evict_after_ms, sessions_max, session_expiry_ms, session_window,
-            session_bytes_max, command_bytes_max, form);
-    std::uint32_t machine_version = 1;
-    lease_ms = 0;
-    if (form >= rest::lease)
-      archive(lease_ms);
-    if (form == rest::lease_and_version)
-      archive(machine_version);
-    if (form > rest::lease_and_version || (form == rest::lease && lease_ms == 0)
-        || (form == rest::lease_and_version && machine_version < 2))
-      throw std::range_error{"has an invalid encoding of the lease or the state machine version"};
-    return machine_version;
-  }
-};
 
 /// A former member of the roster.
 struct departure {

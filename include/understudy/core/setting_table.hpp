@@ -2,24 +2,18 @@
 #pragma once
 
 /// \file
-/// The table of the cluster's settings. Validation, the admin API, nodectl and docs/operating.md
-/// take names, ranges and descriptions from it.
+/// Offers the rows of settings.hpp as values, and checks a setting against its range.
 
-#include <understudy/core/configuration.hpp>
+#include <understudy/core/settings.hpp>
 
-#include <algorithm>
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <variant>
 
 namespace understudy {
-
-/// Maximum number of voters. Quorums are counted in one machine word.
-inline constexpr std::uint32_t voters_limit = 63;
-
-/// Maximum lease in milliseconds. A group that loses its leader has none for twice the lease.
-inline constexpr std::uint32_t lease_ms_limit = 60'000;
 
 /// Describes one field of `settings`.
 struct setting_row {
@@ -35,25 +29,30 @@ struct setting_row {
   }
 };
 
-inline constexpr setting_row setting_table[]{
-    {"max_voters", &settings::max_voters, "maximum number of voters", 1, voters_limit},
-    {"min_voters", &settings::min_voters, "automatic evictions keep this many voters", 1,
-     "max_voters"},
-    {"evict_after_ms", &settings::evict_after_ms, "time after which a silent member is evicted"},
-    {"sessions_max", &settings::sessions_max, "maximum number of open sessions in the cluster"},
-    {"session_expiry_ms", &settings::session_expiry_ms, "time after which an idle session ends"},
-    {"session_window", &settings::session_window, "maximum number of open commands in a session"},
-    {"session_bytes_max", &settings::session_bytes_max,
-     "maximum size of the stored replies of a session"},
-    {"command_bytes_max", &settings::command_bytes_max, "maximum size of an encoded command"},
-    {"lease_ms", &settings::lease_ms, "time for which the leader reads without a quorum; 0 is off",
-     0, lease_ms_limit},
-};
+namespace detail {
+
+[[nodiscard]] constexpr auto collect_setting_rows() {
+  constexpr auto size = [] {
+    std::size_t count = 0;
+    settings::for_each_row([&](auto...) { ++count; });
+    return count;
+  }();
+  std::array<setting_row, size> rows{};
+  std::size_t next = 0;
+  settings::for_each_row([&](int, auto... columns) { rows[next++] = {columns...}; });
+  return rows;
+}
+
+} // namespace detail
+
+inline constexpr auto setting_table = detail::collect_setting_rows();
 
 /// Returns the setting of that name, or null.
 [[nodiscard]] constexpr const setting_row* find_setting(std::string_view name) {
-  const auto* found = std::ranges::find(setting_table, name, &setting_row::name);
-  return found == std::ranges::end(setting_table) ? nullptr : found;
+  for (const auto& row : setting_table)
+    if (row.name == name)
+      return &row;
+  return nullptr;
 }
 
 /// Returns the valid values of a setting, such as `positive` or `from 1 to max_voters`.

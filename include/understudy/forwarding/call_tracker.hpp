@@ -78,6 +78,7 @@ public:
   /// Returns the number of attempts at other nodes, without the first of each call.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
   [[nodiscard]] const call_counters& counters() const { return counters_; }
+  [[nodiscard]] call_counters& counters() { return counters_; }
   [[nodiscard]] call_window& window() { return window_; }
   [[nodiscard]] const call_window& window() const { return window_; }
   [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }

@@ -7,8 +7,9 @@
 
 namespace understudy {
 
-/// The errors of calls. Calls that another node forwarded count only at that node.
+/// Statistics of a forwarder. Calls that another node forwarded count only at that node.
 struct call_counters {
+  std::uint64_t taken = 0;   ///< calls of the application and of clients, without watchers
   error_counts refused = {}; ///< calls that ended with an error
   error_counts retried = {}; ///< failed attempts after which the call stayed open
 };

@@ -237,8 +237,6 @@ public:
   /// Returns the number of open calls without internal calls, at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return calls_.waited_for(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
-  /// Returns the number of requests from the application and from clients, without watchers.
-  [[nodiscard]] std::uint64_t taken() const { return taken_; }
   [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
   [[nodiscard]] const call_counters& counters() const { return calls_.counters(); }
   /// Returns the outcomes of the calls that were open when this node took a seat or found a leader.
@@ -258,7 +256,7 @@ private:
       if (auto why = complaint(*written, c); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
-    taken_ += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
+    calls_.counters().taken += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.last_hop && !view().leads)
@@ -426,7 +424,6 @@ private:
   bool unfit_ = false;           ///< this node's state machine has stopped
   std::uint32_t version_ = 1;    ///< state machine version in the committed configuration
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
-  std::uint64_t taken_ = 0;
   settings rules_ = {};
 
   call_tracker calls_;

@@ -7,13 +7,13 @@
 /// Ids such as E12: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/assert.hpp>
-#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/raft/abstention.hpp>
+#include <understudy/raft/counters.hpp>
 #include <understudy/raft/durability.hpp>
 #include <understudy/raft/log.hpp>
 #include <understudy/raft/options.hpp>
@@ -51,15 +51,6 @@ struct become_leader {};
 /// The role that a handler requests. The core takes it when the handler returns.
 using next_role = std::variant<become_follower, become_candidate, become_leader>;
 
-/// Statistics of a core.
-struct core_counts {
-  std::uint64_t truncations = 0;         ///< uncommitted tails dropped
-  std::uint64_t installs = 0;            ///< snapshots installed
-  std::uint64_t lease_reads = 0;         ///< batches of reads served without a round
-  std::uint64_t snapshots = 0;           ///< snapshots taken of this node's own state
-  latency_histogram commit_latency = {}; ///< of proposals, in all terms that this node led
-};
-
 /// State and steps that all roles share. Roles change the state only through these functions, so
 /// each rule about ballot, log and commit index is in one place.
 class core_state {
@@ -91,7 +82,7 @@ public:
   std::optional<next_role> next; ///< requested by the running handler
   generation streams;            ///< numbers the streams to peers, across all leaderships
   generation rounds;             ///< numbers the read rounds, across all leaderships
-  core_counts counts;
+  core_counters counts;
 
   /// Restores the state that the store kept of the previous incarnation with the same id. It
   /// contains everything that this incarnation has confirmed. Entries that it never confirmed may

@@ -19,6 +19,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/replica/change_feed.hpp>
+#include <understudy/replica/counters.hpp>
 #include <understudy/replica/session_table.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
@@ -184,8 +185,7 @@ public:
   /// Returns the number of queries that wait for entries, at most `waiting_max`.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 
-  /// Returns the number of watchers that wait for a change.
-  [[nodiscard]] std::size_t watchers() const { return feed_.waiting(); }
+  [[nodiscard]] replica_counters counters() const { return {.watchers = feed_.waiting()}; }
 
   /// Returns the entry and the reason if the state machine has stopped.
   [[nodiscard]] const std::optional<machine_failed>& stopped() const { return failed_; }

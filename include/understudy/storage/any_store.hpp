@@ -14,9 +14,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/store_write.hpp>
+#include <understudy/storage/counters.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>
 
@@ -47,7 +47,7 @@ public:
     const auto begun = std::chrono::steady_clock::now();
     auto done = held_->sync();
     if (done)
-      sync_latency_.add(std::chrono::steady_clock::now() - begun);
+      counters_.sync_latency.add(std::chrono::steady_clock::now() - begun);
     return done;
   }
   /// Fails with `storage_full` if the store has no `sync_ballot`.
@@ -62,7 +62,7 @@ public:
   /// Returns an empty function if the store has no `stager`.
   [[nodiscard]] snapshot_stager stager() { return held_->stager(); }
 
-  [[nodiscard]] const latency_histogram& sync_latency() const { return sync_latency_; }
+  [[nodiscard]] const store_counters& counters() const { return counters_; }
   /// Returns the date of the snapshot that the store was opened with; the epoch if it is unknown.
   [[nodiscard]] wall_time first_snapshot_time() const { return first_snapshot_time_; }
 
@@ -118,7 +118,7 @@ private:
 
   std::unique_ptr<base> held_;
   wall_time first_snapshot_time_;
-  latency_histogram sync_latency_;
+  store_counters counters_;
 };
 
 static_assert(node_store<any_store>);
