@@ -149,11 +149,12 @@ endif()
 # Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
 # tests the parts of the node program that need no node.
 find_package(CLI11 REQUIRED)
+include("${PROJECT_SOURCE_DIR}/examples/node/admin_table.cmake")
 include("${PROJECT_SOURCE_DIR}/examples/node/http_server.cmake")
 understudy_room(examples)
 if(TARGET test_examples)
   target_include_directories(test_examples PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-  target_link_libraries(test_examples PRIVATE node_http_server CLI11::CLI11)
+  target_link_libraries(test_examples PRIVATE node_admin_table node_http_server CLI11::CLI11)
   target_compile_definitions(test_examples PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
 endif()
 

@@ -9,8 +9,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/setting_table.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/journal.hpp>
-#include <understudy/membership/whatif.hpp>
+#include <understudy/membership/forecast.hpp>
+#include <understudy/membership/journal_line.hpp>
 #include <understudy/roster/settings.hpp>
 
 #include <nlohmann/json.hpp>

@@ -10,8 +10,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/membership/journal.hpp>
-#include <understudy/membership/whatif.hpp>
+#include <understudy/membership/forecast.hpp>
+#include <understudy/membership/journal_line.hpp>
 
 #include "admin_events.hpp"
 

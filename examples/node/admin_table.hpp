@@ -2,101 +2,96 @@
 #pragma once
 
 /// \file
-/// The table of the admin requests that take one argument, and that the leader executes.
+/// Defines the columns of the table of admin requests. The rows are in admin_table.cpp.
 ///
-/// Each row is the route `POST /admin/NAME` and the command `nodectl NAME`. The man page and the
-/// completion come from nodectl's help. A test compares the routes with docs/operating.md.
+/// Each row is a route of the admin port and a command of nodectl. The man page and the completion
+/// come from nodectl's help. A test compares the routes with docs/operating.md. All rows need the
+/// same permission: `port_guard` demands the token of the admin port for each of them.
 
-#include <understudy/core/ids.hpp>
-#include <understudy/core/roster_change.hpp>
+#include <understudy/core/errors.hpp>
 
-#include <algorithm>
+#include "http_message.hpp"
+
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace node_program {
 
-enum class argument_kind : std::uint8_t {
+struct admin_call;
+
+enum class parameter_kind : std::uint8_t {
   member,    ///< the name or the id of a member
   successor, ///< an optional member; without it, the response names the new leader
+  members,   ///< a member; the parameter can be omitted or repeated
   number,    ///< a positive 32-bit integer
+  flag,      ///< `true`, or by default `false`
 };
 
-/// Describes the argument of an admin request.
-struct admin_argument {
-  argument_kind kind = argument_kind::member;
-  const char* parameter = "member"; ///< its name in the query and in the response
-  const char* placeholder = "NAME"; ///< its name in nodectl's help
-  const char* help = "name or id of the member";
+/// A parameter in the query of a route, and an argument of its command.
+struct admin_parameter {
+  parameter_kind kind;
+  const char* name;   ///< in the query and in the response
+  const char* option; ///< in nodectl: `--option`, or `WORD` for a positional argument
+  const char* help;
+
+  [[nodiscard]] bool is_required() const {
+    return kind == parameter_kind::member || kind == parameter_kind::number;
+  }
 };
 
-/// A parsed argument. Only the field for its kind is set.
-struct admin_value {
-  understudy::member_id member = {};
-  std::uint32_t number = 0;
+/// The form in which nodectl presents a response.
+enum class reply_view : std::uint8_t {
+  sentence, ///< `admin_command::sentence`
+  members,  ///< a table of the members, from all nodes
+  events,   ///< the merged events of all nodes
+  journal,  ///< the merged journals of all nodes
+  leave,    ///< the outcome of a leave
+  settings, ///< a table of the settings
+  plan,     ///< the steps of a forecast
+  safety,   ///< yes or no, also as the exit code
+  backup,   ///< a file, which replaces an existing file on request
+  remains,  ///< a file, which never replaces an existing file
 };
 
-struct admin_row {
+/// The command of nodectl that sends a request.
+struct admin_command {
+  std::string_view name = {}; ///< empty: the name of the request
+  const char* help = "";
+  bool at_one_node = false; ///< the request concerns its receiver, which the operator chooses
+  reply_view view = reply_view::sentence;
+  std::string_view sentence = {}; ///< `{field}` stands for a field of the response
+};
+
+struct admin_request {
+  const char* method;
   std::string_view name;
-  admin_argument argument = {};
-  const char* route_help;
-  const char* command_help;
-  const char* success; ///< nodectl prints this text after the argument
-  understudy::order (*request)(admin_value);
+  std::vector<admin_parameter> parameters = {};
+  bool takes_timeout = true;   ///< the route also has the parameter `timeout`
+  bool takes_settings = false; ///< the body contains settings, which are KEY=VALUE in nodectl
+  const char* help;
+  understudy::expected<http_answer> (*serve)(const admin_call&);
+  admin_command command;
 
   [[nodiscard]] std::string path() const { return "/admin/" + std::string{name}; }
+  [[nodiscard]] std::string command_name() const {
+    return std::string{command.name.empty() ? name : command.name};
+  }
 };
 
-inline constexpr admin_row admin_table[]{
-    {.name = "evict",
-     .route_help = "evicts a member for good",
-     .command_help = "evict a member for good",
-     .success = "is evicted",
-     .request = [](admin_value v) -> understudy::order {
-       return understudy::mark_member{v.member, understudy::standing::evicted};
-     }},
-    {.name = "pin",
-     .route_help = "keeps a member a listener",
-     .command_help = "keep a member as a listener",
-     .success = "is pinned and stays a listener",
-     .request = [](admin_value v) -> understudy::order {
-       return understudy::pin_member{v.member, true};
-     }},
-    {.name = "unpin",
-     .route_help = "lets a pinned member have a seat again",
-     .command_help = "let a pinned member have a seat again",
-     .success = "is no longer pinned",
-     .request = [](admin_value v) -> understudy::order {
-       return understudy::pin_member{v.member, false};
-     }},
-    {.name = "transfer",
-     .argument = {argument_kind::successor},
-     .route_help
-     = "hands leadership to a voter; without `member`, to the voter with the most entries",
-     .command_help = "hand leadership to a voter; without NAME, to the voter\n"
-                     "with the most entries",
-     .success = "leads",
-     .request = [](admin_value v) -> understudy::order {
-       return understudy::transfer_leadership{v.member};
-     }},
-    {.name = "use-version",
-     .argument
-     = {argument_kind::number, "version", "VERSION", "a version that every member supports"},
-     .route_help = "makes the cluster use a newer table version for good; fails if a member does "
-                   "not support it",
-     .command_help = "make the cluster use a newer table version, as the last step\n"
-                     "of an update; this cannot be undone",
-     .success = "is used",
-     .request = [](admin_value v) -> understudy::order {
-       return understudy::use_machine_version{v.number};
-     }},
-};
+/// Returns all admin requests. Must not be called before `main`.
+[[nodiscard]] std::span<const admin_request> admin_table();
 
-/// Returns the admin request of that name, or null.
-[[nodiscard]] constexpr const admin_row* find_admin_request(std::string_view name) {
-  const auto* found = std::ranges::find(admin_table, name, &admin_row::name);
-  return found == std::ranges::end(admin_table) ? nullptr : found;
+/// Returns the request that a command of nodectl sends, or null. Two requests can share a command
+/// if exactly one of them takes settings.
+[[nodiscard]] inline const admin_request* find_admin_request(std::string_view command,
+                                                             bool with_settings = false) {
+  for (const auto& row : admin_table())
+    if (row.command_name() == command && row.takes_settings == with_settings)
+      return &row;
+  return nullptr;
 }
 
 } // namespace node_program

@@ -95,10 +95,10 @@ limit_of(const http_request& asked) {
   return detail::seconds_of(asked, "ttl", static_cast<double>(key_value::ttl_max.count()), {});
 }
 
-/// Returns the parameter `name`, which must be a positive 32-bit integer.
+/// Parses the text of the parameter `name`, which must be a positive 32-bit integer.
 [[nodiscard]] inline understudy::expected<std::uint32_t>
-positive_number_of(const http_request& asked, const std::string& name) {
-  const auto number = detail::number_of(name, asked.parameter(name).value_or(""));
+positive_number_of(const std::string& name, const std::string& text) {
+  const auto number = detail::number_of(name, text);
   if (!number)
     return tl::unexpected{number.error()};
   if (*number == 0 || !std::in_range<std::uint32_t>(*number))

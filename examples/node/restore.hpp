@@ -9,7 +9,6 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/head_start.hpp>
-#include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>

@@ -6,7 +6,7 @@
 /// 64-bit numbers.
 
 #include <understudy/actors/status.hpp>
-#include <understudy/membership/leaving.hpp>
+#include <understudy/membership/leave_step.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -37,34 +37,69 @@ public:
 
   [[nodiscard]] exit_code run() {
     const auto& c = told_.command;
-    if (const auto* row = node_program::find_admin_request(c))
-      return admin_request(*row);
-    if (c == "status")
-      return status();
+    if (const auto* row = node_program::find_admin_request(c, !told_.settings.is_null()))
+      return told_.node.empty() ? send(*row, told_.addresses) : send_to_named_node(*row);
     if (c == "top")
       return show_top(told_, nodes_, out_, height_);
-    if (c == "events")
-      return events();
-    if (c == "journal")
-      return journal();
-    if (c == "leave" || c == "snapshot" || c == "save")
-      return at_one_node();
-    if (c == "backup")
-      return download(told_.addresses, "/admin/backup");
     if (c == "verify")
       return verify();
     if (c == "restore")
       return restore();
-    if (c == "recover")
-      return recover();
-    if (c == "settings")
-      return settings();
-    if (c == "plan")
-      return plan();
-    return safe_to_stop();
+    return recover();
   }
 
 private:
+  using admin_request = node_program::admin_request;
+
+  /// Sends an admin request, and presents the reply in the view of its row.
+  exit_code send(const admin_request& row, const std::vector<std::string>& places) {
+    using nlohmann::json;
+    using node_program::reply_view;
+    const auto what = request_of(row);
+    const auto print = [&](auto text_of) {
+      return ask_until_answered(places, what, [&](const json& said) {
+        out_ << text_of(said);
+        return exit_code::done;
+      });
+    };
+    switch (row.command.view) {
+    case reply_view::sentence:
+      return print([&](const json& said) { return sentence_text(row.command.sentence, said); });
+    case reply_view::members:
+      return status(what);
+    case reply_view::events:
+      return events(what);
+    case reply_view::journal:
+      return journal(what);
+    case reply_view::leave:
+      return print(leave_text);
+    case reply_view::settings:
+      return print([&](const json& said) {
+        return settings_table(row.takes_settings ? part_in(said, "settings") : said);
+      });
+    case reply_view::plan:
+      return print(plan_text);
+    case reply_view::safety:
+      return ask_until_answered(places, what, [&](const json& said) {
+        out_ << safety_text(said);
+        return detail::is_true(said, "safe") ? exit_code::done : exit_code::no;
+      });
+    case reply_view::backup:
+    case reply_view::remains:
+      return download(places, what);
+    }
+    return exit_code::unknown;
+  }
+
+  [[nodiscard]] request request_of(const admin_request& row) const {
+    request what{row.method, row.path(), told_.query};
+    if (row.takes_timeout)
+      what.query.emplace(what.query.begin(), "timeout", nlohmann::json(told_.timeout).dump());
+    if (row.takes_settings)
+      what.body = told_.settings.dump();
+    return what;
+  }
+
   // -- all nodes ----------------------------------------------------------------------------------
 
   /// Returns the replies with their addresses. Adds a complaint for each node that did not reply.
@@ -80,20 +115,20 @@ private:
     return all;
   }
 
-  exit_code status() {
+  exit_code status(const request& what) {
     std::vector<nlohmann::json> all;
-    for (auto& [at, said] : ask_all({"GET", "/admin/status"}))
+    for (auto& [at, said] : ask_all(what))
       all.push_back(std::move(said));
     out_ << status_table(all);
     return show_complaints(all.empty() ? exit_code::unknown : exit_code::done);
   }
 
-  exit_code journal() {
+  exit_code journal(const request& what) {
     std::vector<nlohmann::json> lines;
-    const auto nodes = ask_all({"GET", "/admin/status"});
+    const auto nodes = ask_all(plain_request("status"));
     bool any = false;
     for (const auto& [at, said] : nodes) {
-      const auto got = nodes_.ask(at, {"GET", "/admin/journal", {wait()}});
+      const auto got = nodes_.ask(at, what);
       if (!got.succeeded()) {
         complain(at, got);
         continue;
@@ -109,11 +144,12 @@ private:
     return show_complaints(any ? exit_code::done : exit_code::unknown);
   }
 
-  exit_code events() {
-    const auto histories = ask_all({"GET", "/admin/events"});
+  exit_code events(request what) {
+    const bool follows = std::erase(what.query, node_program::name_value{"follow", "true"}) > 0;
+    const auto histories = ask_all(what);
     event_printer printer{out_, err_};
     printer.print(histories);
-    if (histories.empty() || !told_.follow)
+    if (histories.empty() || !follows)
       return show_complaints(histories.empty() ? exit_code::unknown : exit_code::done);
     printer.follow(told_.addresses, nodes_);
     return exit_code::done;
@@ -121,55 +157,32 @@ private:
 
   // -- one node -----------------------------------------------------------------------------------
 
-  exit_code at_one_node() {
-    std::string place = told_.addresses.front();
-    if (!told_.member.empty()) {
-      const auto nodes = ask_all({"GET", "/admin/status"});
-      std::vector<std::string> names;
-      std::vector<std::string> found;
-      for (const auto& [at, said] : nodes) {
-        names.push_back(text_in(said, "name"));
-        if (names.back() == told_.member || text_in(said, "id") == told_.member)
-          found.push_back(at);
-      }
-      if (found.size() != 1) {
-        err_ << "nodectl: "
-             << (found.empty() ? "no reachable node has the name or id "
-                               : "several reachable nodes have the name ")
-             << detail::in_quotes(told_.member)
-             << (found.empty() ? understudy::hint_at(told_.member, names) : "; use an id") << '\n';
-        return show_complaints(nodes.size() < told_.addresses.size() ? exit_code::unknown
-                                                                     : exit_code::no);
-      }
-      place = found.front();
-      complaints_.clear();
+  exit_code send_to_named_node(const admin_request& row) {
+    const auto nodes = ask_all(plain_request("status"));
+    std::vector<std::string> names;
+    std::vector<std::string> found;
+    for (const auto& [at, said] : nodes) {
+      names.push_back(text_in(said, "name"));
+      if (names.back() == told_.node || text_in(said, "id") == told_.node)
+        found.push_back(at);
     }
-    if (told_.command == "save")
-      return download({place}, "/admin/remains");
-    const bool leaves = told_.command == "leave";
-    return ask_until_answered(
-        {place},
-        leaves ? request{"POST", "/admin/leave"} : request{"POST", "/admin/snapshot", {wait()}},
-        [&](const nlohmann::json& said) {
-          if (leaves)
-            out_ << called(said)
-                 << (detail::is_true(said, "kept_seat")
-                         ? " has stopped and keeps its seat, because no other member could take "
-                           "over\n"
-                     : detail::is_true(said, "last_member")
-                         ? " has left and was the last member of its cluster\n"
-                         : " has left\n");
-          else
-            out_ << called(said) << " has stored its table up to entry " << text_in(said, "index")
-                 << '\n';
-          return exit_code::done;
-        });
+    if (found.size() != 1) {
+      err_ << "nodectl: "
+           << (found.empty() ? "no reachable node has the name or id "
+                             : "several reachable nodes have the name ")
+           << detail::in_quotes(told_.node)
+           << (found.empty() ? understudy::hint_at(told_.node, names) : "; use an id") << '\n';
+      return show_complaints(nodes.size() < told_.addresses.size() ? exit_code::unknown
+                                                                   : exit_code::no);
+    }
+    complaints_.clear();
+    return send(row, found);
   }
 
   /// Writes the data of the first node that sends it intact to the file.
-  exit_code download(const std::vector<std::string>& places, const char* route) {
+  exit_code download(const std::vector<std::string>& places, const request& what) {
     for (const auto& at : places) {
-      const auto got = nodes_.ask(at, {"GET", route, {wait()}});
+      const auto got = nodes_.ask(at, what);
       if (!got.succeeded()) {
         complain(at, got);
         continue;
@@ -235,60 +248,6 @@ private:
 
   // -- any node, or the leader --------------------------------------------------------------------
 
-  exit_code admin_request(const node_program::admin_row& row) {
-    const auto* parameter = row.argument.parameter;
-    const bool is_number = row.argument.kind == node_program::argument_kind::number;
-    request what{"POST", row.path(), {wait()}};
-    if (const auto value = is_number ? std::to_string(told_.number) : told_.member; !value.empty())
-      what.query.emplace_back(parameter, value);
-    return ask_until_answered(told_.addresses, what, [&](const nlohmann::json& said) {
-      const auto subject = is_number ? std::string{parameter} + ' ' + text_in(said, parameter)
-                                     : called(part_in(said, parameter));
-      out_ << (subject.empty() ? "the member" : subject) << ' ' << row.success << " (entry "
-           << text_in(said, "index") << ")\n";
-      return exit_code::done;
-    });
-  }
-
-  exit_code settings() {
-    if (told_.settings.is_null())
-      return ask_until_answered(told_.addresses, {"GET", "/admin/settings", {wait()}},
-                                [&](const nlohmann::json& said) {
-                                  out_ << settings_table(said);
-                                  return exit_code::done;
-                                });
-    return ask_until_answered(told_.addresses,
-                              {"PUT", "/admin/settings", {wait()}, told_.settings.dump()},
-                              [&](const nlohmann::json& said) {
-                                out_ << settings_table(part_in(said, "settings"));
-                                return exit_code::done;
-                              });
-  }
-
-  exit_code plan() {
-    request what{"GET", "/admin/plan", {wait()}};
-    for (const auto& name : told_.dies)
-      what.query.emplace_back("dies", name);
-    for (const auto& name : told_.leaves)
-      what.query.emplace_back("leaves", name);
-    return ask_until_answered(told_.addresses, what, [&](const nlohmann::json& said) {
-      out_ << plan_text(said);
-      return exit_code::done;
-    });
-  }
-
-  exit_code safe_to_stop() {
-    return ask_until_answered(
-        told_.addresses, {"GET", "/admin/safe-to-stop", {wait(), {"member", told_.member}}},
-        [&](const nlohmann::json& said) {
-          const bool safe = detail::is_true(said, "safe");
-          out_ << called(part_in(said, "member"))
-               << (safe ? " can be stopped" : " should not be stopped: " + text_in(said, "why"))
-               << '\n';
-          return safe ? exit_code::done : exit_code::no;
-        });
-  }
-
   /// Sends the request to one node after another, until a node executes or rejects it.
   template <class Use>
   exit_code ask_until_answered(const std::vector<std::string>& places, const request& what,
@@ -323,10 +282,6 @@ private:
     if (question)
       return got.status >= 500;
     return (got.status == 500 || got.status == 503) && is_certain(got);
-  }
-
-  [[nodiscard]] std::pair<std::string, std::string> wait() const {
-    return {"timeout", nlohmann::json(told_.timeout).dump()};
   }
 
   void complain(const std::string& at, const reply& got) {

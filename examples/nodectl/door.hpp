@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "../node/admin_table.hpp"
 #include "json_text.hpp"
 
 #include <chrono>
@@ -28,6 +29,12 @@ struct request {
   /// Receives the parts of a response that is a stream. Returns false to end the stream.
   std::function<bool(std::string_view)> on_stream = {};
 };
+
+/// Returns the request of a command in `admin_table`, without arguments.
+[[nodiscard]] inline request plain_request(std::string_view command) {
+  const auto* row = node_program::find_admin_request(command);
+  return row ? request{row->method, row->path()} : request{};
+}
 
 enum class contact : std::uint8_t {
   answered = 0,

@@ -85,11 +85,10 @@ private:
   /// Reads one stream to its end. Returns true if the output is still open.
   bool read_stream(const std::string& at, door& nodes) {
     std::string unread;
-    const auto got = nodes.ask(
-        at, {.method = "GET",
-             .path = "/admin/events",
-             .query = {{"follow", "true"}},
-             .on_stream = [&](std::string_view part) { return take_lines(at, unread += part); }});
+    auto stream = plain_request("events");
+    stream.query.emplace_back("follow", "true");
+    stream.on_stream = [&](std::string_view part) { return take_lines(at, unread += part); };
+    const auto got = nodes.ask(at, stream);
     const auto complaint = got.succeeded() ? "nodectl: " + at + ": the stream ended; reconnecting\n"
                                            : complaint_about(at, got);
     const std::lock_guard lock{mutex_};

@@ -15,6 +15,7 @@
 #include "../node/program_options.hpp"
 #include "admin_address.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cstdint>
@@ -40,19 +41,16 @@ struct options {
   std::string authority = {}; ///< path of the certificates that are trusted for https
   std::string token_file = {};
   std::string command = {};
-  std::string member = {};             ///< a name or an id; may be empty with some commands
-  std::uint32_t number = 0;            ///< argument of an admin request
-  std::string file = {};               ///< of `save`, `backup`, `verify` and `restore`
-  std::vector<std::string> paths = {}; ///< files and directories for `recover`
-  std::vector<std::string> dies = {};
-  std::vector<std::string> leaves = {};
-  nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
-  bool replace = false;                       ///< `backup` may replace its file
-  std::string program = {};                   ///< for `restore`; empty: search beside nodectl
-  std::vector<std::string> node_options = {}; ///< for `restore`
-  bool follow = false;                        ///< `events` waits for new events
-  double interval = 1;                        ///< seconds between two tables of `top`
-  std::uint32_t count = 0;                    ///< tables after which `top` ends; 0: no limit
+  std::vector<node_program::name_value> query = {}; ///< the arguments of an admin request
+  std::string node = {};                            ///< name or id of the node to ask; may be empty
+  std::string file = {};                            ///< of `save`, `backup`, `verify` and `restore`
+  std::vector<std::string> paths = {};              ///< files and directories for `recover`
+  nlohmann::ordered_json settings = {};             ///< the settings to change; null: none
+  bool replace = false;                             ///< `backup` may replace its file
+  std::string program = {};                         ///< for `restore`; empty: search beside nodectl
+  std::vector<std::string> node_options = {};       ///< for `restore`
+  double interval = 1;                              ///< seconds between two tables of `top`
+  std::uint32_t count = 0;                          ///< tables after which `top` ends; 0: no limit
 };
 
 [[nodiscard]] inline std::chrono::milliseconds as_duration(double seconds) {
@@ -154,8 +152,8 @@ inline void check_address(const std::string& text, const options& o,
 /// Returns one text for each invalid option.
 [[nodiscard]] inline std::vector<std::string> complaints(const options& o) {
   std::vector<std::string> found;
-  const bool offline = o.command == "recover" || o.command == "verify" || o.command == "restore";
-  if (o.addresses.empty() && !offline)
+  const auto* row = node_program::find_admin_request(o.command);
+  if (o.addresses.empty() && (row || o.command == "top"))
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
   for (const auto& at : o.addresses)
     check_address(at, o, found);
@@ -166,8 +164,7 @@ inline void check_address(const std::string& text, const options& o,
   if (!(o.timeout > 0 && o.timeout <= timeout_max))
     found.push_back("--timeout must be above 0 and at most 60 seconds, but is "
                     + std::to_string(o.timeout));
-  const bool at_one = o.command == "leave" || o.command == "snapshot" || o.command == "save";
-  if (at_one && o.member.empty() && o.addresses.size() > 1)
+  if (row && row->command.at_one_node && o.node.empty() && o.addresses.size() > 1)
     found.push_back(o.command + " needs the NAME of a node, because --admin has several addresses");
   return found;
 }
@@ -202,45 +199,81 @@ inline void check_address(const std::string& text, const options& o,
   return e.what();
 }
 
-inline void add_live_commands(CLI::App& app, options& o) {
+/// Adds the argument for a parameter of an admin request. Its values go to `o.query`.
+inline void add_parameter(CLI::App& command, const node_program::admin_parameter& p, options& o) {
+  using node_program::parameter_kind;
+  const auto add = [&](const std::string& value) { o.query.emplace_back(p.name, value); };
+  const auto add_name = [add](const std::string& name) {
+    if (!name.empty())
+      add(name);
+  };
+  const auto add_names = [add](const auto& names) { std::ranges::for_each(names, add); };
+  const auto add_number = [add](std::uint32_t number) { add(std::to_string(number)); };
+  switch (p.kind) {
+  case parameter_kind::member:
+  case parameter_kind::successor:
+    command.add_option_function<std::string>(p.option, add_name, p.help);
+    break;
+  case parameter_kind::members:
+    command.add_option_function<std::vector<std::string>>(p.option, add_names, p.help)
+        ->type_name("NAME")
+        ->allow_extra_args(false);
+    break;
+  case parameter_kind::number:
+    command.add_option_function<std::uint32_t>(p.option, add_number, p.help)
+        ->check(CLI::PositiveNumber);
+    break;
+  case parameter_kind::flag:
+    command.add_flag_callback(
+        p.option, [add] { add("true"); }, p.help);
+    break;
+  }
+  command.get_option(p.option)->required(p.is_required());
+}
+
+inline void add_file(CLI::App& command, const char* help, options& o) {
+  command.add_option("FILE", o.file, help)->required()->check([](const std::string& path) {
+    return path.empty() ? "must not be empty" : "";
+  });
+}
+
+/// Adds a command for each row of the table. A row with settings extends an earlier row's command.
+inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::string>& settings) {
+  using node_program::reply_view;
+  for (const auto& row : node_program::admin_table()) {
+    auto& command = row.takes_settings ? *app.get_subcommand(row.command_name())
+                                       : *app.add_subcommand(row.command_name(), row.command.help);
+    for (const auto& parameter : row.parameters)
+      add_parameter(command, parameter, o);
+    if (row.takes_settings)
+      command.footer(settings_help())->add_option("CHANGE", settings, "KEY=VALUE");
+    if (row.command.view == reply_view::backup) {
+      add_file(command, "the new file", o);
+      command.add_flag("--replace", o.replace,
+                       "replace an existing FILE when the new backup is complete");
+    }
+    if (row.command.view == reply_view::remains)
+      command.add_option("FILE", o.file, "the new file, which must not exist")->required();
+    if (row.command.at_one_node)
+      command.add_option("NAME", o.node, "name or id of the member");
+  }
+}
+
+inline void add_top(CLI::App& app, options& o) {
   auto* top = app.add_subcommand("top", "show the members and refresh the table until Ctrl-C");
   top->add_option("--interval", o.interval, "time between two tables, from 0.1 to 3600")
       ->type_name("SECONDS")
       ->capture_default_str();
   top->add_option("--count", o.count, "end after this many tables; 0 is no limit")->type_name("N");
-  app.add_subcommand("events", "show the newest events of the nodes, oldest first")
-      ->add_flag("--follow", o.follow, "also show new events until Ctrl-C");
 }
 
-inline void add_admin_requests(CLI::App& app, options& o) {
-  using node_program::argument_kind;
-  for (const auto& row : node_program::admin_table) {
-    const auto& argument = row.argument;
-    auto* sub = app.add_subcommand(std::string{row.name}, row.command_help);
-    if (argument.kind == argument_kind::number)
-      sub->add_option(argument.placeholder, o.number, argument.help)
-          ->required()
-          ->check(CLI::PositiveNumber);
-    else
-      sub->add_option(argument.placeholder, o.member, argument.help)
-          ->required(argument.kind == argument_kind::member);
-  }
-}
-
-inline void add_backup_commands(CLI::App& app, options& o) {
-  const auto add = [&](const char* name, const char* what, const char* file) {
-    auto* sub = app.add_subcommand(name, what);
-    sub->add_option("FILE", o.file, file)->required()->check([](const std::string& path) {
-      return path.empty() ? "must not be empty" : "";
-    });
-    return sub;
-  };
-  add("backup", "write a backup with all acknowledged writes, from any node", "the new file")
-      ->add_flag("--replace", o.replace,
-                 "replace an existing FILE when the new backup is complete");
-  add("verify", "check a backup completely and show its contents", "a file from backup or save");
-  auto* restore = add("restore", "verify a backup and run the first node of a new cluster with it",
-                      "a file from backup or save");
+/// Adds the commands that only read files.
+inline void add_file_commands(CLI::App& app, options& o) {
+  auto* verify = app.add_subcommand("verify", "check a backup completely and show its contents");
+  auto* restore = app.add_subcommand(
+      "restore", "verify a backup and run the first node of a new cluster with it");
+  for (auto* command : {verify, restore})
+    add_file(*command, "a file from backup or save", o);
   restore
       ->add_option("--program", o.program,
                    "the node program; default: the one in nodectl's directory")
@@ -250,38 +283,8 @@ inline void add_backup_commands(CLI::App& app, options& o) {
   restore->positionals_at_end()->footer(
       "Runs node --recover FILE with all arguments after FILE, in place of nodectl.\n"
       "Leave out --found, --expect and --seed. Stop the old cluster first.");
-}
-
-inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& settings) {
-  const auto add
-      = [&](const char* name, const char* what) { return app.add_subcommand(name, what); };
-  const auto with_name = [&](CLI::App* sub, bool needed) {
-    sub->add_option("NAME", o.member, "name or id of the member")->required(needed);
-  };
-  add("status", "show the members of the cluster");
-  add_live_commands(app, o);
-  add("journal", "show why the voters changed, oldest decision first");
-  with_name(add("leave", "make a node leave the cluster for good and stop"), false);
-  add_admin_requests(app, o);
-  add("settings", "show the cluster's settings, or change them: KEY=VALUE...")
-      ->footer(settings_help())
-      ->add_option("CHANGE", settings, "KEY=VALUE");
-  auto* plan = add("plan", "predict the voters if members die or leave");
-  plan->add_option("--dies", o.dies, "a member whose process ends; can be repeated")
-      ->type_name("NAME")
-      ->allow_extra_args(false);
-  plan->add_option("--leaves", o.leaves, "a member that leaves; can be repeated")
-      ->type_name("NAME")
-      ->allow_extra_args(false);
-  with_name(add("safe-to-stop", "check that the other members keep a majority and fill all seats"),
-            true);
-  with_name(add("snapshot", "make a node store a snapshot of its table"), false);
-  add_backup_commands(app, o);
-  auto* save = add("save", "write all data of a node to a new file, for recover");
-  save->add_option("FILE", o.file, "the new file, which must not exist")->required();
-  with_name(save, false);
-  add("recover", "find the newest copy of the data and the possible losses, when a\n"
-                 "majority of the voters is lost for good; changes nothing")
+  app.add_subcommand("recover", "find the newest copy of the data and the possible losses, when a\n"
+                                "majority of the voters is lost for good; changes nothing")
       ->add_option("PATH", o.paths, "files from save, or directories of nodes")
       ->required();
 }
@@ -314,7 +317,9 @@ inline void add_commands(CLI::App& app, options& o, std::vector<std::string>& se
   app.add_option("--timeout", o.timeout, "maximum time to wait for each node")
       ->type_name("SECONDS")
       ->capture_default_str();
-  detail::add_commands(app, o, settings);
+  detail::add_top(app, o);
+  detail::add_admin_requests(app, o, settings);
+  detail::add_file_commands(app, o);
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {

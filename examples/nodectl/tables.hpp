@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Formats the replies of nodes as human-readable tables.
+/// Formats the replies of nodes as human-readable tables and sentences.
 
 #include <nlohmann/json.hpp>
 
@@ -52,7 +52,7 @@ namespace detail {
 
 [[nodiscard]] inline std::uint64_t number_in(const nlohmann::json& from, const char* name) {
   const auto found = part_in(from, name);
-  return found.is_number_unsigned() || (found.is_number_integer() && found >= 0)
+  return found.is_number_unsigned() || (found.is_number_integer() && found.get<std::int64_t>() >= 0)
              ? found.get<std::uint64_t>()
              : 0;
 }
@@ -206,6 +206,39 @@ namespace detail {
   text += detail::is_true(forecast, "complete") ? ", and every seat is filled\n"
                                                 : ", and a seat stays empty\n";
   return text;
+}
+
+[[nodiscard]] inline std::string leave_text(const nlohmann::json& end) {
+  if (detail::is_true(end, "kept_seat"))
+    return called(end)
+           + " has stopped and keeps its seat, because no other member could take over\n";
+  if (detail::is_true(end, "last_member"))
+    return called(end) + " has left and was the last member of its cluster\n";
+  return called(end) + " has left\n";
+}
+
+[[nodiscard]] inline std::string safety_text(const nlohmann::json& verdict) {
+  const auto name = called(part_in(verdict, "member"));
+  if (detail::is_true(verdict, "safe"))
+    return name + " can be stopped\n";
+  return name + " should not be stopped: " + text_in(verdict, "why") + '\n';
+}
+
+/// Returns `pattern` as a line, with the value from `body` for each `{field}`. The value of a
+/// member is its name.
+[[nodiscard]] inline std::string sentence_text(std::string_view pattern,
+                                               const nlohmann::json& body) {
+  std::string text;
+  for (auto end = pattern.find('}'); end != pattern.npos; end = pattern.find('}')) {
+    const auto begin = pattern.find('{');
+    const std::string field{pattern.substr(begin + 1, end - begin - 1)};
+    const auto part = part_in(body, field.c_str());
+    const auto value = part.is_object() ? called(part) : text_in(body, field.c_str());
+    text += pattern.substr(0, begin);
+    text += value.empty() && field == "member" ? "the member" : value;
+    pattern.remove_prefix(end + 1);
+  }
+  return text + std::string{pattern} + '\n';
 }
 
 } // namespace nodectl

@@ -53,10 +53,8 @@ struct top_page {
 
 /// Asks all nodes in parallel with a short timeout, so that stalled nodes do not stall the display.
 [[nodiscard]] inline top_page read_top_page(const options& told, door& nodes) {
-  const request status{.method = "GET",
-                       .path = "/admin/status",
-                       .timeout
-                       = as_duration(std::min(told.timeout, std::max(told.interval, 1.0)))};
+  auto status = plain_request("status");
+  status.timeout = as_duration(std::min(told.timeout, std::max(told.interval, 1.0)));
   std::vector<std::future<reply>> replies;
   for (const auto& at : told.addresses)
     replies.push_back(std::async(std::launch::async, [&] { return nodes.ask(at, status); }));

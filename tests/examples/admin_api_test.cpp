@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/setting_table.hpp>
 #include <understudy/membership/admin_handler.hpp>
 
 #include <doctest/doctest.h>
@@ -370,6 +371,18 @@ TEST_CASE_FIXTURE(fixture, "a stream sends each event once, on one line") {
   CHECK(says(part, R"("number":2)"));
   CHECK(part.find('\n') == part.size() - 2);
   CHECK(says(detail_of(ask("GET", "/admin/events", {{"follow", "ja"}})), "but is 'ja'"));
+}
+
+TEST_CASE_FIXTURE(fixture, "each route refuses invalid parameters before it calls the node") {
+  for (const auto& row : admin_table()) {
+    CAPTURE(row.path());
+    CHECK(says(detail_of(ask(row.method, row.path(), {{"other", "1"}})), "unknown parameter"));
+    CHECK(says(detail_of(ask(row.method, row.path(), {{"timeout", "0"}})),
+               row.takes_timeout ? "timeout must be" : "unknown parameter"));
+    for (const auto& parameter : row.parameters)
+      CHECK(says(detail_of(ask(row.method, row.path(), {{parameter.name, "?"}})), "'?'"));
+  }
+  CHECK(node.told.empty());
 }
 
 TEST_CASE("the documentation has the admin routes and the settings of this build") {

@@ -23,6 +23,7 @@ namespace nodectl_test {
 
 using namespace nodectl;
 using nlohmann::json;
+using query = std::vector<node_program::name_value>;
 
 namespace {
 
@@ -165,7 +166,7 @@ TEST_CASE("addresses come with commas, or one by one, before or behind the comma
   REQUIRE_FALSE(got.over);
   CHECK(got.options.addresses == std::vector<std::string>{"a:1", "b:2", "c:3"});
   CHECK(got.options.command == "pin");
-  CHECK(got.options.member == "n1");
+  CHECK(got.options.query == query{{"member", "n1"}});
   CHECK(got.options.timeout == 5);
 }
 
@@ -173,8 +174,7 @@ TEST_CASE("a plan takes as many suppositions as there are") {
   const auto got = read({"--admin", "a:1", "plan", "--dies", "x", "--leaves", "y", "--dies", "z"});
   CAPTURE(got.text);
   REQUIRE_FALSE(got.over);
-  CHECK(got.options.dies == std::vector<std::string>{"x", "z"});
-  CHECK(got.options.leaves == std::vector<std::string>{"y"});
+  CHECK(got.options.query == query{{"dies", "x"}, {"dies", "z"}, {"leaves", "y"}});
 }
 
 TEST_CASE("settings are numbers and truths") {
@@ -221,6 +221,37 @@ TEST_CASE("the help has every command and what the exit status means") {
         "backup",      "verify",   "restore", "top",          "events",   "EXIT STATUS"})
     CHECK(says(help.text, part));
   CHECK(says(read({"plan", "--help"}).text, "--dies"));
+}
+
+TEST_CASE_FIXTURE(fixture, "each admin request has a command that calls its route") {
+  using node_program::reply_view;
+  nodes.answer("a:1 GET /admin/status", status_of("11", "ann", "leader"));
+  for (const auto& row : node_program::admin_table()) {
+    const auto name = row.command_name();
+    CAPTURE(name);
+    std::vector<const char*> words{name.c_str()};
+    for (const auto& parameter : row.parameters) {
+      CHECK(says(read({name.c_str(), "--help"}).text, parameter.option));
+      if (parameter.is_required() && *parameter.option == '-')
+        words.push_back(parameter.option);
+      if (parameter.is_required())
+        words.push_back("1");
+    }
+    if (row.takes_settings)
+      words.push_back("max_voters=1");
+    if (row.command.view == reply_view::backup || row.command.view == reply_view::remains)
+      words.push_back("no/such/file");
+    run(words, "a:1");
+    CHECK(nodes.last.method == row.method);
+    CHECK(nodes.last.path == row.path());
+    CHECK(row.command.sentence.empty() == (row.command.view != reply_view::sentence));
+  }
+}
+
+TEST_CASE("a sentence contains the fields of the reply, and members by name") {
+  const json body{{"member", {{"name", "{index}\n"}}}, {"to", {{"id", "12"}}}, {"index", 5}};
+  CHECK(sentence_text("{member} and {to} at {index}.", body) == "{index}? and 12 at 5.\n");
+  CHECK(sentence_text("{member} leads{unknown}", json::object()) == "the member leads\n");
 }
 
 TEST_CASE("the help of settings describes each setting of the library") {
@@ -279,8 +310,7 @@ TEST_CASE_FIXTURE(fixture, "an order goes to the first that can be reached, and 
   CHECK(out == "n1 is pinned and stays a listener (entry 5)\n");
   CHECK(err.empty());
   CHECK(nodes.asked.size() == 2);
-  CHECK(nodes.last.query
-        == std::vector<std::pair<std::string, std::string>>{{"timeout", "30.0"}, {"member", "n1"}});
+  CHECK(nodes.last.query == query{{"timeout", "30.0"}, {"member", "n1"}});
 }
 
 TEST_CASE_FIXTURE(fixture, "a version is ordered like anything else") {
@@ -290,8 +320,7 @@ TEST_CASE_FIXTURE(fixture, "a version is ordered like anything else") {
   nodes.answer("a:1 POST /admin/use-version", {{"version", 2}, {"index", 5}});
   CHECK(run({"use-version", "2"}) == exit_code::done);
   CHECK(out == "version 2 is used (entry 5)\n");
-  CHECK(nodes.last.query
-        == std::vector<std::pair<std::string, std::string>>{{"timeout", "30.0"}, {"version", "2"}});
+  CHECK(nodes.last.query == query{{"timeout", "30.0"}, {"version", "2"}});
   for (const auto* bad : {"0", "-1", "new"})
     CHECK(says(refused({"--admin", "a:1", "use-version", bad}), "VERSION"));
   CHECK(says(refused({"--admin", "a:1", "use-version"}), "VERSION is required"));
@@ -347,9 +376,7 @@ TEST_CASE_FIXTURE(fixture, "a plan is asked with all suppositions, and told step
   CHECK(out
         == "change to n4: 1 sit\nvoters: n4\na majority of them replies, and a seat stays "
            "empty\n");
-  CHECK(nodes.last.query
-        == std::vector<std::pair<std::string, std::string>>{
-            {"timeout", "30.0"}, {"dies", "n1"}, {"leaves", "n2"}});
+  CHECK(nodes.last.query == query{{"timeout", "30.0"}, {"dies", "n1"}, {"leaves", "n2"}});
 }
 
 TEST_CASE_FIXTURE(fixture, "a node that is to leave is found by its name") {

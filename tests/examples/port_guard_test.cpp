@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
+#include <node/admin_table.hpp>
 #include <node/port_guard.hpp>
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
@@ -85,6 +86,14 @@ TEST_CASE_FIXTURE(fixture, "a stream ends when its token is replaced") {
   CHECK(stream.more() == "part");
   set_token(token + "2");
   CHECK_FALSE(stream.more());
+}
+
+TEST_CASE_FIXTURE(fixture, "each admin request needs the token") {
+  for (const auto& row : admin_table()) {
+    CAPTURE(row.path());
+    CHECK(status(admin, {}, row.path(), row.method) == 401);
+    CHECK(status(admin, {bearer}, row.path(), row.method) == 200);
+  }
 }
 
 } // namespace port_guard_test

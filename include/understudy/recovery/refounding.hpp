@@ -61,14 +61,6 @@ namespace detail {
 
 } // namespace detail
 
-/// Returns the index at which the history of `cluster` begins after `last`. It is one of 65,536
-/// places that are 2^40 to 2^56 further on.
-[[nodiscard]] inline log_index begin_of_history(log_index last, cluster_id cluster) {
-  constexpr int least = 40;
-  constexpr std::uint64_t choices = 1 << 16;
-  return last + ((1 + cluster.value % choices) << least);
-}
-
 /// Returns the state with which the founder of the new cluster starts, as if it had recovered from
 /// a crash. `machine` is a new state machine. `cluster` is a random id. The new cluster keeps the
 /// settings and the machine version of the old one.

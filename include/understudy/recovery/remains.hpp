@@ -10,6 +10,7 @@
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/seam.hpp>
 
+#include <cstdint>
 #include <string>
 
 namespace understudy {
@@ -39,6 +40,14 @@ struct remains {
 /// Reads the directory of a stopped node without changing it. Fails with the errors of
 /// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path);
+
+/// Returns the index at which the history of `cluster` begins after `last`. It is one of 65,536
+/// places that are 2^40 to 2^56 further on.
+[[nodiscard]] inline log_index begin_of_history(log_index last, cluster_id cluster) {
+  constexpr int least = 40;
+  constexpr std::uint64_t choices = 1 << 16;
+  return last + ((1 + cluster.value % choices) << least);
+}
 
 } // namespace understudy
 

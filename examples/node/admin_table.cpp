@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The table of all admin requests, after the functions that serve them.
+
+#include "admin_table.hpp"
+
+#include <understudy/core/roster_change.hpp>
+#include <understudy/membership/forecast.hpp>
+
+#include <nlohmann/json.hpp>
+
+#include "admin_call.hpp"
+#include "admin_events.hpp"
+#include "admin_json.hpp"
+#include "error_answer.hpp"
+#include "member_names.hpp"
+#include "status_json.hpp"
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace node_program {
+
+namespace {
+
+using understudy::fate;
+using understudy::log_index;
+using response = understudy::expected<http_answer>;
+
+http_answer json_answer(const nlohmann::ordered_json& body) {
+  return {.body = dump(body)};
+}
+
+http_answer file_answer(const understudy::bytes& image) {
+  return {.type = "application/octet-stream", .body = std::string{image.text()}};
+}
+
+// -- this node ------------------------------------------------------------------------------------
+
+response get_status(const admin_call& call) {
+  return json_answer(status_as_json(call.before, call.node.draining()));
+}
+
+response get_events(const admin_call& call) {
+  const auto& history = call.node.events();
+  return call["follow"].flag ? event_stream(history) : json_answer({{"events", history.after(0)}});
+}
+
+response get_journal(const admin_call& call) {
+  return call.node.journal(call.limit).map([&](const auto& lines) {
+    return json_answer({{"lines", journal_as_json(lines, call.node.status())}});
+  });
+}
+
+response leave(const admin_call& call) {
+  using understudy::leave_outcome;
+  return call.node.leave().map([&](const understudy::leave_ended& end) {
+    if (end.how == leave_outcome::timed_out)
+      return error_answer("not_left", with_names(end.detail, call.node.status()));
+    return json_answer({{"done", call.row.name},
+                        {"name", call.before.name},
+                        {"last_member", end.how == leave_outcome::last_member},
+                        {"kept_seat", end.how == leave_outcome::kept_seat}});
+  });
+}
+
+response take_snapshot(const admin_call& call) {
+  return call.node.snapshot(call.limit).map([&](log_index last) {
+    return json_answer(
+        {{"done", call.row.name}, {"name", call.before.name}, {"index", last.value}});
+  });
+}
+
+response get_backup(const admin_call& call) {
+  return call.node.backup(call.limit).map(file_answer);
+}
+
+response get_remains(const admin_call& call) {
+  return call.node.remains(call.limit).map(file_answer);
+}
+
+// -- the cluster ----------------------------------------------------------------------------------
+
+nlohmann::ordered_json argument_as_json(const admin_call& call, const admin_parameter& parameter) {
+  const auto given = call[parameter.name];
+  if (parameter.kind == parameter_kind::number)
+    return given.number;
+  if (parameter.kind == parameter_kind::flag)
+    return given.flag;
+  if (parameter.kind == parameter_kind::successor && !given.member) {
+    const auto now = call.node.status();
+    return member_as_json(now.leader, now);
+  }
+  return member_as_json(given.member, call.before); // an evicted member may have no name now
+}
+
+/// Sends `what` to the leader. The response has the arguments and the `index` of the change.
+response execute(const admin_call& call, const understudy::order& what) {
+  return call.node.execute(what, call.limit).map([&](log_index at) {
+    nlohmann::ordered_json body{{"done", call.row.name}};
+    for (const auto& parameter : call.row.parameters)
+      body[parameter.name] = argument_as_json(call, parameter);
+    body["index"] = at.value;
+    return json_answer(body);
+  });
+}
+
+response get_settings(const admin_call& call) {
+  return call.node.settings(call.limit).map([](const understudy::settings& rules) {
+    return json_answer(settings_as_json(rules));
+  });
+}
+
+response put_settings(const admin_call& call) {
+  const auto rules = call.node.settings(call.limit).and_then([&](const understudy::settings& now) {
+    return read_settings(call.body, now);
+  });
+  if (!rules)
+    return tl::unexpected{rules.error()};
+  return call.node.change(*rules, call.limit).map([&](log_index at) {
+    return json_answer(
+        {{"done", call.row.name}, {"index", at.value}, {"settings", settings_as_json(*rules)}});
+  });
+}
+
+// -- predictions ----------------------------------------------------------------------------------
+
+response get_plan(const admin_call& call) {
+  std::vector<understudy::supposed> what;
+  for (const auto& given : call.arguments)
+    what.push_back({given.member, given.name == "dies" ? fate::dies : fate::leaves});
+  return call.node.plan_if(what, call.limit).map([&](const understudy::forecast& then) {
+    return json_answer(forecast_as_json(then, call.before));
+  });
+}
+
+/// Returns a human-readable reason. The cluster may have changed since `safe_to_stop` replied.
+std::string why_not_safe(const admin_call& call, understudy::member_id who) {
+  const auto then = call.node.plan_if({{who, fate::leaves}}, call.limit);
+  if (!then)
+    return "the reason is unknown";
+  if (!then->majority)
+    return "too few of the remaining voters reply";
+  if (std::ranges::find(then->voters, who) != then->voters.end())
+    return "no other member can take its seat";
+  if (!then->complete)
+    return "a seat would stay empty";
+  return "it was unsafe a moment ago, but is safe now; try again";
+}
+
+response get_safe_to_stop(const admin_call& call) {
+  const auto who = call["member"].member;
+  return call.node.safe_to_stop(who, call.limit).map([&](bool safe) {
+    nlohmann::ordered_json body{{"member", member_as_json(who, call.before)}, {"safe", safe}};
+    if (!safe)
+      body["why"] = why_not_safe(call, who);
+    return json_answer(body);
+  });
+}
+
+// -- the table ------------------------------------------------------------------------------------
+
+constexpr admin_parameter member{parameter_kind::member, "member", "NAME",
+                                 "name or id of the member"};
+
+// clang-format off
+const admin_request rows[]{
+    {.method = "GET", .name = "status",
+     .takes_timeout = false,
+     .help = "returns the state of this node and its view of the cluster, as `/status` does",
+     .serve = get_status,
+     .command = {.help = "show the members of the cluster", .view = reply_view::members}},
+
+    {.method = "GET", .name = "events",
+     .parameters = {{parameter_kind::flag, "follow", "--follow",
+                     "also show new events until Ctrl-C"}},
+     .takes_timeout = false,
+     .help = "returns this node's newest events, oldest first; `follow=true` streams them and all "
+             "later ones",
+     .serve = get_events,
+     .command = {.help = "show the newest events of the nodes, oldest first",
+                 .view = reply_view::events}},
+
+    {.method = "GET", .name = "journal",
+     .help = "returns this node's newest decisions about seats with their reasons, oldest first",
+     .serve = get_journal,
+     .command = {.help = "show why the voters changed, oldest decision first",
+                 .view = reply_view::journal}},
+
+    {.method = "POST", .name = "leave",
+     .takes_timeout = false,
+     .help = "drains this node, removes it from the cluster for good and stops it; replies when it "
+             "has left",
+     .serve = leave,
+     .command = {.help = "make a node leave the cluster for good and stop",
+                 .at_one_node = true,
+                 .view = reply_view::leave}},
+
+    {.method = "POST", .name = "evict",
+     .parameters = {member},
+     .help = "evicts a member for good",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::mark_member{call["member"].member,
+                                                    understudy::standing::evicted});
+     },
+     .command = {.help = "evict a member for good",
+                 .sentence = "{member} is evicted (entry {index})"}},
+
+    {.method = "POST", .name = "pin",
+     .parameters = {member},
+     .help = "keeps a member a listener",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::pin_member{call["member"].member, true});
+     },
+     .command = {.help = "keep a member as a listener",
+                 .sentence = "{member} is pinned and stays a listener (entry {index})"}},
+
+    {.method = "POST", .name = "unpin",
+     .parameters = {member},
+     .help = "lets a pinned member have a seat again",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::pin_member{call["member"].member, false});
+     },
+     .command = {.help = "let a pinned member have a seat again",
+                 .sentence = "{member} is no longer pinned (entry {index})"}},
+
+    {.method = "POST", .name = "transfer",
+     .parameters = {{parameter_kind::successor, "member", "NAME", member.help}},
+     .help = "hands leadership to a voter; without `member`, to the voter with the most entries",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::transfer_leadership{call["member"].member});
+     },
+     .command = {.help = "hand leadership to a voter; without NAME, to the voter\n"
+                         "with the most entries",
+                 .sentence = "{member} leads (entry {index})"}},
+
+    {.method = "POST", .name = "use-version",
+     .parameters = {{parameter_kind::number, "version", "VERSION",
+                     "a version that every member supports"}},
+     .help = "makes the cluster use a newer table version for good; fails if a member does not "
+             "support it",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::use_machine_version{call["version"].number});
+     },
+     .command = {.help = "make the cluster use a newer table version, as the last step\n"
+                         "of an update; this cannot be undone",
+                 .sentence = "version {version} is used (entry {index})"}},
+
+    {.method = "GET", .name = "settings",
+     .help = "returns the settings of the cluster, as known to this node",
+     .serve = get_settings,
+     .command = {.help = "show the cluster's settings, or change them: KEY=VALUE...",
+                 .view = reply_view::settings}},
+
+    {.method = "PUT", .name = "settings",
+     .takes_settings = true,
+     .help = R"(`{"max_voters": N, ...}`: changes the given settings in the whole cluster)",
+     .serve = put_settings,
+     .command = {.view = reply_view::settings}},
+
+    {.method = "GET", .name = "plan",
+     .parameters = {{parameter_kind::members, "dies", "--dies",
+                     "a member whose process ends; can be repeated"},
+                    {parameter_kind::members, "leaves", "--leaves",
+                     "a member that leaves; can be repeated"}},
+     .help = "predicts the voters if all these members die or leave; both parameters can be "
+             "repeated",
+     .serve = get_plan,
+     .command = {.help = "predict the voters if members die or leave", .view = reply_view::plan}},
+
+    {.method = "GET", .name = "safe-to-stop",
+     .parameters = {member},
+     .help = "reports whether the other members would keep a majority and fill every seat",
+     .serve = get_safe_to_stop,
+     .command = {.help = "check that the other members keep a majority and fill all seats",
+                 .view = reply_view::safety}},
+
+    {.method = "POST", .name = "snapshot",
+     .help = "stores a snapshot of this node's table; replies when it is stored",
+     .serve = take_snapshot,
+     .command = {.help = "make a node store a snapshot of its table",
+                 .at_one_node = true,
+                 .sentence = "{name} has stored its table up to entry {index}"}},
+
+    {.method = "GET", .name = "backup",
+     .help = "returns a backup with all writes that were acknowledged before the request",
+     .serve = get_backup,
+     .command = {.help = "write a backup with all acknowledged writes, from any node",
+                 .view = reply_view::backup}},
+
+    {.method = "GET", .name = "remains",
+     .help = "returns all data of this node as a file for `nodectl recover` and `node --recover`",
+     .serve = get_remains,
+     .command = {.name = "save",
+                 .help = "write all data of a node to a new file, for recover",
+                 .at_one_node = true,
+                 .view = reply_view::remains}},
+};
+// clang-format on
+
+} // namespace
+
+std::span<const admin_request> admin_table() {
+  return rows;
+}
+
+} // namespace node_program
