@@ -41,4 +41,22 @@ TEST_CASE("after a refusal there is a pause") {
   CHECK(slot.is_free(view, now + 1s, out));
 }
 
+TEST_CASE("a newer configuration ends the pause only for a change with a base") {
+  constexpr instant now{1h};
+  ticket_line tickets;
+  change_slot slot;
+  outbox out;
+  core_view view;
+  view.newest.index = {5};
+  slot.taken({slot.begin(tickets, view.newest.index), fail(errc::busy)}, now + 1s);
+  CHECK_FALSE(slot.is_free(view, now, out));
+  view.newest.index = {6};
+  CHECK(slot.is_free(view, now, out));
+  slot.taken({slot.begin(tickets), log_index{6}}, now + 1s);
+  CHECK(slot.is_free(view, now, out)); // the first pause has ended for good
+  slot.taken({slot.begin(tickets), fail(errc::busy)}, now + 1s);
+  view.newest.index = {7};
+  CHECK_FALSE(slot.is_free(view, now, out));
+}
+
 } // namespace change_slot_test

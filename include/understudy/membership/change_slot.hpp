@@ -6,6 +6,8 @@
 #include <understudy/core/time.hpp>
 #include <understudy/membership/monitor_context.hpp>
 
+#include <optional>
+
 namespace understudy {
 
 /// Tracks one change that was sent to the core. The next change waits until the view shows it.
@@ -13,9 +15,10 @@ namespace understudy {
 class change_slot {
 public:
   [[nodiscard]] bool is_free(const core_view& view, instant now, outbox& out) const {
-    if (now < hold_until_)
+    const bool is_held = now < hold_until_ && (!base_ || *base_ == view.newest.index);
+    if (is_held)
       out.wake(hold_until_);
-    return now >= hold_until_ && !is_open(view);
+    return !is_held && !is_open(view);
   }
 
   /// Returns true while the core has not replied to the change, or the view does not show it.
@@ -23,7 +26,13 @@ public:
     return asked_ || view.newest.index < expected_;
   }
 
-  [[nodiscard]] ticket begin(ticket_line& tickets) { return asked_ = tickets.next(); }
+  /// Returns the ticket for the next change. If the change requires the configuration `base`, a
+  /// newer configuration ends the pause after a refusal.
+  [[nodiscard]] ticket begin(ticket_line& tickets, std::optional<log_index> base = {}) {
+    base_ = base;
+    hold_until_ = {};
+    return asked_ = tickets.next();
+  }
 
   /// Takes the core's result of a change. Returns true if it is the change of this slot.
   bool taken(const change_taken& what, instant hold_until) {
@@ -39,8 +48,9 @@ public:
 
 private:
   ticket asked_ = {};
-  log_index expected_ = {}; ///< log index of the last change
-  instant hold_until_ = {}; ///< earliest retry after a refusal
+  std::optional<log_index> base_ = {}; ///< the configuration that the last change required
+  log_index expected_ = {};            ///< log index of the last change
+  instant hold_until_ = {};            ///< earliest retry after a refusal
 };
 
 } // namespace understudy

@@ -25,8 +25,8 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/membership/replaced.hpp>
+#include <understudy/membership/replacement_tracker.hpp>
 #include <understudy/membership/seating.hpp>
-#include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -45,33 +45,24 @@ namespace understudy {
 /// Marks members as evicted, one at a time.
 class evictor {
 public:
-  explicit evictor(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
+  explicit evictor(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)}, replacement_{options_->catch_up_limit} {}
 
   /// Takes the core's result of a change.
   void taken(const change_taken& what, monitor_context s) {
-    if (!slot_.taken(what, s.now + options_->seat_retry))
-      note_step(what, s);
-    else if (what.replaces)
-      under_way_ = {std::exchange(requested_, {}), *what.index, s.now + options_->catch_up_limit};
-    else if (!what.index)
-      is_refused_ = true;
+    slot_.taken(what, s.now + options_->seat_retry);
+    replacement_.taken(what, s);
   }
 
   /// Returns the voters that the core will seat without a further request; empty if it will not.
-  /// The monitor takes over after `catch_up_limit`, because a part may have changed the request.
   [[nodiscard]] std::vector<member_id> delegated(monitor_context& s) const {
-    if (s.view.newest.index != under_way_.marked_at || s.now >= under_way_.until)
-      return {};
-    s.out.wake(under_way_.until);
-    return under_way_.steps.voters;
+    return replacement_.delegated(s);
   }
 
   void pump(monitor_context s, const seat_giver& giver) {
     watch_unfit(s);
     watch_substitutes(s);
     set_alarms(s);
-    if (is_refused_ && s.view.newest.index != base_)
-      slot_ = {}; // a decision on a newer configuration needs no pause
     if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
       return;
     for (const auto judge : {&evictor::why_gone, &evictor::why_silent, &evictor::why_unfit})
@@ -108,17 +99,6 @@ private:
     std::string why;
     member_id successor = {}; ///< the member that must be ready
   };
-  /// The steps after the mark that the core has yet to report.
-  struct open_steps {
-    ticket id;
-    std::vector<member_id> voters;
-    std::vector<journal_line> lines;
-  };
-  struct accepted_steps {
-    open_steps steps;
-    log_index marked_at;
-    instant until;
-  };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
     return s.view.committed.content->rules.evict_after();
@@ -146,49 +126,17 @@ private:
     auto then = giver.supposed_input(s.view, s.signs, s.now);
     then.newest = std::make_shared<const configuration>(after_eviction(s.roster(), who));
     const auto planned = plan(then);
-    // An evicted leader hands over first, and a leader without a vote sends no seat request.
-    const bool stays = who != s.self && has_vote(s.roster(), s.self);
-    const auto successor = stays ? swapped_for(who, planned, s.roster()) : member_id{};
-    base_ = s.view.newest.index;
-    is_refused_ = false;
-    requested_ = {slot_.begin(s.tickets), planned.voters, {}};
+    const auto successor = swapped_for(who, planned, s);
+    const auto base = s.view.newest.index;
+    const auto id = slot_.begin(s.tickets, base);
     if (successor)
-      requested_.lines = {{.what = decision::plan,
-                           .text = text_of(planned, s.roster()),
-                           .summary = sentence_of(planned, s.roster())},
-                          {.what = decision::drop,
-                           .who = who,
-                           .text = s.label(who) + " was evicted, and has no vote"}};
+      replacement_.requested(id, who, planned, s);
     s.out.tell(change_roster{.what = mark_member{who, standing::evicted},
-                             .id = requested_.id,
+                             .id = id,
                              .if_ready = found.successor,
-                             .base = base_,
+                             .base = base,
                              .successor = successor});
     s.note(decision::eviction, who, s.label(who) + " " + found.why);
-  }
-
-  /// Returns the member that gets the seat of `voter`, if the plan changes nothing else.
-  [[nodiscard]] static member_id swapped_for(member_id voter, const plan_result& planned,
-                                             const configuration& now) {
-    auto added = planned.voters;
-    std::erase_if(added, [&](member_id id) { return has_vote(now, id); });
-    const bool goes = has_vote(now, voter) && !detail::is_among(planned.voters, voter);
-    return goes && added.size() == 1 && planned.voters.size() == now.voters.size() ? added.front()
-                                                                                   : member_id{};
-  }
-
-  /// Writes a reported step to the journal, or ends a replacement that the core has cancelled.
-  void note_step(const change_taken& what, monitor_context& s) {
-    auto& lines = under_way_.steps.lines;
-    if (what.id != under_way_.steps.id || lines.empty())
-      return;
-    if (!what.index) { // the core has cancelled the replacement
-      under_way_ = {};
-      return;
-    }
-    const auto& step = lines.front();
-    s.note(step.what, step.who, step.text, step.summary);
-    lines.erase(lines.begin());
   }
 
   [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
@@ -342,10 +290,7 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   change_slot slot_ = {};
-  log_index base_ = {};           ///< the configuration that the last eviction was decided on
-  bool is_refused_ = false;       ///< the core has refused the last eviction
-  open_steps requested_ = {};     ///< the steps after the eviction in `slot_`
-  accepted_steps under_way_ = {}; ///< the last replacement that the core began
+  replacement_tracker replacement_;
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};
 };

@@ -67,14 +67,6 @@ private:
   instant waiting_since_ = {};
 };
 
-/// Returns a plan as a line of the journal.
-[[nodiscard]] inline std::string text_of(const plan_result& result, const configuration& in) {
-  std::string text{to_string(result.reason)};
-  for (auto id : result.voters)
-    text += " " + name_among(in.members, id);
-  return text + (result.detail.empty() ? "" : ": ") + result.detail;
-}
-
 /// Assigns seats on the leader. Has the core bring the claimants up to date, and changes the voters
 /// when the plan requires it.
 class seat_giver {

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Describes decisions about seats in plain sentences, for the page.
+/// Describes decisions about seats, as lines for the journal and as plain sentences for the page.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/membership/journal_line.hpp>
@@ -14,6 +14,14 @@
 #include <vector>
 
 namespace understudy {
+
+/// Returns a plan as a line of the journal.
+[[nodiscard]] inline std::string text_of(const plan_result& result, const configuration& in) {
+  std::string text{to_string(result.reason)};
+  for (auto id : result.voters)
+    text += " " + name_among(in.members, id);
+  return text + (result.detail.empty() ? "" : ": ") + result.detail;
+}
 
 /// Returns the plan as a sentence; empty for a plan that only waits for a commit.
 [[nodiscard]] inline std::string sentence_of(const plan_result& plan, const configuration& now) {
