@@ -8,9 +8,13 @@
 /// member may have moved since. So the plan tries the address that the member itself has reported
 /// last, and the one in the roster, in turn.
 ///
-/// Several endpoints can lead to one node, but only one attempt runs for each node and address.
+/// Several endpoints can lead to one node. Their attempts at the same address wait for each other.
 /// With two parallel connections, the peers could close different connections and both reconnect.
-/// Attempts at other addresses run in parallel, because an attempt at an old address can hang.
+///
+/// These attempts run in parallel with other attempts to reach the node:
+/// - An attempt at another address, because an attempt at an old address can hang.
+/// - An attempt at a seed that has not answered yet, because its node is unknown.
+/// - A probe, because it only tests the address of a connected node.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
