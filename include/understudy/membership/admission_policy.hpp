@@ -24,7 +24,7 @@ enum class admission_verdict : std::uint8_t {
 /// A verdict with its reason.
 struct admission_ruling {
   admission_verdict verdict = admission_verdict::take_in;
-  std::string reason = {}; ///< of a refusal; human-readable
+  std::string reason = {}; ///< human-readable reason for a refusal
 };
 
 /// Decides about a newcomer. The leader calls it once for each, before it appends the newcomer to

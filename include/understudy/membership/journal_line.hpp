@@ -47,7 +47,7 @@ struct journal_line {
   decision what = decision::plan;
   member_id who = {};       ///< the member it is about; none: the voters as a whole
   std::string text = {};    ///< the reason and its inputs
-  std::string summary = {}; ///< of a plan, as a plain sentence
+  std::string summary = {}; ///< a plan as a plain sentence
 };
 
 } // namespace understudy

@@ -62,7 +62,8 @@ public:
         saw(p.id, now);
   }
 
-  /// Returns true if the member's process has ended and its log was only in memory; leading only.
+  /// Returns true if the member's process has ended and its log was only in memory.
+  /// Only the leader may call this function.
   [[nodiscard]] bool is_gone(const member& who, instant now) const {
     const auto end = gone_.find(who.id);
     return !who.durable && end != gone_.end()
