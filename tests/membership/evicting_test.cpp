@@ -93,6 +93,17 @@ TEST_CASE("the monitor seats the successor if the core does not") {
   CHECK(b.voters() == ids({1, 3, 4}));
 }
 
+TEST_CASE("the journal records an eviction once, when the core accepts it") {
+  drill b{4, 3};
+  b.refuses_roster = true;
+  b.crash(2);
+  b.run(1s);
+  CHECK(b.lines(1, decision::eviction) == 0);
+  b.refuses_roster = false;
+  b.run(1s);
+  CHECK(b.lines(1, decision::eviction) == 1);
+}
+
 TEST_CASE("a refused eviction is repeated as soon as the configuration has changed") {
   drill b{5, 3};
   b.refuses_roster = true;

@@ -86,4 +86,24 @@ TEST_CASE("random runs with parts of every kind keep all rules, and repeat exact
   CHECK(checks > 0);
 }
 
+struct evict_instead_of_pin : basic_part {
+  using outbound_messages = type_list<change_roster>;
+
+  void on(outbound, change_roster& change, instant, outbox& out) {
+    if (const auto* pin = std::get_if<pin_member>(&change.what))
+      change.what = mark_member{pin->who, standing::evicted};
+    out.tell(change);
+  }
+};
+
+TEST_CASE("a run fails if a monitor evicts a running voter without a successor") {
+  simulation<tally> run{{.parts = {in_front_of<monitor>("evict", evict_instead_of_pin{})}}, 1};
+  const auto a = run.found("a");
+  run.enter("b");
+  const pin_member pin{run.enter("c")};
+  run.run_for(5s);
+  CHECK_THROWS_WITH_AS((run.give_order(a, pin), run.run_for(1s)),
+                       doctest::Contains("a voter is evicted without a successor"), run_failed);
+}
+
 } // namespace added_parts_test

@@ -13,7 +13,7 @@ TEST_CASE("another source is a switch, the first one of a process is none") {
   event_notes notes;
   node_counters counters;
   const auto goes_to = [&](std::uint64_t source) {
-    static_cast<void>(notes.note({1}, {.what = kind::source_changed, .who = {source}}, counters));
+    notes.note({1}, {.what = kind::source_changed, .who = {source}}, counters);
   };
   goes_to(2);
   goes_to(2);
@@ -30,29 +30,28 @@ TEST_CASE("what kept a node out last is remembered") {
   node_counters counters;
   CHECK(notes.obstacle({1}) == errc::none);
   for (const auto why : {errc::no_leader, errc::timed_out})
-    static_cast<void>(notes.note({1}, {.what = kind::enter_failed, .code = why}, counters));
+    notes.note({1}, {.what = kind::enter_failed, .code = why}, counters);
   CHECK(notes.obstacle({1}) == errc::timed_out);
   CHECK(notes.obstacle({2}) == errc::none);
 }
 
-TEST_CASE("a leader that sends a node away is told apart from all others") {
+TEST_CASE("only a leader's decision to evict counts as an eviction") {
   event_notes notes;
   node_counters counters;
-  const auto sends_away = [&](kind what, std::optional<decision> made) {
-    return notes.note({1}, {.what = what, .who = {2}, .decision = made}, counters);
+  const auto count_after = [&](kind what, std::optional<decision> made) {
+    notes.note({1}, {.what = what, .who = {2}, .decision = made}, counters);
+    return counters.evictions;
   };
-  CHECK(sends_away(kind::decided, decision::eviction));
-  CHECK_FALSE(sends_away(kind::decided, decision::plan));
-  CHECK_FALSE(sends_away(kind::evicted, std::nullopt));
-  CHECK(counters.evictions == 1);
+  CHECK(count_after(kind::decided, decision::eviction) == 1);
+  CHECK(count_after(kind::decided, decision::plan) == 1);
+  CHECK(count_after(kind::evicted, std::nullopt) == 1);
 }
 
 TEST_CASE("a node that stops, or whose peer breaks the protocol, ends the run") {
   event_notes notes;
   node_counters counters;
   for (const auto what : {kind::node_stopped, kind::protocol_violation})
-    CHECK_THROWS_AS(static_cast<void>(notes.note({1}, {.what = what}, counters)),
-                    invariant_violated);
+    CHECK_THROWS_AS(notes.note({1}, {.what = what}, counters), invariant_violated);
 }
 
 } // namespace event_notes_test

@@ -52,6 +52,7 @@ using greeter_host = ensemble<greeter>;
 struct town : world<town, greeter_host> {
   using world::world;
   void stepped(party&, std::size_t, std::span<const letter> sent) { letters += sent.size(); }
+  void told(const sibling_message&) {}
   void postponed(party&, std::size_t, const sibling_message&) { ++late; }
   void observed(party&, sibling_message&&) { ++events; }
 

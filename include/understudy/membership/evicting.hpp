@@ -48,9 +48,10 @@ public:
   explicit evictor(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)}, replacement_{options_->catch_up_limit} {}
 
-  /// Takes the core's result of a change.
+  /// Takes the core's result of a change. The journal records an eviction that the core accepted.
   void taken(const change_taken& what, monitor_context s) {
-    slot_.taken(what, s.now + options_->seat_retry);
+    if (slot_.taken(what, s.now + options_->seat_retry) && what.index)
+      s.note(decision::eviction, requested_.who, requested_.text);
     replacement_.taken(what, s);
   }
 
@@ -99,6 +100,10 @@ private:
     std::string why;
     member_id successor = {}; ///< the member that must be ready
   };
+  struct eviction {
+    member_id who;
+    std::string text; ///< for the journal
+  };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
     return s.view.committed.content->rules.evict_after();
@@ -136,7 +141,7 @@ private:
                              .if_ready = found.successor,
                              .base = base,
                              .successor = successor});
-    s.note(decision::eviction, who, s.label(who) + " " + found.why);
+    requested_ = {who, s.label(who) + " " + found.why};
   }
 
   [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
@@ -290,6 +295,7 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   change_slot slot_ = {};
+  eviction requested_ = {}; ///< the last change in `slot_`
   replacement_tracker replacement_;
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};

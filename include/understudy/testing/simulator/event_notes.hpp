@@ -15,9 +15,8 @@ namespace understudy::testing {
 /// Keeps the information from node events that a run needs later.
 class event_notes {
 public:
-  /// Counts an event. Returns true if it reports a leader's decision to evict a node. Throws
-  /// `invariant_violated` for events that must never occur.
-  [[nodiscard]] bool note(member_id who, const node_event& e, node_counters& counters) {
+  /// Counts an event. Throws `invariant_violated` for events that must never occur.
+  void note(member_id who, const node_event& e, node_counters& counters) {
     counters.count(e);
     switch (e.what) {
     case node_event::kind::enter_failed:
@@ -35,7 +34,6 @@ public:
     default:
       break;
     }
-    return e.decision == decision::eviction;
   }
 
   /// Forgets the pull source of an ended process, because the next process chooses its own.

@@ -324,6 +324,14 @@ private:
     rules_.check(observe(*node, p.id, p.name, look_inside, p.pace.local(base::now())), sent);
   }
 
+  /// Records a leader's decision to evict. Its event comes only after the rules have seen the mark.
+  void told(const sibling_message& what) {
+    const auto* change = std::get_if<change_roster>(&what);
+    const auto* mark = change ? std::get_if<mark_member>(&change->what) : nullptr;
+    if (mark && mark->status == standing::evicted && !mark->by_operator)
+      rules_.evictions().decided(mark->who, runs(mark->who));
+  }
+
   /// Lets the disk begin a write that a busy log writer takes only later.
   void postponed(party& p, std::size_t component, const sibling_message& what) {
     const auto* write = what.as<store_write>();
@@ -365,8 +373,7 @@ private:
   void note(party& p, const node_event& e) {
     base::note(p.id, to_string(e.what), e.detail);
     lives_.at(p.id).retired |= e.what == node_event::kind::evicted;
-    if (notes_.note(p.id, e, counters_))
-      rules_.evictions().decided(e.who, runs(e.who));
+    notes_.note(p.id, e, counters_);
   }
 
   /// Returns true if the node's state is due for comparison with other nodes.

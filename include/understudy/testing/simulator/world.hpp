@@ -35,6 +35,7 @@ namespace understudy::testing {
 /// Timeline, network and hosts. Each of `Hosts` is an `ensemble`. `Self` derives from it and has
 /// - `stepped(party&, std::size_t component, std::span<const letter>)`: called after every call of
 ///   a component, with what it sent; throws to end the run;
+/// - `told(const sibling_message&)`: called with each notice of a component, before its delivery;
 /// - `postponed(party&, std::size_t component, const sibling_message&)`: called when a component
 ///   gets a notice later;
 /// - `observed(party&, sibling_message&&)`: called with each notice that no component takes.
@@ -242,6 +243,8 @@ private:
     void collect(outbox& out) {
       for (auto& one : out.letters)
         around.sent_.push_back(std::move(one));
+      for (const auto& one : out.notices)
+        static_cast<Self&>(around).told(one);
     }
     void observed(sibling_message&& what) {
       around.trace_.add({around.now(), step::event, who.id, {}, summary_of(what)});
