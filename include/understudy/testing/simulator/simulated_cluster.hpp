@@ -326,7 +326,7 @@ private:
 
   /// Records a leader's decision to evict. Its event comes only after the rules have seen the mark.
   void told(const sibling_message& what) {
-    const auto* change = std::get_if<change_roster>(&what);
+    const auto* change = what.as<change_roster>();
     const auto* mark = change ? std::get_if<mark_member>(&change->what) : nullptr;
     if (mark && mark->status == standing::evicted && !mark->by_operator)
       rules_.evictions().decided(mark->who, runs(mark->who));
