@@ -54,12 +54,11 @@ public:
   }
 
   void replicate(const bytes& body, std::size_t count) {
-    propose batch{.urgent = false};
-    batch.what.reserve(count);
-    while (batch.what.size() < count)
-      batch.what.push_back(payloads_.share(command{.body = body}));
+    batch_.what.clear();
+    while (batch_.what.size() < count)
+      batch_.what.push_back(payloads_.share(command{.body = body}));
     now_ += 1us * count;
-    cores_[0].on(batch, now_, out_[0]);
+    cores_[0].on(batch_, now_, out_[0]);
     run();
   }
 
@@ -101,6 +100,7 @@ private:
   std::array<outbox, 3> out_;
   outbox unused_;
   payload_pool payloads_;
+  propose batch_{.urgent = false};
   instant now_ = {};
 };
 

@@ -70,13 +70,13 @@ TEST_CASE("weights follow what is kept; what was appended is counted for good") 
   raft_log log;
   log.append(entry_of(1, 1, "abc"));
   log.append(entry_of(2, 1, "abcdef"));
-  const auto both = log.weight_bytes();
+  const auto both = log.bytes_above(log.base().index);
   CHECK(both == log.at({1}).weight_bytes() + log.at({2}).weight_bytes());
   const auto second = log.at({2}).weight_bytes();
   log.compact_through({1});
-  CHECK(log.weight_bytes() == second);
+  CHECK(log.bytes_above(log.base().index) == second);
   log.truncate_above({1});
-  CHECK(log.weight_bytes() == 0);
+  CHECK(log.bytes_above(log.base().index) == 0);
   CHECK(log.appended_bytes() == both);
 }
 
@@ -112,7 +112,21 @@ TEST_CASE("a snapshot's configuration replaces whatever stood in the log (M14)")
   CHECK(log.newest_configuration().index == log_index{1});
   CHECK(log.newest_configuration().content->voters.size() == 1);
   CHECK(log.last() == log_position{{9}, {3}});
-  CHECK(log.weight_bytes() == 0);
+  CHECK(log.bytes_above(log.base().index) == 0);
+}
+
+TEST_CASE("a log matches only the positions of its base and of its entries") {
+  auto log = log_of("1223");
+  log.compact_through({2});
+  for (const auto place :
+       {log_position{{2}, {2}}, log_position{{3}, {2}}, log_position{{4}, {3}}}) {
+    CHECK(log.position_at(place.index) == place);
+    CHECK(log.matches(place));
+    CHECK_FALSE(log.matches({place.index, place.term.next()}));
+  }
+  CHECK_FALSE(log.matches({{1}, {1}}));
+  CHECK_FALSE(log.matches({{5}, {3}}));
+  CHECK_THROWS_AS(static_cast<void>(log.position_at({5})), invariant_broken);
 }
 
 TEST_CASE("a slice obeys both limits, but always holds one entry") {

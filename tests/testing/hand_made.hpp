@@ -15,7 +15,6 @@
 #include <array>
 #include <cstdint>
 #include <initializer_list>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -73,7 +72,7 @@ struct hand_node {
   std::optional<std::uint64_t> durable = {};
   std::optional<stored_state> stored = {};
   std::optional<snapshot> image = {};
-  std::map<member_id, progress> peers = {}; ///< shown while it leads
+  progress_list peers = {}; ///< shown while it leads
   const core_options* limits = nullptr;
   std::array<holding, 4> holdings = {};
 

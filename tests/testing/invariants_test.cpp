@@ -598,7 +598,7 @@ TEST_CASE("I13: a peer that is sent what it holds, or that holds less than befor
     CHECK(x.broken_by(x.na) == "none");
   }
   SUBCASE("more than the leader has") {
-    x.na.peers.at(b).accepted({3}, {});
+    x.na.peers.front().second.accepted({3}, {});
     CHECK(x.broken_by(x.na) == "I13");
   }
 }

@@ -12,22 +12,37 @@
 #include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <cstdint>
 #include <string>
 #include <utility>
 
 namespace understudy {
+
+/// The fields of a `core_view` whose changes the other components must receive immediately.
+struct view_summary {
+  term_number term = {};
+  member_id leader = {};
+  bool leads = false;
+  bool campaigning = false;
+  bool term_committed = false;
+  bool unfit = false;
+  log_index committed = {}; ///< index of the newest committed configuration
+  log_index newest = {};    ///< index of the newest configuration
+  std::uint32_t copies = 1;
+  founding_view founding = {};
+};
 
 /// Sends a `core_view` at each heartbeat, and after each change that other components act on. Emits
 /// an event for each change that may interest an application.
 class announcer {
 public:
   /// Returns true if `view` must be published immediately.
-  [[nodiscard]] bool is_news(const core_view& view) const {
+  [[nodiscard]] bool is_news(const view_summary& view) const {
     return view.term != last_.term || view.leader != last_.leader || view.leads != last_.leads
            || view.campaigning != last_.campaigning || view.term_committed != last_.term_committed
-           || view.committed.index != last_.committed.index
-           || view.newest.index != last_.newest.index || view.copies != last_.copies
-           || view.unfit != last_.unfit || view.founding != last_.founding;
+           || view.committed != last_.committed.index || view.newest != last_.newest.index
+           || view.copies != last_.copies || view.unfit != last_.unfit
+           || view.founding != last_.founding;
   }
 
   /// Takes the roster that admitted this node. It supplies names until the log has caught up.

@@ -117,7 +117,7 @@ private:
   void end(core_state& state) {
     asked_ = false;
     staging_ = nullptr;
-    appended_at_last_ = state.log.appended_bytes() - bytes_above(covered(state), state);
+    appended_at_last_ = state.log.appended_bytes() - state.log.bytes_above(covered(state));
     orders_.taken(covered(state), state.durable);
   }
 
@@ -134,13 +134,6 @@ private:
     const auto last = state.image ? state.image->image.size() : std::size_t{0};
     return state.log.appended_bytes() - appended_at_last_
            >= std::max(state.options.snapshot_after_bytes, last);
-  }
-
-  [[nodiscard]] static std::size_t bytes_above(log_index covered, const core_state& state) {
-    std::size_t bytes = 0;
-    for (auto i = covered.next(); i <= state.log.last().index; ++i)
-      bytes += state.log.at(i).weight_bytes();
-    return bytes;
   }
 
   void cut(core_state& state) const {

@@ -27,7 +27,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
-#include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -258,7 +258,8 @@ public:
     take_role(now, out);
     if (leads())
       pulls_.remind_absent(state_, now, out);
-    pulls_.serve(state_, known_leader_now(now), now, out);
+    if (pulls_.waiting() > 0)
+      pulls_.serve(state_, known_leader_now(now), now, out);
     hand_over(now, out);
     compaction_.consider(state_, now, out);
     state_.durable.flush(now, out);
@@ -356,42 +357,51 @@ private:
   }
 
   void announce(instant now, outbox& out) {
-    auto view = look(now);
+    const auto summary = summarize(now);
     auto* leader = roles_.as<leading>();
     const bool ready = leader && leader->take_news();
-    if (!ready && !announcer_.is_news(view) && now < next_view_)
+    if (!ready && !announcer_.is_news(summary) && now < next_view_)
       return;
     next_view_ = now + state_.options.heartbeat;
-    view.confirmed = state_.confirmed();
-    view.committed = state_.committed();
-    view.newest = state_.newest();
-    if (leader)
-      view.peers = leader->report(state_, now);
-    announcer_.announce(state_.self, std::move(view), out);
+    announcer_.announce(state_.self, full_view(summary, now), out);
   }
 
-  /// Returns the cheap part of the view, which is enough to detect changes.
-  [[nodiscard]] core_view look(instant now) const {
+  [[nodiscard]] view_summary summarize(instant now) const {
     const auto* leader = roles_.as<leading>();
     return {.term = state_.term(),
             .leader = leader_now(now),
-            .leader_heard = leader_sight::last_sign(roles_, now),
-            .leader_known = sight_.last_news(roles_, now),
-            .fresh_at = sight_.fresh_at(roles_, now),
             .leads = leads(),
             .campaigning = campaigning_now(),
             .term_committed = leader && leader->term_committed(state_),
             .unfit = state_.machine_failed,
+            .committed = state_.committed().index,
+            .newest = state_.newest().index,
+            .copies = copies_,
+            .founding = view_founding(state_)};
+  }
+
+  [[nodiscard]] core_view full_view(const view_summary& summary, instant now) const {
+    const auto* leader = roles_.as<leading>();
+    return {.term = summary.term,
+            .leader = summary.leader,
+            .leader_heard = leader_sight::last_sign(roles_, now),
+            .leader_known = sight_.last_news(roles_, now),
+            .fresh_at = sight_.fresh_at(roles_, now),
+            .leads = summary.leads,
+            .campaigning = summary.campaigning,
+            .term_committed = summary.term_committed,
+            .unfit = summary.unfit,
+            .confirmed = state_.confirmed(),
             .led_from = leader ? leader->first_index() : log_index{},
             .last = state_.log.last(),
             .commit = state_.commit(),
             .applied = state_.applied,
             .leader_commit = sight_.committed(),
-            .committed = {state_.committed().index},
-            .newest = {state_.newest().index},
-            .peers = {},
-            .copies = copies_,
-            .founding = view_founding(state_)};
+            .committed = state_.committed(),
+            .newest = state_.newest(),
+            .peers = leader ? leader->report(state_, now) : std::vector<peer_progress>{},
+            .copies = summary.copies,
+            .founding = summary.founding};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {

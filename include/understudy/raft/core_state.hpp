@@ -262,7 +262,7 @@ public:
         agreed = e.index;
         continue;
       }
-      if (const auto own = log.term_at(e.index); own && *own == e.term) {
+      if (log.matches(e.position())) {
         agreed = e.index;
         continue;
       }
@@ -276,10 +276,7 @@ public:
 
   /// Returns true if the log holds the entry at `place`, or a snapshot covers it.
   [[nodiscard]] bool agrees_at(log_position place) const {
-    if (place.index < log.base().index)
-      return true;
-    const auto own = log.term_at(place.index);
-    return own && *own == place.term;
+    return place.index < log.base().index || log.matches(place);
   }
 
   /// Marks everything up to `index` as committed. The commit index never decreases.

@@ -157,14 +157,14 @@ public:
   }
 
   /// Sends now if everything so far is durable, else as soon as it is.
-  void send_when_durable(outbox& out, member_id to, peer_message what) {
-    hold({covering(), false, {to, std::move(what)}}, out);
+  template <class Message> void send_when_durable(outbox& out, member_id to, const Message& what) {
+    send_when({covering(), false}, to, what, out);
   }
 
   /// Sends a message that asserts only the ballot and durable entries. It waits for all changes so
   /// far, but on a full disk only for the ballot.
   void send_when_voted(outbox& out, member_id to, peer_message what) {
-    hold({covering(), true, {to, std::move(what)}}, out);
+    send_when({covering(), true}, to, std::move(what), out);
   }
 
   /// Drops the held messages, because they belong to a past term.
@@ -197,14 +197,14 @@ public:
       durable_ = std::max(durable_, in_flight_.front().last);
       in_flight_.pop_front();
     }
-    while (!held_.empty() && may_leave(held_.front())) {
+    while (!held_.empty() && may_leave(held_.front().until)) {
       out.letters.push_back(std::move(held_.front().what));
       held_.pop_front();
     }
     if (!full_ || held_.empty())
       return;
-    for (auto& letter : std::exchange(held_, {})) // ballot-only messages overtake the rest
-      hold(std::move(letter), out);
+    for (auto& [until, held] : std::exchange(held_, {})) // ballot-only messages overtake the rest
+      send_when(until, held.to, std::move(held.what), out);
   }
 
 private:
@@ -213,21 +213,25 @@ private:
     log_index last; ///< the end of the log that this write makes durable
     ballot vote;
   };
-  struct held_letter {
+  struct awaited_write {
     generation write;
     bool ballot_only;
+  };
+  struct held_letter {
+    awaited_write until;
     letter what;
   };
 
-  [[nodiscard]] bool may_leave(const held_letter& one) const {
+  [[nodiscard]] bool may_leave(awaited_write one) const {
     return one.ballot_only && full_ ? is_voted(one.write) : is_durable(one.write);
   }
 
-  void hold(held_letter&& one, outbox& out) {
-    if (may_leave(one))
-      out.letters.push_back(std::move(one.what));
+  template <class Message>
+  void send_when(awaited_write until, member_id to, Message&& what, outbox& out) {
+    if (may_leave(until))
+      out.send(to, std::forward<Message>(what));
     else
-      held_.push_back(std::move(one));
+      held_.push_back({until, {to, std::forward<Message>(what)}});
   }
 
   void open() { is_open_ = true; }

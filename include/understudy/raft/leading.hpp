@@ -19,7 +19,6 @@
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -38,9 +37,8 @@ public:
       : lease_{state.log.last().index.next()},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         time_base_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
-        weighed_through_{state.commit()}, had_vote_{state.holds_seat()} {
-    for (auto i = weighed_through_.next(); i < first_index_; ++i)
-      uncommitted_bytes_ += state.log.at(i).weight_bytes();
+        weighed_through_{state.commit()}, uncommitted_bytes_{state.log.bytes_above(state.commit())},
+        had_vote_{state.holds_seat()} {
     choose_peers(state, now); // before the entry, so that the first message carries it
     append(share(no_op{}), state, now);
     replication_.hurry_through(first_index_);
@@ -190,7 +188,7 @@ public:
 
   // -- status -------------------------------------------------------------------------------
 
-  [[nodiscard]] const std::map<member_id, progress>& peers() const { return replication_.peers(); }
+  [[nodiscard]] const progress_list& peers() const { return replication_.peers(); }
 
   /// Returns true if an entry of this leader's term is committed.
   [[nodiscard]] bool term_committed(const core_state& state) const {
@@ -501,7 +499,7 @@ private:
   log_time time_base_;        ///< log time at the election
   log_index first_index_;     ///< index of the first entry of this term
   log_index weighed_through_; ///< the last entry that `uncommitted_bytes_` excludes
-  std::size_t uncommitted_bytes_ = 0;
+  std::size_t uncommitted_bytes_;
   bool had_vote_;        ///< this node had a vote at some time in this leadership
   member_id offered_to_; ///< the last voter that `pass_on` chose
   bool news_ = false;    ///< a claimant has caught up, or fallen back

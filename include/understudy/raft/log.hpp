@@ -10,10 +10,10 @@
 #include <understudy/core/entry.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/raft/entry_blocks.hpp>
 
 #include <algorithm>
 #include <cstddef>
-#include <deque>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -42,15 +42,21 @@ public:
     return entries_[i - first()];
   }
 
+  /// Returns the position at `i`, which must be the base or in the log.
+  [[nodiscard]] log_position position_at(log_index i) const {
+    return i == base_.index ? base_ : at(i).position();
+  }
+
+  /// Returns true if `place` is the base, or the position of an entry in the log.
+  [[nodiscard]] bool matches(log_position place) const {
+    return holds(place.index) ? at(place.index).term == place.term : place == base_;
+  }
+
   /// Returns the term at `i`, which may be the base; none outside the log.
   [[nodiscard]] std::optional<term_number> term_at(log_index i) const {
-    if (i == last_.index)
-      return last_.term;
-    if (i == base_.index)
-      return base_.term;
-    if (!holds(i))
+    if (i != base_.index && !holds(i))
       return std::nullopt;
-    return at(i).term;
+    return position_at(i).term;
   }
 
   /// Returns the log time at the end of the log.
@@ -62,8 +68,13 @@ public:
     return i == base_.index ? base_stamp_ : at(i).stamp;
   }
 
-  /// Returns the total weight of the entries kept.
-  [[nodiscard]] std::size_t weight_bytes() const { return weight_; }
+  /// Returns the total weight of the entries after `i`, which must be at least the base.
+  [[nodiscard]] std::size_t bytes_above(log_index i) const {
+    std::size_t bytes = 0;
+    while (i < last_.index)
+      bytes += at(++i).weight_bytes();
+    return bytes;
+  }
 
   /// Returns the total weight of all entries ever appended.
   [[nodiscard]] std::size_t appended_bytes() const { return appended_; }
@@ -74,9 +85,7 @@ public:
     UNDERSTUDY_ASSERT(what.term >= last().term, "terms in a log never decrease");
     if (const auto* members = what.as<configuration_ptr>())
       configurations_.push_back({what.index, *members});
-    const auto weight = what.weight_bytes();
-    weight_ += weight;
-    appended_ += weight;
+    appended_ += what.weight_bytes();
     last_ = what.position();
     entries_.push_back(std::move(what));
   }
@@ -84,10 +93,8 @@ public:
   /// Drops all entries after `keep`.
   void truncate_above(log_index keep) {
     UNDERSTUDY_ASSERT(keep >= base_.index, "entries in a snapshot are never truncated");
-    while (!entries_.empty() && entries_.back().index > keep) {
-      weight_ -= entries_.back().weight_bytes();
+    while (!entries_.empty() && entries_.back().index > keep)
       entries_.pop_back();
-    }
     last_ = entries_.empty() ? base_ : entries_.back().position();
     while (!configurations_.empty() && configurations_.back().index > keep)
       configurations_.pop_back();
@@ -99,21 +106,18 @@ public:
                       "a log is compacted up to one of its entries");
     if (through == base_.index)
       return;
+    const auto count = through - base_.index;
     base_members_ = configuration_at(through);
     base_stamp_ = at(through).stamp;
     base_ = at(through).position();
-    while (!entries_.empty() && entries_.front().index <= through) {
-      weight_ -= entries_.front().weight_bytes();
-      entries_.pop_front();
-    }
+    entries_.drop_front(count);
     std::erase_if(configurations_, [&](const auto& c) { return c.index <= through; });
   }
 
   /// Replaces the log with a snapshot, and puts the snapshot's configuration in force (M14).
   void restart_from(const snapshot& image) {
-    entries_.clear();
+    entries_ = {};
     configurations_.clear();
-    weight_ = 0;
     last_ = base_ = image.at;
     base_stamp_ = image.stamp;
     base_members_ = image.members;
@@ -125,14 +129,19 @@ public:
     if (!holds(from) || through < from)
       return {};
     const auto most = std::min<std::size_t>(std::min(through, last_.index) - from + 1, entries_max);
-    const auto begin = entries_.begin() + static_cast<std::ptrdiff_t>(from - first());
-    auto end = begin;
-    for (std::size_t count = 0, bytes = 0; count < most; ++count, ++end) {
-      bytes += end->weight_bytes();
-      if (count > 0 && bytes > bytes_max)
+    const auto offset = from - first();
+    std::vector<entry> part;
+    part.reserve(most);
+    for (std::size_t i = 0, bytes = 0; i < most; ++i) {
+      const auto& next = entries_[offset + i];
+      bytes += next.weight_bytes();
+      if (i > 0 && bytes > bytes_max) {
+        part.shrink_to_fit();
         break;
+      }
+      part.push_back(next);
     }
-    return {begin, end};
+    return part;
   }
 
   /// Returns the newest position up to `from` whose term is at most `limit`, but at least the base.
@@ -180,9 +189,8 @@ private:
   log_position last_;
   log_time base_stamp_;
   placed_configuration base_members_;
-  std::deque<entry> entries_;
+  entry_blocks entries_;
   std::vector<placed_configuration> configurations_;
-  std::size_t weight_ = 0;
   std::size_t appended_ = 0;
 };
 

@@ -17,6 +17,7 @@
 #include <deque>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -233,5 +234,8 @@ private:
   std::shared_ptr<const snapshot> image_;
   std::uint64_t offset_ = 0;
 };
+
+/// The peers of a leader, ordered by id. They are few, so a linear search is faster than a map.
+using progress_list = std::vector<std::pair<member_id, progress>>;
 
 } // namespace understudy

@@ -11,7 +11,6 @@
 #include <understudy/raft/progress.hpp>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 #include <vector>
 
@@ -27,20 +26,21 @@ public:
     std::erase_if(
         peers_, [&](const auto& p) { return std::ranges::find(wanted, p.first) == wanted.end(); });
     for (auto id : wanted) {
-      if (id == state.self || peers_.contains(id))
+      if (id == state.self || find(id))
         continue;
+      const auto place = std::ranges::lower_bound(peers_, id, {}, id_of);
       auto& peer
-          = peers_.emplace(id, progress{++state.streams, state.log.last().index}).first->second;
+          = peers_.emplace(place, id, progress{++state.streams, state.log.last().index})->second;
       peer.last_answer = now; // a grace period of one timeout for the first reply
     }
   }
 
   [[nodiscard]] const progress* find(member_id id) const {
-    const auto found = peers_.find(id);
+    const auto found = std::ranges::find(peers_, id, id_of);
     return found == peers_.end() ? nullptr : &found->second;
   }
 
-  [[nodiscard]] const std::map<member_id, progress>& peers() const { return peers_; }
+  [[nodiscard]] const progress_list& peers() const { return peers_; }
 
   /// Sends each peer as much as it can take now. `read_round` is the newest round of heartbeats,
   /// which must reach all peers.
@@ -89,7 +89,7 @@ public:
   }
 
   void lost(member_id who) {
-    const auto found = peers_.find(who);
+    const auto found = std::ranges::find(peers_, who, id_of);
     if (found == peers_.end())
       return;
     auto& peer = found->second;
@@ -131,6 +131,8 @@ public:
   }
 
 private:
+  static constexpr auto id_of = &progress_list::value_type::first;
+
   [[nodiscard]] instant due_at(const progress& peer, const core_state& state) const {
     if (peer.commit_sent >= std::min(state.commit(), previous_of(peer, state)))
       return peer.last_sent + state.options.heartbeat;
@@ -140,7 +142,7 @@ private:
   }
 
   progress* current(member_id from, generation stream) {
-    const auto found = peers_.find(from);
+    const auto found = std::ranges::find(peers_, from, id_of);
     return found != peers_.end() && found->second.stream() == stream ? &found->second : nullptr;
   }
 
@@ -183,7 +185,7 @@ private:
     peer.commit_sent = std::min(state.commit(), last);
     peer.round_sent = read_round;
     out.send(id, append_entries{.term = state.term(),
-                                .previous = {previous, *state.log.term_at(previous)},
+                                .previous = state.log.position_at(previous),
                                 .entries = std::move(part),
                                 .commit = state.commit(),
                                 .stream = peer.stream(),
@@ -202,7 +204,7 @@ private:
     peer.chunk_sent(now);
   }
 
-  std::map<member_id, progress> peers_;
+  progress_list peers_;
   log_index urgent_through_;
 };
 

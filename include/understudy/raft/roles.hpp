@@ -29,19 +29,8 @@ public:
   /// Takes the role that a handler requested. The new role may immediately request another.
   void take_next(core_state& state, instant now, outbox& out) {
     state.silence.pass(now);
-    while (state.next) {
-      const auto next = *std::exchange(state.next, std::nullopt);
-      if (auto* leader = as<leading>())
-        leader->step_down(out);
-      if (const auto* f = std::get_if<become_follower>(&next)) {
-        role_ = following{state, *f, now};
-      } else if (const auto* c = std::get_if<become_candidate>(&next)) {
-        role_.emplace<campaigning>(state, *c, now, out).count(state);
-      } else {
-        state.defeats = 0;
-        role_.emplace<leading>(state, now);
-      }
-    }
+    while (state.next)
+      take(*std::exchange(state.next, std::nullopt), state, now, out);
   }
 
   /// A node that resumes as the only voter may have been replaced by a cluster that it does not
@@ -103,6 +92,19 @@ public:
   }
 
 private:
+  void take(const next_role& next, core_state& state, instant now, outbox& out) {
+    if (auto* leader = as<leading>())
+      leader->step_down(out);
+    if (const auto* f = std::get_if<become_follower>(&next)) {
+      role_ = following{state, *f, now};
+    } else if (const auto* c = std::get_if<become_candidate>(&next)) {
+      role_.emplace<campaigning>(state, *c, now, out).count(state);
+    } else {
+      state.defeats = 0;
+      role_.emplace<leading>(state, now);
+    }
+  }
+
   std::variant<following, campaigning, leading> role_;
 };
 

@@ -58,7 +58,7 @@ public:
 
   void forget() {
     key_ = {};
-    buffer_ = {};
+    buffer_ = std::vector<std::byte>{}; // `= {}` would keep the memory
   }
 
 private:

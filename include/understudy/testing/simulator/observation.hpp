@@ -20,7 +20,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -93,12 +92,12 @@ struct observation {
   std::uint64_t lease_reads = 0; ///< number of reads under a lease
   seen_configuration newest = {};
   seen_configuration committed = {};
-  std::optional<stored_state> stored = {};              ///< none: the node has no store
-  confirmed_state confirmed = {};                       ///< the state that peers may rely on
-  std::optional<std::uint64_t> applied_digest = {};     ///< of the state at `applied`
-  const snapshot* image = nullptr;                      ///< the newest snapshot of its state
-  const std::map<member_id, progress>* peers = nullptr; ///< a leader's record of its peers
-  const core_options* limits = nullptr;                 ///< null: limits are not checked
+  std::optional<stored_state> stored = {};          ///< none: the node has no store
+  confirmed_state confirmed = {};                   ///< the state that peers may rely on
+  std::optional<std::uint64_t> applied_digest = {}; ///< of the state at `applied`
+  const snapshot* image = nullptr;                  ///< the newest snapshot of its state
+  const progress_list* peers = nullptr;             ///< a leader's record of its peers
+  const core_options* limits = nullptr;             ///< null: limits are not checked
   std::array<holding, 4> holdings = {};
 };
 
