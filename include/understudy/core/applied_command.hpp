@@ -30,7 +30,7 @@ struct applied_command {
   change_cause cause = change_cause::command;
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(index, stamp, session, number, body, reply, cause);
+    archive(index.value, stamp, session.value, number.value, body, reply, cause);
   }
 };
 

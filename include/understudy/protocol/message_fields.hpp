@@ -147,11 +147,15 @@ struct entry_run {
     archive.reserve(weight);
     archive.write_size(all.size());
     for (const auto& e : all) {
-      archive(e.index.value, e.term.value, e.stamp, static_cast<std::uint8_t>(e.what->index()));
-      if (const auto* c = e.as<command>())
-        archive(*c);
-      else
+      archive.write_numbers(e.index.value, e.term.value,
+                            std::int64_t{e.stamp.since_founding.count()},
+                            static_cast<std::uint8_t>(e.what->index()));
+      if (const auto* c = e.as<command>()) {
+        archive.write_numbers(c->session.value, c->number.value, c->answered_below.value);
+        wire::save(archive, c->body);
+      } else {
         std::visit([&](auto copy) { content(archive, copy); }, *e.what);
+      }
     }
   }
 
@@ -163,14 +167,16 @@ struct entry_run {
     while (all.size() < count) {
       auto& e = all.emplace_back();
       std::uint8_t kind = 0;
-      archive(e.index.value, e.term.value, e.stamp, kind);
+      std::int64_t stamp = 0;
+      archive.read_numbers(e.index.value, e.term.value, stamp, kind);
+      e.stamp = {interval{stamp}};
       if (kind != command_kind) {
         e.what = share(
             content_at(archive, kind, std::make_index_sequence<std::variant_size_v<payload>>{}));
         continue;
       }
       command c;
-      archive(c.session.value, c.number.value, c.answered_below.value);
+      archive.read_numbers(c.session.value, c.number.value, c.answered_below.value);
       c.body = archive.take_shared(archive.read_size());
       e.what = pool.share(std::move(c));
     }

@@ -137,6 +137,14 @@ inline void copy_items(std::byte* to, const std::byte* from, std::size_t size, s
   }
 }
 
+/// Copies one number. Its size is a constant, so the copy is a single instruction.
+template <std::size_t Size> void copy_number(void* to, const void* from) {
+  if constexpr (std::endian::native == std::endian::little)
+    std::memcpy(to, from, Size);
+  else
+    copy_items(static_cast<std::byte*>(to), static_cast<const std::byte*>(from), Size, Size);
+}
+
 /// The items that a cereal::BinaryData<T> points to.
 template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::decay_t<T>>>;
 
@@ -164,16 +172,24 @@ public:
   void discard_data() { discards_ = true; }
 
   void write(const void* from, std::size_t size, std::size_t width = 1) {
-    if (size > capacity_ - size_) [[unlikely]] {
-      if (discards_)
-        return;
-      grow(size);
-    }
+    if (!make_space(size))
+      return;
     detail::copy_items(data_ + size_, static_cast<const std::byte*>(from), size, width);
     size_ += size;
   }
 
+  /// Writes the same bytes as `archive(values...)`, with one check for space.
+  template <number... Ts> void write_numbers(Ts... values) {
+    constexpr auto size = (sizeof(Ts) + ...);
+    if (!make_space(size))
+      return;
+    auto* to = data_ + std::exchange(size_, size_ + size);
+    ((detail::copy_number<sizeof(Ts)>(to, &values), to += sizeof(Ts)), ...);
+  }
+
   void write_size(std::uint64_t size) {
+    if (size < 0x80)
+      return write_numbers(static_cast<std::uint8_t>(size));
     std::array<std::uint8_t, 10> digits;
     std::size_t count = 0;
     for (; size >= 0x80; size >>= 7)
@@ -201,7 +217,17 @@ public:
 private:
   static constexpr std::size_t small_bytes = 512;
 
-  void grow(std::size_t more) {
+  /// Returns false if the next `size` bytes are to be dropped.
+  bool make_space(std::size_t size) {
+    if (size <= capacity_ - size_) [[likely]]
+      return true;
+    if (!discards_)
+      grow(size);
+    return !discards_;
+  }
+
+  /// This rare case would keep the writing functions from being inlined.
+  [[gnu::noinline]] void grow(std::size_t more) {
     auto capacity = capacity_ * 2;
     if (capacity - size_ < more)
       capacity = size_ + more;
@@ -250,6 +276,13 @@ public:
 
   void read(void* to, std::size_t size, std::size_t width = 1) {
     detail::copy_items(static_cast<std::byte*>(to), take(size).data(), size, width);
+  }
+
+  /// Reads the same bytes as `archive(values...)`, with one check for the end.
+  template <number... Ts> void read_numbers(Ts&... values) {
+    static_assert((!std::same_as<Ts, bool> && ...), "a bool needs a check of its value");
+    const auto* from = take((sizeof(Ts) + ...)).data();
+    ((detail::copy_number<sizeof(Ts)>(&values, from), from += sizeof(Ts)), ...);
   }
 
   /// Returns the number of items that follow. Each item has at least `item_bytes`.
@@ -326,10 +359,10 @@ void epilogue(input_archive& archive, const T&) {
 }
 
 template <number T> void save(output_archive& archive, const T& value) {
-  archive.write(&value, sizeof value, sizeof value);
+  archive.write_numbers(value);
 }
 template <number T> void load(input_archive& archive, T& value) {
-  archive.read(&value, sizeof value, sizeof value);
+  archive.read_numbers(value);
 }
 
 /// Writes a bool as one byte. Reading refuses all values except 0 and 1, because a bool with
