@@ -117,7 +117,7 @@ TEST_CASE("a notice goes to every component that takes it") {
   CHECK(*notes == std::vector<std::string>{"asker lost a peer", "writer lost a peer"});
 }
 
-TEST_CASE("what nobody inside takes is left outside, and what others want too is left as well") {
+TEST_CASE("a notice leaves the actor if no component takes it, or if another actor takes it too") {
   const auto notes = new_diary();
   ensemble alone{asker{notes}};
   batch_output<asker> of_one;

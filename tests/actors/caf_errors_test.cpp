@@ -8,7 +8,7 @@ namespace caf_errors_test {
 
 using namespace understudy;
 
-TEST_CASE_FIXTURE(config, "a failure goes through a caf::error and comes back whole") {
+TEST_CASE_FIXTURE(config, "a failure survives a round trip through caf::error") {
   const failure why{errc::not_leader, "ask another", {17}};
   const auto error = as_caf_error(why);
   CHECK(as_failure(error) == why);

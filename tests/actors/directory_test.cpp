@@ -77,7 +77,7 @@ TEST_CASE_FIXTURE(fixture, "each actor of the roster's members is found") {
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "who has left the roster is a guest, and can be answered while it lives") {
+                  "a node that left the roster is a guest, and is reachable while it runs") {
   const auto a = publish(4'000'000);
   const auto b = publish(4'000'004);
   const auto both = roster({member_at(1, a), member_at(2, b)});
@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(peers.size() == 1);
 }
 
-TEST_CASE_FIXTURE(fixture, "who was gone when it left the roster is forgotten") {
+TEST_CASE_FIXTURE(fixture, "a node that was gone when it left the roster is forgotten") {
   const auto a = publish(4'000'000);
   const auto both = roster({member_at(1, a), member_at(2, "")});
   const auto one = roster({member_at(1, a)});
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(fixture, "a member behind whose address nobody is counts as go
   }
 }
 
-TEST_CASE_FIXTURE(fixture, "what another node's roster says is not forgotten over an old one") {
+TEST_CASE_FIXTURE(fixture, "an old local roster does not remove peers learned from another node") {
   const auto a = publish(4'000'000);
   const auto b = publish(4'000'004);
   CHECK(peers.learn_from_afar(*roster({member_at(1, a), member_at(2, b)})).to_watch.size() == 2);
@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(fixture, "a guest too many pushes the oldest out") {
   CHECK(peers.find({2}, actor_kind::forwarder) == guest);
 }
 
-TEST_CASE_FIXTURE(fixture, "who left the roster is a guest as any other, and may be pushed out") {
+TEST_CASE_FIXTURE(fixture, "a former member is pushed out like any other guest") {
   const auto both = roster({member_at(1, publish(4'000'000)), member_at(2, publish(4'000'004))});
   const auto one = roster({both->members[0]});
   CHECK(peers.learn(both, both).to_watch.size() == 2);
@@ -185,7 +185,7 @@ TEST_CASE_FIXTURE(fixture, "who left the roster is a guest as any other, and may
   CHECK(peers.find({1}, actor_kind::core) == owned[0]);
 }
 
-TEST_CASE_FIXTURE(fixture, "whoever is lost is found no more, and a seed stays one") {
+TEST_CASE_FIXTURE(fixture, "a lost peer is no longer found, and a lost seed remains a seed") {
   const auto a = publish(4'000'000);
   CHECK(peers.add_seed({1}, a).to_watch.size() == 1);
   CHECK(peers.meet({9}, actor_kind::forwarder, spawn()));
@@ -242,7 +242,7 @@ TEST_CASE("a restarted node is still found when the actors of its previous incar
   CHECK_FALSE(local_links{world.system}.reach(address));
 }
 
-TEST_CASE_FIXTURE(fixture, "a node that comes back under its id is found again") {
+TEST_CASE_FIXTURE(fixture, "a node that restarts under its id is found again") {
   const auto a = publish(4'000'000);
   const auto both = roster({member_at(1, a)});
   REQUIRE(peers.learn(both, both).to_watch.size() == 1);

@@ -121,7 +121,7 @@ TEST_CASE("an own keeper is told once for what arrives together") {
   CHECK(s.ask_keeper<int>(0) == "2");
 }
 
-TEST_CASE("what an own keeper's handler throws ends the node, and is said") {
+TEST_CASE("an exception in a custom keeper stops the node and is reported") {
   shop s;
   CHECK(s.ask_keeper<int>(std::string{"pear"}) != "0");
   s.world.run();

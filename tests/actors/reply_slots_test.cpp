@@ -45,7 +45,7 @@ TEST_CASE("only the first answer counts") {
   CHECK(future.get().error() == failure{errc::rejected, "no"});
 }
 
-TEST_CASE("a reply that can not be read is an error") {
+TEST_CASE("a reply that cannot be read is an error") {
   auto one = std::make_shared<slot>(true);
   auto future = one->future();
   one->answer(reply{.body = bytes{"?"}});

@@ -157,7 +157,7 @@ struct fixture : test_support::deterministic_system {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "what arrives together is settled together") {
+TEST_CASE_FIXTURE(fixture, "messages that arrive together are settled together") {
   toy_node node{system, 1, {notes}};
   toy_node asker{system, 2, {std::make_shared<std::vector<std::string>>()}};
   run();
@@ -203,8 +203,7 @@ TEST_CASE_FIXTURE(fixture, "a letter is answered at the actor it came from, rost
   end(one);
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "notices go to siblings in other actors, and not past those in the same") {
+TEST_CASE_FIXTURE(fixture, "notices reach components in other actors and in the same actor") {
   for (const bool together : {false, true}) {
     CAPTURE(together);
     notes->clear();

@@ -115,7 +115,7 @@ TEST_CASE("ready is a node that has entered, knows a leader, and has applied its
   CHECK_FALSE(board.read().ready);
 }
 
-TEST_CASE("a node that comes back is ready when it has what was committed then") {
+TEST_CASE("a node that restarts is ready when it has what was committed then") {
   const auto begun = instant{} + 2h;
   status_board board{{4}, begun};
   auto behind = view_of(four());

@@ -70,7 +70,7 @@ TEST_CASE_FIXTURE(fixture, "a client asks whichever node it is given, as futures
   }
 }
 
-TEST_CASE_FIXTURE(fixture, "a client goes on at another node, and each command counts once") {
+TEST_CASE_FIXTURE(fixture, "a client continues at another node, and each command counts once") {
   const auto shop = client_of({nodes[0], nodes[1], nodes[2]});
   CHECK(value(shop.submit(inventory::restock{"apple", 1})) == 1);
   std::vector<std::future<expected<int>>> open;

@@ -18,7 +18,7 @@ TEST_CASE("each wait is about twice the one before, up to the limit") {
   }
 }
 
-TEST_CASE("two nodes do not come back at the same time") {
+TEST_CASE("two nodes do not retry at the same time") {
   random_source one{1}, other{2};
   backoff a{50ms, 1s}, b{50ms, 1s};
   CHECK(a.next(one) != b.next(other));

@@ -32,7 +32,7 @@ TEST_CASE("a descriptor has one owner, and closes with it") {
   CHECK_FALSE(is_open(number));
 }
 
-TEST_CASE("what is released is somebody else's to close") {
+TEST_CASE("a released descriptor stays open") {
   int number = -1;
   {
     descriptor owner{::open("/dev/null", O_RDONLY | O_CLOEXEC)};

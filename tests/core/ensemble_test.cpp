@@ -140,7 +140,7 @@ TEST_CASE("a notice that no component takes goes to the driver") {
   CHECK(x.d.seen.empty());
 }
 
-TEST_CASE("settling goes on until nobody has anything left to do") {
+TEST_CASE("settling continues until no component has work left") {
   bench x;
   x.node.get<back>().restless = true;
   x.receive(timeout_now{});
@@ -169,7 +169,7 @@ TEST_CASE("the earliest wish for a wake counts, and one call answers it") {
   CHECK(*x.node.next_wake() == instant{} + 11ms);
 }
 
-TEST_CASE("what is postponed for one component is handed over later, and to it alone") {
+TEST_CASE("a postponed message is delivered later, and only to its component") {
   bench x;
   x.d.late_component = 1;
   x.node.tell(machine_failed{{}, "late"}, instant{}, x.d);

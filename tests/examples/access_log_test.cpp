@@ -35,7 +35,7 @@ TEST_CASE("a size that the server did not know counts as none") {
   CHECK(parse_line(R"(h - - [x] "GET /" 304 -)") == logged_request{"h", 0});
 }
 
-TEST_CASE("what is not a whole request is none") {
+TEST_CASE("an incomplete line is not parsed as a request") {
   for (const auto* line : {
            "",
            "10.0.0.7",

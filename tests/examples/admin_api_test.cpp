@@ -136,7 +136,7 @@ bool says(const std::string& text, std::string_view part) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "what a node has is handed out as it is") {
+TEST_CASE_FIXTURE(fixture, "a node serves its remains unchanged") {
   const auto got = ask("GET", "/admin/remains", {{"timeout", "2"}});
   CHECK(got.status == 200);
   CHECK(got.type == "application/octet-stream");
@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(fixture, "a member that is not there, or not told apart, is no
   CHECK(evict({{"member", std::to_string(old_bob.value)}}).status == 200);
 }
 
-TEST_CASE_FIXTURE(fixture, "what only the leader knows is answered elsewhere with who that is") {
+TEST_CASE_FIXTURE(fixture, "a follower replies to leader-only requests by naming the leader") {
   node.wanted = {errc::not_leader, "", bob};
   for (const auto* path : {"/admin/plan", "/admin/safe-to-stop"}) {
     CAPTURE(path);

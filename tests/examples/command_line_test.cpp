@@ -137,7 +137,7 @@ TEST_CASE("each complaint names the option and its value") {
   CHECK(says(refused({"--found", "--name", name.c_str()}), "--name has 256 bytes"));
 }
 
-TEST_CASE("what goes on with what is left makes a cluster, and joins none") {
+TEST_CASE("--recover founds a new cluster, and excludes --found and --seed") {
   CHECK_FALSE(read({"--recover", "/"}).over);
   CHECK(says(refused({"--recover", "/", "--found"}), "--recover founds a new cluster"));
   CHECK(says(refused({"--recover", "/", "--listen", "127.0.0.1:1", "--seed", "127.0.0.1:2"}),
@@ -165,7 +165,7 @@ TEST_CASE("addresses are read as people write them") {
              "--http: 'here' is not HOST:PORT: the port is missing"));
 }
 
-TEST_CASE("who may connect has to be said") {
+TEST_CASE("incomplete network and security flags are refused") {
   CHECK(says(refused({"--seed", "a:1"}), "--seed needs --listen"));
   CHECK(says(refused({"--found", "--listen", "a:1"}), "--insecure admits all peers"));
   CHECK(says(refused({"--found", "--listen", "a:1", "--key", "/no/key"}), "must be set together"));
@@ -181,7 +181,7 @@ TEST_CASE("who may connect has to be said") {
              "--cluster-name needs --certificate"));
 }
 
-TEST_CASE("operators' calls are taken from this machine alone, unless everybody is let in") {
+TEST_CASE("an admin address beyond localhost is refused by default, and allowed with --insecure") {
   CHECK(read({"--found"}).options.admin.empty());
   for (const auto* own : {"127.0.0.1:1", "[::1]:1", "localhost:0"})
     CHECK_FALSE_MESSAGE(read({"--found", "--admin", own}).over, own);

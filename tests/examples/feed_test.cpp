@@ -33,7 +33,7 @@ TEST_CASE("a feed ends after the passes that were promised, and with a whole pas
   CHECK(f.progress() == 1.0);
 }
 
-TEST_CASE("a feed goes on until it is told to finish, and then ends the pass that it is in") {
+TEST_CASE("a feed continues until it is told to finish, and then ends the pass that it is in") {
   feed f{{{"a", 1}, {"b", 2}, {"a", 3}}, 1};
   CHECK(drain(f, 7) == 7);
   CHECK_FALSE(f.over());

@@ -225,7 +225,7 @@ TEST_CASE_FIXTURE(fixture, "a member that is missing, superfluous or of a wrong 
   CHECK(says(detail_of(ask("PUT", "/limits", R"({"keys_max": -1, "bytes_max": 1})")), "keys_max"));
 }
 
-TEST_CASE_FIXTURE(fixture, "keys and values that can not be are refused without asking the node") {
+TEST_CASE_FIXTURE(fixture, "keys and values that cannot be are refused without asking the node") {
   store.wanted = {errc::no_leader, ""};
   CHECK(error_of(ask("GET", "/kv/")) == "400 invalid_option not_applied");
   CHECK(error_of(ask("PUT", "/kv/" + std::string(257, 'k'), "1")) == "413 too_large not_applied");
@@ -254,7 +254,7 @@ TEST_CASE_FIXTURE(fixture, "reads are as fresh as was asked for") {
   CHECK(store.asked_how.at_least == understudy::log_index{12});
 }
 
-TEST_CASE_FIXTURE(fixture, "a parameter that can not be kept is refused by name") {
+TEST_CASE_FIXTURE(fixture, "a parameter that cannot be kept is refused by name") {
   const auto refused = [&](std::vector<name_value> query) {
     const auto answer = ask("GET", "/kv/a", {}, std::move(query));
     CHECK(error_of(answer) == "400 invalid_option not_applied");

@@ -202,8 +202,7 @@ TEST_CASE_FIXTURE(fixture, "a body that is announced as too large is refused bef
   CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nx"), "413"));
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "what is no HTTP, or could be taken for two requests, ends its connection") {
+TEST_CASE_FIXTURE(fixture, "a malformed or ambiguous HTTP request closes its connection") {
   CHECK(says(raw("\x16\x03\x01 hello\r\n\r\n"), "400"));
   CHECK(says(raw("JUMP /a HTTP/1.1\r\n\r\n"), "400"));
   CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\nx"),
@@ -235,7 +234,7 @@ TEST_CASE_FIXTURE(fixture, "an exception is answered as a fault of the server") 
   CHECK(says(client.Get("/throw")->body, "\"internal\""));
 }
 
-TEST_CASE_FIXTURE(fixture, "idle connections make room for those that wait") {
+TEST_CASE_FIXTURE(fixture, "idle connections are closed in favor of waiting connections") {
   client.set_keep_alive(true);
   CHECK(client.Get("/a")->status == 200);
   std::vector<std::unique_ptr<wire>> idle;

@@ -20,7 +20,7 @@ TEST_CASE("an event is one line with its time, its level and its values") {
   CHECK(written.substr(23) == "Z level=warning event=something what=\"a thing\" count=3\n");
 }
 
-TEST_CASE("what is below the level is not written") {
+TEST_CASE("lines below the log level are not written") {
   std::string written;
   const event_log log{level::warning, [&](std::string_view line) { written += line; }};
   log.line(level::info, "something");

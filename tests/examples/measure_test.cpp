@@ -42,7 +42,7 @@ TEST_CASE("a count that nobody was told is lost") {
   CHECK(book.compare({{"a", 3}, {"b", 2}}).lost == 3);
 }
 
-TEST_CASE("a count told twice, beyond the end, or as none at all is doubled") {
+TEST_CASE("a count that is repeated, beyond the end or zero is a duplicate") {
   for (const std::uint64_t extra : {2u, 4u, 0u}) {
     CAPTURE(extra);
     score_book book;

@@ -190,7 +190,7 @@ TEST_CASE("settings are numbers and truths") {
   CHECK(says(refused({"--admin", "a:1", "settings", "a=1", "a=2"}), "twice"));
 }
 
-TEST_CASE("what is mistyped is answered with what was meant, and nobody is asked") {
+TEST_CASE("a typing error gets a suggestion, and no request is sent") {
   CHECK(says(refused({"--admin", "a:1", "stauts"}),
              "unknown command 'stauts'; did you mean status?"));
   CHECK(says(refused({"--admni", "a:1", "status"}), "'--admni'; did you mean --admin?"));
@@ -341,7 +341,7 @@ TEST_CASE_FIXTURE(fixture, "an order that may have been taken is given to nobody
   CHECK(run({"transfer"}) == exit_code::done);
 }
 
-TEST_CASE_FIXTURE(fixture, "what is refused is refused by all") {
+TEST_CASE_FIXTURE(fixture, "a refused request is not retried at another node") {
   nodes.fail("a:1 POST /admin/evict", 404, "member_unknown");
   nodes.answer("b:2 POST /admin/evict", {{"index", 5}});
   CHECK(run({"evict", "x"}) == exit_code::no);
@@ -398,7 +398,7 @@ TEST_CASE_FIXTURE(fixture, "a node that is to leave is found by its name") {
   CHECK(says(err, "several reachable nodes"));
 }
 
-TEST_CASE_FIXTURE(fixture, "what a node has is saved to a new file, and to no other") {
+TEST_CASE_FIXTURE(fixture, "save writes a node's remains, and only to a new file") {
   const test_support::scratch disk;
   const auto file = disk.path("left");
   const auto image = understudy::encode_remains(log_of(4, 8));

@@ -178,7 +178,7 @@ TEST_CASE("the number of a call that was given up is passed, so that its late co
   CHECK(std::get<command>(sent[0].body).answered_below == request_number{2});
 }
 
-TEST_CASE("beyond its limits the tracker is overloaded, and says when to come back") {
+TEST_CASE("beyond its limits the tracker reports overload and a time to retry") {
   fixture d{.options = {.calls_max = 2, .bytes_max = 500}};
   SUBCASE("calls") {
     for (std::uint64_t i = 1; i <= 3; ++i)
@@ -255,7 +255,7 @@ TEST_CASE("the window limits the commands in flight; the others wait") {
   CHECK(d.send(a, 2).size() == 1);
 }
 
-TEST_CASE("C6: what was in doubt when its session ended is settled, and sent anew if not applied") {
+TEST_CASE("C6: a command in doubt at its session's end is settled, and resent if not applied") {
   fixture d;
   d.it.window().opened({40});
   d.own(1);
@@ -292,7 +292,7 @@ TEST_CASE("C6: what was in doubt when its session ended is settled, and sent ane
   }
 }
 
-TEST_CASE("what was certainly not applied when its session ended goes under the next one") {
+TEST_CASE("a command known to be unapplied at its session's end uses the next session") {
   fixture d;
   d.it.window().opened({40});
   d.own(1);
@@ -324,7 +324,7 @@ TEST_CASE("C6: when the session is left, what is certain is renewed, and what is
     CHECK(std::get<command>(r.body).session == session_id{60});
 }
 
-TEST_CASE("what has paused is tried at once if there is a reason to") {
+TEST_CASE("resume_all retries paused calls immediately, and leaves calls in flight alone") {
   fixture d;
   d.it.window().opened({40});
   d.own(1);
@@ -336,7 +336,7 @@ TEST_CASE("what has paused is tried at once if there is a reason to") {
   CHECK_MESSAGE(d.send(b).empty(), "what is under way has not paused");
 }
 
-TEST_CASE("what the tracker asks for itself is waited for by nobody") {
+TEST_CASE("the tracker's own requests do not count as awaited calls") {
   fixture d;
   d.own(1, 1s);
   d.it.want_session(d.now);

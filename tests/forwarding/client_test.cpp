@@ -148,7 +148,8 @@ TEST_CASE("a query needs no session") {
   CHECK(std::holds_alternative<query>(batch.at(0).body));
 }
 
-TEST_CASE("C6: when its node fails, all goes on at another one with the same numbers") {
+TEST_CASE(
+    "C6: when a client's node fails, its calls continue at another node with the same numbers") {
   fixture s;
   s.call(1);
   s.open(50);
@@ -344,7 +345,7 @@ TEST_CASE("news that another node has is news") {
   CHECK(s.it.node() == b);
 }
 
-TEST_CASE("where the node that is called knows no such question another one answers it") {
+TEST_CASE("if the called node does not serve the member list, a client polls another node") {
   fixture s{.nodes = {a, b}};
   s.call(1, query{});
   s.answer(a, s.sent().second.at(0).id, reply{});
@@ -359,7 +360,7 @@ TEST_CASE("where the node that is called knows no such question another one answ
   CHECK(s.it.node() == member_id{8});
 }
 
-TEST_CASE("clients that begin anywhere go on anywhere among the members") {
+TEST_CASE("clients that begin anywhere continue anywhere among the members") {
   std::set<member_id> next;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     fixture s{.options = {.spread = true}, .nodes = {a, b}};
@@ -371,7 +372,7 @@ TEST_CASE("clients that begin anywhere go on anywhere among the members") {
   CHECK(next == std::set<member_id>{{7}, {8}, {9}});
 }
 
-TEST_CASE("what is left of the cluster of before does not call a client back") {
+TEST_CASE("a late member list of the previous cluster does not redirect a client") {
   fixture s;
   s.call(1, query{});
   s.tell_ids(a, 5, {a, b, c});
@@ -420,7 +421,7 @@ TEST_CASE("nodes that say hello and end do not keep a client busy") {
   CHECK(sent <= 4);
 }
 
-TEST_CASE("a client goes on at a member that it was never told of by its application") {
+TEST_CASE("a client continues at a member that its application never named") {
   fixture s{.nodes = {a}};
   s.call(1);
   s.open(50);
@@ -462,7 +463,7 @@ TEST_CASE("a client that is not to follow the members does not ask, and takes no
   CHECK(s.out.notices.empty());
 }
 
-TEST_CASE("what is in flight at a member is answered under the name that it has got meanwhile") {
+TEST_CASE("a call in flight completes after its member turns out to be a seed") {
   fixture s{.nodes = {{100}}};
   s.call(1, query{});
   s.answer({100}, s.sent().second.at(0).id, reply{});

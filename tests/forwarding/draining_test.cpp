@@ -58,7 +58,7 @@ TEST_CASE("C4: a node that drains answers new calls with stopped, whoever makes 
   CHECK(s.silent());
 }
 
-TEST_CASE("open calls go on to their end, retries and all, and only then is the node drained") {
+TEST_CASE("open calls continue to their end, retries and all, and only then is the node drained") {
   fixture s;
   s.follows(a);
   s.call(1, command{});
@@ -107,7 +107,7 @@ TEST_CASE("a session that is being opened for nobody any more keeps no node from
   CHECK(s.told<calls_drained>().size() == 1);
 }
 
-TEST_CASE("C6: when a node drains its clients go on at others, and lose nothing") {
+TEST_CASE("C6: when a node drains its clients continue at others, and lose nothing") {
   using test_support::fake_cluster;
   constexpr std::uint64_t clients = 3;
   fake_cluster cluster{7, clients};

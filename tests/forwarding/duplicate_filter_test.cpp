@@ -13,7 +13,7 @@ constexpr member_id a{1}, b{2};
 
 } // namespace
 
-TEST_CASE("C4: a message that comes twice is let in once") {
+TEST_CASE("C4: a duplicated message is accepted once") {
   duplicate_filter filter;
   CHECK(filter.first_time(a, {10}));
   CHECK(!filter.first_time(a, {10}));
@@ -22,7 +22,7 @@ TEST_CASE("C4: a message that comes twice is let in once") {
   CHECK(!filter.first_time(a, {12}));
 }
 
-TEST_CASE("a message that was overtaken is let in") {
+TEST_CASE("an overtaken message is accepted") {
   duplicate_filter filter;
   CHECK(filter.first_time(a, {12}));
   CHECK(filter.first_time(a, {10}));
@@ -44,7 +44,7 @@ TEST_CASE("C4: a message too old to be told apart counts as lost") {
   CHECK(!filter.first_time(a, {1'001}));
 }
 
-TEST_CASE("a process that came back under its old id is let in, wherever its tickets begin") {
+TEST_CASE("a process that restarts under its old id is accepted, wherever its tickets begin") {
   duplicate_filter filter;
   for (std::uint64_t i = 0; i < 200; ++i)
     CHECK(filter.first_time(a, {(std::uint64_t{1} << 60) + i}));
@@ -53,7 +53,7 @@ TEST_CASE("a process that came back under its old id is let in, wherever its tic
   CHECK(filter.first_time(a, {std::uint64_t{1} << 62}));
 }
 
-TEST_CASE("C4: what is late of an earlier process does not make this one forgotten") {
+TEST_CASE("C4: a late message of an earlier process keeps the current process's tickets known") {
   duplicate_filter filter;
   constexpr ticket old{std::uint64_t{1} << 60};
   CHECK(filter.first_time(a, old));

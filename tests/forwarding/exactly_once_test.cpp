@@ -174,7 +174,7 @@ std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counte
 } // namespace
 
 TEST_CASE(
-    "C4, C6: whatever happens, each command is applied at most once, and no answer is a lie") {
+    "C4, C6: under random faults, each command is applied at most once and every reply is true") {
   std::map<errc, int> total;
   reconcile_counters reconciled;
   for (std::uint64_t i = 0; i < 20; ++i) {

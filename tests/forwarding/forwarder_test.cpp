@@ -99,7 +99,7 @@ TEST_CASE("S7: a node that does not lead sends the leader one message, and hands
   CHECK(s.answer_to(1));
 }
 
-TEST_CASE("C5: what another node has passed on is not passed on again") {
+TEST_CASE("C5: a forwarded call is not forwarded again") {
   fixture s;
   s.follows(a);
   s.request_from(b, from_node({{{11}, portable(9, 1), 1s}}));
@@ -244,7 +244,7 @@ TEST_CASE("M15: with no leader known a call waits, and ends by its deadline") {
   }
 }
 
-TEST_CASE("M15: who is asked and does not lead may name who does") {
+TEST_CASE("M15: a node that does not lead may name the leader in its reply") {
   fixture s;
   s.follows(a);
   s.call(1, command{});
@@ -299,7 +299,7 @@ TEST_CASE("commands wait until the node has entered, within their limit") {
   CHECK(std::get<command>(sent[0].batch[1].body).number == request_number{2});
 }
 
-TEST_CASE("a node that came back under its old id opens a session of its own") {
+TEST_CASE("a node that restarted under its old id opens a session of its own") {
   fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{});
@@ -340,7 +340,7 @@ TEST_CASE("a node that is told that it was removed turns to the leader that said
   s.forwarded(b);
 }
 
-TEST_CASE("C6: an evicted node settles what is in doubt, and sends what was not applied anew") {
+TEST_CASE("C6: an evicted node settles commands in doubt, and resends unapplied commands") {
   fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"doubtful"}});
@@ -373,7 +373,7 @@ TEST_CASE("C6: an evicted node settles what is in doubt, and sends what was not 
   CHECK(s.it.open_calls() == 0);
 }
 
-TEST_CASE("C6: what an evicted node has in flight ends as it ends") {
+TEST_CASE("C6: an evicted node completes its calls in flight") {
   fixture s;
   s.follows(a);
   s.call(1, command{.body = bytes{"x"}});
@@ -407,7 +407,7 @@ TEST_CASE("an evicted node that hears of no leader asks the members that it knew
   CHECK(std::holds_alternative<open_session>(s.forwarded(outsider).body));
 }
 
-TEST_CASE("a node that came back and is evicted keeps the session that it opened") {
+TEST_CASE("a node that restarted and is evicted keeps the session that it opened") {
   fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{});
@@ -432,7 +432,7 @@ TEST_CASE("a node whose session the cluster has closed opens one, though it has 
   CHECK(std::holds_alternative<open_session>(s.forwarded(a).body));
 }
 
-TEST_CASE("what a transfer of leadership has kept goes to the new leader at once") {
+TEST_CASE("calls held during a leadership transfer go to the new leader immediately") {
   fixture s;
   SUBCASE("from the old leader, for its own callers") {
     s.leads();
@@ -461,7 +461,7 @@ TEST_CASE("what a transfer of leadership has kept goes to the new leader at once
                 "no time has passed");
 }
 
-TEST_CASE("what a transfer of leadership has kept for other nodes is given back to them") {
+TEST_CASE("forwarded calls held during a leadership transfer return to their senders") {
   fixture s;
   s.leads();
   s.request_from(b, from_node({{{11}, portable(9, 1), 1s}}));
@@ -560,7 +560,7 @@ TEST_CASE("C4: a message of requests that comes twice is taken once") {
   CHECK(s.told<propose>().size() == 1);
 }
 
-TEST_CASE("what the core refuses is told, or tried again if it does not lead") {
+TEST_CASE("a call that the core refuses fails, or is retried if the core does not lead") {
   fixture s;
   s.leads();
   s.call(1, command{});
@@ -614,7 +614,7 @@ TEST_CASE("a linearizable query at the leader waits for its proof, and for the r
   CHECK(answer->age == 0ms);
 }
 
-TEST_CASE("a linearizable query whose leader can not prove that it leads goes elsewhere") {
+TEST_CASE("a linearizable query whose leader cannot prove that it leads goes elsewhere") {
   fixture s;
   s.leads();
   s.call(1, query{});
@@ -680,7 +680,7 @@ TEST_CASE("a local query is answered by this node, with the age of its data") {
   }
 }
 
-TEST_CASE("C7: a node that never heard a leader can not say how old its data is") {
+TEST_CASE("C7: a node that never heard a leader cannot say how old its data is") {
   fixture s;
   s.call(1, query{.consistency = consistency::local, .age_max = 1h});
   CHECK(code_of(s.answer_to(1)) == errc::stale);

@@ -51,7 +51,7 @@ TEST_CASE("members that were named come first, then the other members, then who 
   CHECK(!known.question().cluster);
 }
 
-TEST_CASE("what is older, or says nothing, is no news; what is of another cluster is") {
+TEST_CASE("an older or empty member list is ignored, but another cluster's list is accepted") {
   known_nodes known{{a}};
   CHECK(!known.learn(of(5, {})));
   CHECK(known.learn(of(5, {a, b})));
@@ -63,7 +63,7 @@ TEST_CASE("what is older, or says nothing, is no news; what is of another cluste
   CHECK(known.places().size() == 3);
 }
 
-TEST_CASE("what can be no roster is no news") {
+TEST_CASE("an invalid member list is ignored") {
   known_nodes known{{a}};
   CHECK(!known.learn(of(5, {a, {}})));
   CHECK(!known.learn(of(5, {a}, {})));

@@ -28,7 +28,7 @@ leader_finder following(member_id leader) {
 
 } // namespace
 
-TEST_CASE("whom the core calls the leader is the target; without one, or leading, nobody is") {
+TEST_CASE("the target is the core's leader, unless that is unknown or this node") {
   leader_finder it{self};
   CHECK(!it.target(now));
   CHECK(it.update(led_by(a)));
@@ -77,7 +77,7 @@ TEST_CASE("a leader whose link broke is left alone for a while") {
   CHECK(!it.next_target(now));
 }
 
-TEST_CASE("a leader that can not be reached is not known to lead") {
+TEST_CASE("a leader that cannot be reached is not known to lead") {
   for (const bool cut_off : {false, true})
     for (const bool replaced : {false, true}) {
       auto it = following(a);
@@ -99,7 +99,7 @@ TEST_CASE("a leader that can not be reached is not known to lead") {
     }
 }
 
-TEST_CASE("who hears of no leader asks around, and follows what it is told") {
+TEST_CASE("a node without a leader asks its peers and follows their hints") {
   auto it = following({});
   it.ask_around({a, self, b, c});
   std::vector<member_id> asked{it.target(now)};
@@ -115,7 +115,7 @@ TEST_CASE("who hears of no leader asks around, and follows what it is told") {
   CHECK_MESSAGE(it.target(now) != member_id{}, "who was named does not answer: it goes on");
 }
 
-TEST_CASE("who asks around is led back to the leader that it had given up") {
+TEST_CASE("hints can lead a node back to a leader that it had given up") {
   auto it = following(a);
   it.ask_around({b, c});
   CHECK(it.target(now) == a);

@@ -28,7 +28,7 @@ std::vector<letter> flushed(members_server& server) {
 
 } // namespace
 
-TEST_CASE("who knows no configuration, an older one, or another cluster's is answered at once") {
+TEST_CASE("a client with a missing, older or foreign configuration gets an immediate reply") {
   members_server server;
   server.update(placed(5, {{.id = {1}, .address = "x"}, {.id = {2}, .status = standing::evicted}}));
   server.ask({10}, {});
@@ -44,7 +44,7 @@ TEST_CASE("who knows no configuration, an older one, or another cluster's is ans
   CHECK(server.waiting() == 1);
 }
 
-TEST_CASE("who knows all there is waits for the next configuration, and is answered once") {
+TEST_CASE("an up-to-date client waits for the next configuration, and gets one reply") {
   members_server server;
   server.ask({10}, {});
   CHECK(flushed(server).empty()); // not in a cluster yet
@@ -64,7 +64,7 @@ TEST_CASE("who knows all there is waits for the next configuration, and is answe
   CHECK(flushed(server).empty());
 }
 
-TEST_CASE("no more questions wait than there is room for; what is news is told all the same") {
+TEST_CASE("the number of waiting requests is limited, but a newer list is always sent") {
   members_server server;
   server.update(placed(5, {{.id = {1}}}));
   for (std::uint64_t i = 0; i < members_server::askers_max + 10; ++i)

@@ -36,7 +36,7 @@ TEST_CASE("the node's session is its enter entry, and opens once") {
   CHECK(!it.update(at(5, 4, {a})).session_open);
 }
 
-TEST_CASE("a node that was sent away is removed once, whoever says so first") {
+TEST_CASE("an evicted node is removed once, whichever report arrives first") {
   own_membership it{self, node_life::first};
   CHECK(it.update(at(4, 4, {a})).session_open);
   CHECK(it.send_away());
@@ -45,7 +45,7 @@ TEST_CASE("a node that was sent away is removed once, whoever says so first") {
   CHECK_FALSE(it.update(at(9, 0, {a})).removed);
 }
 
-TEST_CASE("a node that came back does not use the session of its earlier life") {
+TEST_CASE("a node that restarted does not use the session of its previous incarnation") {
   own_membership it{self, node_life::resumed};
   CHECK(!it.update(at(9, 4, {a})).session_open);
   CHECK(it.session() == session_id{4});
@@ -63,7 +63,7 @@ TEST_CASE("S6: a seat is news if the node was a member without a vote before") {
   CHECK_MESSAGE(it.update(at(11, 4, {a, self})).seated, "unseated, and seated again");
 }
 
-TEST_CASE("the seat of a founder, and of a voter that came back, is no news") {
+TEST_CASE("the seat of a founder, and of a voter that restarted, is no news") {
   own_membership founder{self, node_life::first};
   CHECK(!founder.update(at(1, 1, {self})).seated);
   own_membership back{self, node_life::resumed};

@@ -13,7 +13,7 @@ constexpr member_id a{1}, b{2};
 
 } // namespace
 
-TEST_CASE("what is for one peer leaves as one message, with what is common to all") {
+TEST_CASE("the items for one peer leave as one message with their common fields") {
   outbox out;
   peer_batches<requests> batches{call_options{}, requests{.forwarded = true, .batch = {}}};
   for (std::uint64_t i = 1; i <= 3; ++i) {

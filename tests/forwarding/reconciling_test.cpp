@@ -47,7 +47,7 @@ local_call patient(std::uint64_t id) {
 
 } // namespace
 
-TEST_CASE("S6: what had been applied before the seat is found in the log, and not applied again") {
+TEST_CASE("S6: a command applied before the seat is found in the log, and not applied again") {
   fixture s;
   s.follows(a);
   s.hanging_call(1);
@@ -61,7 +61,7 @@ TEST_CASE("S6: what had been applied before the seat is found in the log, and no
   CHECK(s.it.reconciled() == reconcile_counters{.taken = 1, .applied_before = 1});
 }
 
-TEST_CASE("S6: what had not been applied is settled as such, and then applied once") {
+TEST_CASE("S6: an unapplied command is settled as unapplied, and then applied once") {
   fixture s;
   s.follows(a);
   s.hanging_call(1);
@@ -107,7 +107,7 @@ TEST_CASE("S6: a retry that is under way when the seat is taken gives way to the
   CHECK(s.it.reconciled().applied_before == 1);
 }
 
-TEST_CASE("S6: what was never sent is sent, and a client's command keeps its number") {
+TEST_CASE("S6: an unsent command is sent, and a client's command keeps its number") {
   fixture s;
   s.follows({});
   s.call(1, command{.body = bytes{"x"}});
@@ -159,7 +159,7 @@ TEST_CASE("queries are not reconciled") {
   CHECK(s.told<node_event>().empty());
 }
 
-TEST_CASE("what this node has proposed itself is not asked about: its outcome comes soon") {
+TEST_CASE("a command that this node proposed awaits its outcome without being settled") {
   fixture s;
   s.follows(a);
   s.hanging_call(1);
@@ -194,7 +194,7 @@ TEST_CASE("an outcome that stays unknown is counted as that") {
   CHECK(s.it.reconciled() == reconcile_counters{.taken = 1, .unknown = 1});
 }
 
-TEST_CASE("S6: what was taken while nobody led outlasts its default deadline") {
+TEST_CASE("S6: a call accepted without a leader outlasts its default deadline") {
   fixture s{{.options = {.accept_offline = true}}};
   const auto& options = s.options;
   s.follows({});
@@ -266,7 +266,7 @@ TEST_CASE("a caller who would not wait long is no sign that the leader is gone")
   CHECK(s.it.reconciled().taken == 0);
 }
 
-TEST_CASE("without accept_offline the default deadline stands, and with it if somebody leads") {
+TEST_CASE("the default deadline applies without accept_offline, or while there is a leader") {
   fixture s;
   SUBCASE("not accepted") {
     s.follows({});
@@ -282,7 +282,7 @@ TEST_CASE("without accept_offline the default deadline stands, and with it if so
   CHECK(code_of(s.answer_to(1)) != errc::none);
 }
 
-TEST_CASE("what is kept for later counts towards the limit of open calls") {
+TEST_CASE("deferred calls count towards the limit of open calls") {
   fixture s{{.options = {.calls = {.calls_max = 2}, .accept_offline = true}}};
   s.follows({});
   for (std::uint64_t i = 1; i <= 3; ++i)

@@ -21,7 +21,7 @@ std::vector<errc> all_codes() {
 
 } // namespace
 
-TEST_CASE("what another node can do is tried again, and so is what may have been done") {
+TEST_CASE("a call is retried if another node can serve it or its outcome is unknown") {
   const call c{.body = command{}, .own = true};
   for (const auto code :
        {errc::not_leader, errc::no_leader, errc::stopped, errc::node_broken, errc::outcome_unknown})
@@ -35,15 +35,14 @@ TEST_CASE("a command ends when no machine can apply it; a query is tried where o
   CHECK(step_after({.body = query{}}, errc::machine_stopped) == next_step::again);
 }
 
-TEST_CASE(
-    "D5: a caller is told at once that there is no room, unless it may have been done before") {
+TEST_CASE("D5: a full disk fails a call immediately, unless the call may have been applied") {
   for (const auto code : {errc::overloaded, errc::storage_full}) {
     CHECK(step_after({.body = command{}, .own = true}, code) == next_step::answer);
     CHECK(step_after({.body = command{}, .own = true, .doubtful = true}, code) == next_step::later);
   }
 }
 
-TEST_CASE("what the log has decided is the answer, doubt or not") {
+TEST_CASE("an outcome from the log is final, even for a call in doubt") {
   for (const bool doubtful : {false, true}) {
     const call c{.body = command{}, .own = true, .doubtful = doubtful};
     for (const auto code : {errc::not_applied, errc::sequence_reused, errc::reply_too_large})
@@ -88,7 +87,7 @@ TEST_CASE("a session that is gone is replaced by its owner, who settles what is 
         == next_step::give_up);
 }
 
-TEST_CASE("a lack of room is told to the caller, unless there is a doubt") {
+TEST_CASE("a lack of space is reported to the caller, unless the call is in doubt") {
   CHECK(step_after({.body = command{}}, errc::overloaded) == next_step::answer);
   CHECK(step_after({.body = command{}, .doubtful = true}, errc::overloaded) == next_step::later);
   CHECK(step_after({.body = open_session{}, .internal = true}, errc::overloaded)

@@ -46,7 +46,7 @@ using tickets = std::vector<ticket>;
 
 } // namespace
 
-TEST_CASE("what is collected is proposed as one batch, and answered by index") {
+TEST_CASE("collected commands are proposed as one batch, and answered by index") {
   fixture d;
   const auto batch = d.propose({{1}, {2}, {3}});
   CHECK(d.out.notices.size() == 1);
@@ -58,7 +58,7 @@ TEST_CASE("what is collected is proposed as one batch, and answered by index") {
   CHECK(d.lost.empty());
 }
 
-TEST_CASE("what the core did not take of a batch is refused") {
+TEST_CASE("the part of a batch that the core did not accept is refused") {
   fixture d;
   const auto first = d.propose({{1}, {2}, {3}});
   const auto second = d.propose({{4}});

@@ -7,7 +7,7 @@ namespace session_owner_test {
 
 using namespace understudy;
 
-TEST_CASE("what names a session names one, and nothing else does") {
+TEST_CASE("named_session returns a session only for requests that carry one") {
   CHECK(named_session(command{.session = {7}}) == session_id{7});
   CHECK(named_session(settle{{8}, {1}}) == session_id{8});
   CHECK(named_session(close_session{{9}}) == session_id{9});

@@ -170,8 +170,7 @@ TEST_CASE("T12 SEC6: random bytes and damaged frames end their own connections, 
   assault(node, true, share());
 }
 
-TEST_CASE(
-    "T5 T12: where there is a key, whatever they say who do not have it, nothing comes of it") {
+TEST_CASE("T5 T12: traffic from peers without the cluster key has no effect") {
   const test_support::scratch disk;
   test_support::write_file(disk.path("key"), std::string(32, 'k'));
   victim node{{"--cluster-key", disk.path("key")}};
@@ -184,7 +183,7 @@ TEST_CASE("T12: a port with TLS takes any bytes as well") {
   assault(node, false, share());
 }
 
-TEST_CASE("T2: where 4 GiB are announced nothing is allocated, and nobody waits") {
+TEST_CASE("T2: a frame that announces 4 GiB is refused without allocating or waiting") {
   victim node;
   std::list<stranger> open;
   std::list<guest> clients;
@@ -206,8 +205,7 @@ TEST_CASE("T2: where 4 GiB are announced nothing is allocated, and nobody waits"
   node.must_end_well();
 }
 
-TEST_CASE(
-    "SEC5: a frame that does not go on is waited for no longer than a word that does not come") {
+TEST_CASE("SEC5: a stalled frame times out no later than a silent connection") {
   victim node;
   std::list<stranger> silent;
   for (const auto* start : {"u", "usdy", "usdy\1\1"})

@@ -54,7 +54,7 @@ constexpr std::uint64_t huge = std::uint64_t{1} << 63;
 
 } // namespace
 
-TEST_CASE("T5: who speaks of terms and votes, and is no node, changes nothing") {
+TEST_CASE("T5: Raft messages from a peer that is not a node change nothing") {
   victim node;
   const auto term = node.status()["term"];
   const std::vector<peer_message> lies{
@@ -80,7 +80,7 @@ TEST_CASE("T5: who speaks of terms and votes, and is no node, changes nothing") 
   node.must_end_well();
 }
 
-TEST_CASE("T6: who takes a member's id, or the node's own, does not come between them") {
+TEST_CASE("T6: an impostor with a member's id or the node's own id does not disturb the members") {
   victim first;
   victim second{{}, &first, "b"};
   const auto term = first.status()["term"];

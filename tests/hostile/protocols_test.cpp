@@ -66,7 +66,7 @@ TEST_CASE("T12: TLS at a port without it is ended at once") {
   node.must_end_well();
 }
 
-TEST_CASE("T12: what is no TLS gets nothing at a port with it, and is ended at once") {
+TEST_CASE("T12: a TLS port immediately closes a connection that does not use TLS") {
   const tls_files own{{.names = {"a"}}};
   victim node{own.options()};
   for (const auto& what :

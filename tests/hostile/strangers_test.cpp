@@ -49,7 +49,7 @@ TEST_CASE("T4: of 500 that connect and say nothing 128 are kept, for two seconds
   node.must_end_well();
 }
 
-TEST_CASE("T4: who is refused because there are too many leaves nothing behind") {
+TEST_CASE("T4: a connection refused at the limit leaks nothing") {
   victim node{{}, nullptr, "a", 128}; // half of which may be connections
   const auto at_rest = node.open_files();
   {

@@ -17,7 +17,7 @@ const puller_options options{.bytes_max = most, .source_timeout = 400ms};
 
 } // namespace
 
-TEST_CASE("N9: where no answer comes in time, half as much is asked for, down to the least") {
+TEST_CASE("N9: a timeout halves the requested size, down to the minimum") {
   answer_size size{options};
   CHECK(size.bytes() == most);
   size.missed();
@@ -27,7 +27,7 @@ TEST_CASE("N9: where no answer comes in time, half as much is asked for, down to
   CHECK(size.bytes() == answer_bytes_least);
 }
 
-TEST_CASE("N9: where all that was asked for comes quickly, twice as much is, up to the most") {
+TEST_CASE("N9: a fast and full reply doubles the requested size, up to the maximum") {
   answer_size size{options};
   size.missed();
   size.missed();

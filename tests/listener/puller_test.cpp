@@ -191,7 +191,7 @@ TEST_CASE("a commit index that is news is handed on without entries") {
   CHECK(pulled[0].commit == log_index{1});
 }
 
-TEST_CASE("M19: what does not continue the log is dropped, and another source is asked") {
+TEST_CASE("M19: entries that do not continue the log are dropped, and another source is asked") {
   fixture s;
   s.listens({a, b, c}, a);
   const auto first = s.question();
@@ -230,7 +230,7 @@ TEST_CASE("M19: what does not continue the log is dropped, and another source is
   CHECK(s.ask_in(second).from == log_position{});
 }
 
-TEST_CASE("M19: an answer that was overtaken by the log is dropped, and asked for anew") {
+TEST_CASE("M19: a reply that the log has overtaken is dropped, and requested again") {
   fixture s;
   s.listens({a, b}, a);
   const auto asked = s.ask_in(s.question());

@@ -198,7 +198,7 @@ TEST_CASE("a leader whose process has ended is not asked either") {
   CHECK(picked(choice, start + options.backoff_min, b) == a);
 }
 
-TEST_CASE("a leader that gives a sign after its end has come back, and is asked") {
+TEST_CASE("a leader that makes contact after its end has restarted, and is asked") {
   auto choice = among({a, b});
   choice.gone(a, start);
   choice.gone(b, start + 500ms);
@@ -209,7 +209,7 @@ TEST_CASE("a leader that gives a sign after its end has come back, and is asked"
     CHECK(picked(choice, now, b) == b); // though a has not been asked for longer
 }
 
-TEST_CASE("of those that seem gone each has its turn, for any may have come back") {
+TEST_CASE("sources that seem gone are tried in turn, because any may have restarted") {
   auto choice = among({a, b, c, d});
   for (const auto id : {a, b, c, d})
     choice.gone(id, start);

@@ -30,7 +30,7 @@ std::string text(drill& b, std::uint64_t at) {
 
 } // namespace
 
-TEST_CASE("what is ordered about a member that is not there is refused by name") {
+TEST_CASE("an admin request about an unknown member is refused by name") {
   drill b{4, 3};
   for (std::uint64_t at : {1u, 4u}) {
     CHECK(outcome(b, at, mark_member{{9}, standing::evicted}) == errc::removed);
@@ -52,7 +52,7 @@ TEST_CASE("nobody evicts itself") {
   }
 }
 
-TEST_CASE("M12: what an operator evicts is swapped out, told so once, and does not come back") {
+TEST_CASE("M12: a member that an operator evicts is replaced, notified once, and cannot rejoin") {
   drill b{4, 3};
   CHECK(outcome(b, 4, mark_member{{2}, standing::evicted}) == errc::none);
   b.run(1s);
@@ -83,7 +83,7 @@ TEST_CASE("a leader that is evicted hands over, and its seat goes to the next in
   CHECK(b.state(1) == membership::failed);
 }
 
-TEST_CASE("an evicted leader that nobody can follow goes on leading until somebody can") {
+TEST_CASE("an evicted leader keeps leading until it has a successor") {
   drill b{4, 3};
   b.transfers = false;
   b.lagging = {{4}};
@@ -220,7 +220,7 @@ TEST_CASE("a stranger gives no orders") {
   CHECK_FALSE(find(b.content(), {4})->pinned);
 }
 
-TEST_CASE("what the core refuses is refused") {
+TEST_CASE("an admin request fails if the core refuses its change") {
   drill b{4, 3};
   b.refuses_roster = true;
   CHECK(outcome(b, 2, pin_member{{4}, true}) == errc::busy);

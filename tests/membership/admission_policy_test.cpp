@@ -34,7 +34,7 @@ struct gate {
 
 } // namespace
 
-TEST_CASE("without a policy everybody is taken in") {
+TEST_CASE("without a policy every node is admitted") {
   CHECK(rule_on({}, {}, {}).verdict == admission_verdict::take_in);
 }
 
@@ -50,7 +50,7 @@ TEST_CASE("a policy sees the newcomer and the committed roster, once for each ne
   CHECK(asked == 1);
 }
 
-TEST_CASE("who is let in as a listener is pinned, and gets no seat") {
+TEST_CASE("a node admitted as a listener is pinned, and gets no seat") {
   gate g{[](const member&, const configuration&) -> admission_ruling {
     return {admission_verdict::as_listener};
   }};
@@ -59,7 +59,7 @@ TEST_CASE("who is let in as a listener is pinned, and gets no seat") {
   CHECK(g.b.state(2) == membership::member);
 }
 
-TEST_CASE("who is refused is told why, and asks no more") {
+TEST_CASE("a refused node receives the reason and stops asking") {
   gate g{[](const member&, const configuration&) -> admission_ruling {
     return {admission_verdict::refuse, "no room"};
   }};

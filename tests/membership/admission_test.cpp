@@ -96,7 +96,7 @@ TEST_CASE("B7: two starts of one id that enter together: the second is refused")
   CHECK(d.answers(2) == "duplicate_id none duplicate_id none");
 }
 
-TEST_CASE("what the core refuses is told to the newcomer") {
+TEST_CASE("the newcomer receives the core's refusal") {
   door d;
   auto nameless = bench::options(2).self;
   nameless.name = std::string(300, 'x');
@@ -133,7 +133,7 @@ TEST_CASE("M12: a very late request of one that left is refused by a leader that
   CHECK(find(d.b.content(), {3}) == nullptr);
 }
 
-TEST_CASE("M12: what an uncommitted entry has forgotten sends nobody away") {
+TEST_CASE("M12: no newcomer is refused because an uncommitted entry forgot a departure") {
   door d;
   for (std::uint64_t id = 100; id < 100 + departed_limit; ++id) {
     d.b.change(enter_member{bench::options(id).self});
@@ -171,7 +171,7 @@ TEST_CASE("T6: nobody enters under another's id") {
   CHECK(d.answers(2).empty());
 }
 
-TEST_CASE("a newcomer's entry is the index at which it stands, whatever it claims") {
+TEST_CASE("a newcomer's entry is its log index, whatever it claims") {
   door d;
   auto liar = bench::options(2).self;
   liar.entered = {1};

@@ -63,7 +63,7 @@ TEST_CASE("it does not lead while another leader of its cluster answers") {
   CHECK(b.node(1).may_lead_alone);
 }
 
-TEST_CASE("what a member says of another leader may be out of date") {
+TEST_CASE("a member's report of another leader may be out of date") {
   drill b{1};
   resume_alone(b, {9});
   b.tell(9, 1, census_reply{.cluster = b.content().cluster, .members = 3, .leader = {7}});

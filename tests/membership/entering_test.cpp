@@ -31,7 +31,7 @@ bench cluster_of(std::uint64_t n, std::uint64_t seed = 1) {
 
 } // namespace
 
-TEST_CASE("S8: a new node asks for the count, is taken in at the end, and learns its rank") {
+TEST_CASE("S8: a new node asks for the count, is admitted at the end, and learns its rank") {
   auto b = cluster_of(2);
   b.start(bench::options(7, {1}));
   b.run(1ms);
@@ -140,7 +140,7 @@ TEST_CASE("B12: an answer that is lost costs a retry, and the rank stays the sam
   CHECK(b.log().entries.back().content->members.size() == 4);
 }
 
-TEST_CASE("B12: every letter may be doubled") {
+TEST_CASE("B12: every message may be duplicated") {
   auto b = cluster_of(1);
   for (int i = 0; i < 3; ++i)
     b.tell(7, 1, enter_request{.newcomer = bench::options(7).self});
@@ -208,7 +208,7 @@ TEST_CASE("B7: a namesake of another start is refused for good") {
   CHECK(find(b.content(), {2})->start == 102);
 }
 
-TEST_CASE("M12: a member that was evicted by an operator does not come back under its id") {
+TEST_CASE("M12: a member that was evicted by an operator does not rejoin under its id") {
   auto b = cluster_of(3);
   b.change(mark_member{{3}, standing::evicted, true});
   b.start(bench::options(3, {1}));
@@ -322,7 +322,7 @@ TEST_CASE("a member that is shown nothing new asks again only after a while") {
   CHECK(b.count_sent<enter_request>(7) <= 13); // each entering_patience, which is 5 s
 }
 
-TEST_CASE("a member that was marked as leaving and asks its seeds is shown that, not sent away") {
+TEST_CASE("a leaving member that asks its seeds learns of its mark, and is not evicted") {
   auto b = cluster_of(1);
   b.unled = {{7}};
   b.start(bench::options(7, {1}));
@@ -356,7 +356,7 @@ TEST_CASE("a member that hears of no leader asks its seeds, and is shown the ros
   CHECK(asked(2) == before.first); // node 2 is in contact with a leader
 }
 
-TEST_CASE("M12: a member that hears of no leader is told that it was sent away") {
+TEST_CASE("M12: a member without contact to a leader learns that it was evicted") {
   auto b = cluster_of(1);
   b.unled = {{7}};
   b.start(bench::options(7, {1}));
@@ -382,7 +382,7 @@ TEST_CASE("a member is not impressed by a stranger at a seed's address") {
   CHECK(b.state(7) == membership::member);
 }
 
-TEST_CASE("B10: a node that came back with its log neither founds nor asks to enter") {
+TEST_CASE("B10: a node that restarted with its log neither founds nor asks to enter") {
   bench b;
   auto o = bench::founder(1);
   o.contacts = ids({2});
@@ -394,7 +394,7 @@ TEST_CASE("B10: a node that came back with its log neither founds nor asks to en
   CHECK(b.count_sent<enter_request>(1) == 0);
 }
 
-TEST_CASE("a node that came back with its log asks its seeds, and is the member that it was") {
+TEST_CASE("a node that restarted with its log asks its seeds, and is the member that it was") {
   auto b = cluster_of(3);
   const auto own = *find(b.content(), {3});
   auto o = bench::options(3, {1});
@@ -409,7 +409,7 @@ TEST_CASE("a node that came back with its log asks its seeds, and is the member 
   CHECK(b.content().members.size() == 3);
 }
 
-TEST_CASE("a member that can not find its cluster says that its seed is of another one") {
+TEST_CASE("a member that cannot find its cluster says that its seed is of another one") {
   auto b = cluster_of(2);
   auto o = bench::options(7, {1});
   o.returning = own_record{cluster_id{b.content().cluster.value + 1}, o.self};
@@ -421,7 +421,7 @@ TEST_CASE("a member that can not find its cluster says that its seed is of anoth
   CHECK(b.content().members.size() == 2);
 }
 
-TEST_CASE("a node that came back and was dropped meanwhile is told so, and enters no more") {
+TEST_CASE("a node that restarted and was dropped meanwhile is told so, and enters no more") {
   auto b = cluster_of(4);
   auto o = bench::options(4, {1});
   o.returning = own_record{b.content().cluster, *find(b.content(), {4})};
@@ -436,7 +436,7 @@ TEST_CASE("a node that came back and was dropped meanwhile is told so, and enter
   CHECK(b.events(4, node_event::kind::evicted, errc::removed) == 1);
 }
 
-TEST_CASE("a node that came back takes no configuration from before its entry for a dismissal") {
+TEST_CASE("a node that restarted takes no configuration from before its entry for a dismissal") {
   auto b = cluster_of(2);
   auto o = bench::options(3, {1});
   o.returning = own_record{

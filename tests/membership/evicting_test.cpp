@@ -247,7 +247,7 @@ TEST_CASE("a seat that parity leaves empty keeps nobody from that of an unfit vo
   CHECK(b.leader() == member_id{2});
 }
 
-TEST_CASE("a leader without a vote whose machine has stopped stands in nobody's way") {
+TEST_CASE("a leader without a vote whose state machine has stopped blocks no other member") {
   drill b{5, 3};
   b.transfers = false;
   b.unfit = {{2}, {3}, {4}};
@@ -289,7 +289,7 @@ TEST_CASE("a newcomer takes the seat of an unfit voter only when it has stayed w
   CHECK(std::ranges::count(b.voters(), member_id{9}) == 1);
 }
 
-TEST_CASE("when all machines have stopped nobody is sent away") {
+TEST_CASE("no member is evicted when all state machines have stopped") {
   drill b{5, 3};
   b.unfit = {{1}, {2}, {3}, {4}, {5}};
   b.show_all();
@@ -324,7 +324,7 @@ TEST_CASE("D14: a voter that stores again in time keeps its seat") {
   CHECK(b.lines(1, decision::eviction) == 0);
 }
 
-TEST_CASE("D14: where no disk works nobody is sent away") {
+TEST_CASE("D14: no member is evicted when all disks fail") {
   drill b{5, 3};
   b.unheard = {{2}, {3}, {4}, {5}};
   b.show_all();
@@ -371,7 +371,7 @@ TEST_CASE("a successor is for the seat that is open before it is for one that is
   CHECK(find(b.content(), {4})->status == standing::present);
 }
 
-TEST_CASE("a silent voter that comes back is no longer watched") {
+TEST_CASE("a silent voter that replies again is no longer watched") {
   drill b{4, 3};
   fall_silent(b, 2);
   b.run(6s);
@@ -409,7 +409,7 @@ TEST_CASE("M17: a listener that is silent for evict_after is evicted and dropped
   CHECK(b.line(1, decision::eviction) == "member 5 was silent for 10000 ms, and does not vote");
 }
 
-TEST_CASE("a durable node known to be gone may come back: only silence counts") {
+TEST_CASE("a durable node known to be gone may restart: only silence counts") {
   drill b{5, 3};
   make_durable(b, 2);
   make_durable(b, 5);
@@ -489,7 +489,7 @@ TEST_CASE("a new leader gives everybody fresh grace") {
   CHECK_FALSE(b.listed(5));
 }
 
-TEST_CASE("S5: whoever leads next knows who is gone, also if it did not lead when it happened") {
+TEST_CASE("S5: a new leader knows the members that were gone before it led") {
   drill b{4, 3};
   b.leaderless();
   b.crash(1);

@@ -22,7 +22,7 @@ monitor_options founder_with_seeds(std::uint64_t id, std::initializer_list<std::
 
 } // namespace
 
-TEST_CASE("S8: a node told to found, that knows of no other, leads a cluster of one at once") {
+TEST_CASE("S8: a founder that knows no other node leads a cluster of one immediately") {
   bench b;
   b.start(bench::founder(1, 7));
   b.run(0ms);
@@ -102,7 +102,7 @@ TEST_CASE("a founder founds when every seed has said for two seconds that it kno
   CHECK(b.state(1) == membership::member);
 }
 
-TEST_CASE("B13: a node told to found enters the cluster that a seed knows") {
+TEST_CASE("B13: a node with found set enters the cluster that a seed knows") {
   bench b;
   b.start(bench::founder(1));
   b.start(bench::options(2, {1}));
@@ -275,7 +275,7 @@ TEST_CASE("B1: nothing crosses between two clusters") {
   CHECK(b.content(1).members.size() == 1);
 }
 
-TEST_CASE("a founder waits for every place that the name of a seed stands for") {
+TEST_CASE("a founder waits for every address that a seed's name resolves to") {
   bench b;
   b.start(bench::options(2, {1}));
   b.start(founder_with_seeds(1, {100}));

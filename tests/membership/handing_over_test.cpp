@@ -22,8 +22,7 @@ TEST_CASE("S5: a listener that won while all voters are well gives leadership ba
   CHECK(b.voters() == ids({1, 2, 3}));
 }
 
-TEST_CASE(
-    "S5: as long as a voter does not answer, its seat may become free, and it goes on leading") {
+TEST_CASE("S5: a leader keeps leading while a silent voter's seat may become free") {
   drill b{4, 3};
   b.silent = {{2}};
   b.lead(4);
@@ -60,7 +59,7 @@ TEST_CASE("a hand-back that fails is tried again, not in a loop, and written dow
   CHECK(b.lines(5, decision::hand_back) == 1);
 }
 
-TEST_CASE("M1: nothing is handed back before an entry of the own term is committed") {
+TEST_CASE("M1: nothing is handed back before an entry of the current term is committed") {
   drill b{5, 3};
   b.log().term_committed = false;
   b.lead(5);

@@ -98,7 +98,7 @@ TEST_CASE("a leader hands over before its vote is taken") {
   CHECK(b.voters() == ids({2, 3}));
 }
 
-TEST_CASE("M6: a leader that can not hand over tries again, and goes by the change at last") {
+TEST_CASE("M6: a leader that cannot hand over tries again, and goes by the change at last") {
   drill b{3};
   b.transfers = false;
   b.refuses_changes = true;
@@ -167,7 +167,7 @@ TEST_CASE("a listener leaves without a change of the voters") {
   CHECK(b.node(1).asked_changes.size() == changes);
 }
 
-TEST_CASE("the leaver goes on taking part until its open calls are answered") {
+TEST_CASE("the leaver keeps taking part until its open calls are answered") {
   drill b{4, 3};
   b.drains = false;
   b.leave(3);
@@ -242,7 +242,7 @@ TEST_CASE("without a limit of its own a leave takes at most leave_limit") {
   CHECK(b.end_of(3) == leave_outcome::timed_out);
 }
 
-TEST_CASE("through a change of leader and lost letters a leave goes on where it was") {
+TEST_CASE("a leave resumes after a change of leader and lost messages") {
   drill b{5, 3};
   int letters = 0;
   b.loses = [&](const letter& l) {
@@ -333,7 +333,7 @@ TEST_CASE("leaving twice is leaving once: the second call has the same end") {
   CHECK(b.events(3, node_event::kind::left) == 1);
 }
 
-TEST_CASE("the last node ends at once, whoever else stands in the roster without a claim") {
+TEST_CASE("the last node stops immediately, even if the roster has members without a claim") {
   drill b{1};
   b.leave(1);
   CHECK(b.end_of(1) == leave_outcome::last_member);
@@ -431,7 +431,7 @@ TEST_CASE("a node that never entered has left at once, and asks no more") {
   CHECK(b.content().members.size() == 1);
 }
 
-TEST_CASE("a node that was told to found and leaves before founds nothing") {
+TEST_CASE("a founder that leaves before founding founds nothing") {
   drill b;
   auto o = drill::founder(1);
   o.contacts = ids({9});
@@ -443,7 +443,7 @@ TEST_CASE("a node that was told to found and leaves before founds nothing") {
   CHECK(b.end_of(1) == leave_outcome::left);
 }
 
-TEST_CASE("a node that was taken in, and does not see it yet, waits for it") {
+TEST_CASE("an admitted node that does not see its entry yet waits for it") {
   drill b{3, 3};
   b.blind = {{4}};
   b.start(drill::options(4, {1}));
@@ -479,7 +479,7 @@ TEST_CASE("a node whose request to enter is granted while it leaves gives back w
   CHECK(b.voters() == ids({1, 2}));
 }
 
-TEST_CASE("a voter that is evicted while it leaves goes on leaving") {
+TEST_CASE("a voter that is evicted while it leaves keeps leaving") {
   drill b{4, 3};
   b.drains = false;
   b.leave(3);

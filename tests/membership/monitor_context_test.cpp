@@ -12,7 +12,7 @@ namespace monitor_context_test {
 using namespace understudy;
 using membership_test::group;
 
-TEST_CASE("the ground is firm when what stands in the log can not be taken back") {
+TEST_CASE("the ground is firm when the log's entries cannot be reverted") {
   core_view view{.leads = true, .term_committed = true};
   view.newest = view.committed = {{5}, std::make_shared<const configuration>(group(2, {1}))};
   const signs_of_life signs;

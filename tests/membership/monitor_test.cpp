@@ -138,7 +138,7 @@ TEST_CASE("every member answers a census: the count, the leader and where it is 
   }
 }
 
-TEST_CASE("a node without a cluster says so, and whether it was told to found") {
+TEST_CASE("a node without a cluster reports that, and whether found is set") {
   bench b;
   b.start(bench::options(1, {9}));
   b.run(0ms);
@@ -202,7 +202,7 @@ TEST_CASE("options that make no sense are a mistake of whoever starts the node")
   CHECK_THROWS_AS((monitor{monitor_options{}, random_source{1}}), invariant_broken);
 }
 
-TEST_CASE("a node that is evicted says so once, and stays as it is until it is started anew") {
+TEST_CASE("an evicted node reports its eviction once, and stays unchanged until it restarts") {
   bench b;
   b.start(bench::founder(1, 3));
   b.run(0ms);
@@ -235,7 +235,7 @@ TEST_CASE("a node that was dropped without a mark that it saw has been evicted t
   CHECK(b.events(2, node_event::kind::evicted, errc::removed) == 1);
 }
 
-TEST_CASE("a newcomer that was sent away before it saw itself in the roster has been evicted too") {
+TEST_CASE("a newcomer removed before it saw itself in the roster counts as evicted") {
   for (const bool leaves : {false, true}) {
     bench b;
     b.start(bench::founder(1, 3));
@@ -302,7 +302,7 @@ TEST_CASE("an evicted node that still votes, and is elected, does what a leader 
   CHECK(b.content().voters == ids({1, 2, 4}));
 }
 
-TEST_CASE("what the driver is told of leaving stands in the status") {
+TEST_CASE("the status shows the current step of leaving") {
   bench b;
   b.start(bench::founder(1));
   b.run(0ms);

@@ -269,7 +269,7 @@ private:
 
 } // namespace
 
-TEST_CASE("in random histories everybody gets its place, and nobody comes back") {
+TEST_CASE("in random histories every node gets its place, and no departed member rejoins") {
   std::size_t changes = 0;
   const auto from = membership_test::first_seed();
   const auto count = membership_test::cases(2'000);

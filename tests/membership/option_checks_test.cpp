@@ -29,7 +29,7 @@ template <class Change> std::vector<std::string> after(Change spoil) {
 
 } // namespace
 
-TEST_CASE("a node with an id and a seed, or told to found, has what it needs") {
+TEST_CASE("options with an id and either a seed or found are valid") {
   CHECK(complaints(joiner()).empty());
   CHECK(after([](auto& o) { o.found = true; }).empty());
   CHECK(after([](auto& o) { o.found = true, o.contacts.clear(); }).empty());

@@ -92,7 +92,7 @@ TEST_CASE("the leader's own orders survive its leadership") {
   CHECK(find(b.content(), {4})->pinned);
 }
 
-TEST_CASE("and are given anew when it leads again, in another term") {
+TEST_CASE("open admin requests are repeated when the node leads again in another term") {
   drill b{4, 3};
   b.commits = false;
   b.order_at(1, pin_member{{4}, true});
@@ -222,7 +222,8 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   CHECK(given.size() == 4);
 }
 
-TEST_CASE("a node that came back under its id is not given the answers of its earlier life") {
+TEST_CASE(
+    "a node that restarted under its id is not given the answers of its previous incarnation") {
   const auto first_number = [](std::uint64_t seed) {
     monitor m{drill::options(2, {1}), random_source{seed}};
     core_view view{.term = {1}, .leader = {1}};
@@ -252,7 +253,7 @@ TEST_CASE("the number of open orders is bounded") {
   CHECK(b.outcome_at(1) == errc::overloaded);
 }
 
-TEST_CASE("a node that was sent away, or has left, takes no orders") {
+TEST_CASE("a node that was evicted, or has left, refuses admin requests") {
   drill b{4, 3};
   b.loses = is_reply;
   b.order_at(4, pin_member{{2}, false});

@@ -99,7 +99,8 @@ TEST_CASE("M22: while one change is made no other is begun") {
   CHECK(bare(plan(all_ready(joint))) == idle(plan_reason::under_way));
 }
 
-TEST_CASE("M1: nothing changes before the newest configuration and the own term are committed") {
+TEST_CASE(
+    "M1: nothing changes before the newest configuration and the current term are committed") {
   auto in = all_ready(group(5, {1}));
   in.committed = false;
   CHECK(bare(plan(in)) == idle(plan_reason::uncommitted));
@@ -313,7 +314,7 @@ TEST_CASE("of those on their way out, the ones that answer keep their votes firs
   CHECK(bare(plan(in)) == to({1, 2, 5}));
 }
 
-TEST_CASE("a pinned voter makes room for the next in line") {
+TEST_CASE("a pinned voter yields its seat to the next in line") {
   auto now = group(4, {1, 2, 3}, 3);
   at(now, 1).pinned = true;
   CHECK(bare(plan(all_ready(now))) == to({2, 3, 4}));

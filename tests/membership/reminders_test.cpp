@@ -11,7 +11,7 @@ using namespace understudy;
 using namespace std::chrono_literals;
 using membership_test::drill;
 
-TEST_CASE("whoever does not lead says every second that it is there, voter or not") {
+TEST_CASE("every member but the leader sends a reminder each second") {
   drill b{4, 3};
   for (std::uint64_t id : {2u, 4u}) {
     const auto before = b.count_sent<presence>(id);

@@ -68,7 +68,7 @@ TEST_CASE("a seat request is repeated until the seat is given") {
 }
 
 TEST_CASE(
-    "M4: who has not asked is not brought up to date, and who is not up to date gets no seat") {
+    "M4: a listener catches up only after it asks, and gets a seat only after it catches up") {
   bench b;
   b.start(bench::founder(1, 3));
   b.loses = [](const letter& l) { return l.what.is<seat_request>(); };
@@ -210,7 +210,7 @@ TEST_CASE("a new leader begins with nobody asking, and tells its core so") {
   }
 }
 
-TEST_CASE("a request that arrives together with the news of the own leadership is kept") {
+TEST_CASE("a seat request that arrives together with the start of the leadership is kept") {
   const auto o = std::make_shared<const monitor_options>(bench::founder(1));
   seat_giver giver{o};
   auto known = membership_test::group(4, {1, 2});
@@ -229,7 +229,7 @@ TEST_CASE("a request that arrives together with the news of the own leadership i
   CHECK(told->get<track_members>().claimants == ids({3}));
 }
 
-TEST_CASE("what was asked of a leader in one term is not asked in the next") {
+TEST_CASE("a seat request expires with its term") {
   auto b = cluster_of(3, 3, {2, 3});
   REQUIRE(b.log().tracked == ids({2, 3}));
   b.loses = [](const letter& l) { return l.what.is<seat_request>(); };

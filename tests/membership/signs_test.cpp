@@ -27,7 +27,7 @@ constexpr instant start{1h};
 
 } // namespace
 
-TEST_CASE("in a new term everybody's clock starts anew") {
+TEST_CASE("a new term restarts the silence timer of every member") {
   signs_of_life signs;
   const auto now = group(3, {1, 2, 3});
   signs.refresh(leader_of(now), start);
@@ -51,7 +51,7 @@ TEST_CASE("letters and contact are signs") {
   CHECK(signs.last({3}) == start + 2s);
 }
 
-TEST_CASE("who enters later is given its time from then on") {
+TEST_CASE("the silence of a new member counts from its admission") {
   signs_of_life signs;
   signs.refresh(leader_of(group(2, {1})), start);
   signs.refresh(leader_of(group(3, {1}), 11), start + 5s);

@@ -32,7 +32,7 @@ std::uint32_t shown(drill& b, std::uint64_t id) {
 
 } // namespace
 
-TEST_CASE("U3: the roster shows what the build knows as which a node has come back") {
+TEST_CASE("U3: the roster shows the versions of the build with which a node restarted") {
   drill b{3};
   for (const std::uint64_t id : {2u, 3u, 1u}) {
     come_back(b, id, 2);
@@ -53,7 +53,7 @@ TEST_CASE("U3: the roster shows what the build knows as which a node has come ba
   CHECK(b.content().machine_version == 2);
 }
 
-TEST_CASE("what is shown is said once, and what is lost again") {
+TEST_CASE("a node declares its version once, and repeats a lost declaration") {
   drill b{3};
   come_back(b, 2, 2);
   b.run(5s);
@@ -69,7 +69,7 @@ TEST_CASE("what is shown is said once, and what is lost again") {
   CHECK(shown(b, 3) == 2);
 }
 
-TEST_CASE("a node that came back too old knows that it would ask in vain") {
+TEST_CASE("a node that restarts with too old a build does not ask in vain") {
   drill b{3};
   for (const std::uint64_t id : {1u, 2u, 3u}) {
     come_back(b, id, 2);

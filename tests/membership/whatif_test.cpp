@@ -42,7 +42,7 @@ TEST_CASE("without a supposition it is the plan itself, to its end") {
   CHECK(then.complete);
 }
 
-TEST_CASE("who leaves is replaced by the next in line, the leader too") {
+TEST_CASE("the next in line replaces a leaving voter, even the leader") {
   for (std::uint64_t who : {1u, 2u}) {
     const auto then = if_leaves(group(4, {1, 2, 3}, 3), who);
     CHECK(then.voters == (who == 1 ? ids({2, 3, 4}) : ids({1, 3, 4})));
@@ -90,7 +90,7 @@ TEST_CASE("a mark that is there already is not lessened") {
   CHECK(plan_if(all_ready(now), {{{9}, fate::dies}}).voters == ids({1, 3, 4})); // not a member
 }
 
-TEST_CASE("safe to stop: whoever has a successor, or leaves enough behind") {
+TEST_CASE("a member is safe to stop if it has a successor or enough voters remain") {
   CHECK(is_safe_to_stop(all_ready(group(4, {1, 2, 3}, 3)), {2}));
   CHECK(is_safe_to_stop(all_ready(group(4, {1, 2, 3}, 3)), {4}));
   CHECK(is_safe_to_stop(all_ready(group(2, {1})), {1}));

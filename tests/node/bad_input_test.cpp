@@ -105,7 +105,7 @@ TEST_CASE_FIXTURE(fixture, "B3: a node whose seeds do not answer says so, and ne
   CHECK(code(b.submit(inventory::restock{"apple", 1})) != errc::none);
 }
 
-TEST_CASE_FIXTURE(fixture, "B13: a node told to found where a cluster answers enters it") {
+TEST_CASE_FIXTURE(fixture, "B13: a node with found set enters a cluster that replies") {
   nodes.reserve(3);
   found();
   join("b");

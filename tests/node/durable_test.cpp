@@ -85,7 +85,7 @@ struct fixture : test_support::node_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "E17: a node alone comes back with its data, however it ended") {
+TEST_CASE_FIXTURE(fixture, "E17: a node alone restarts with its data, however it ended") {
   grow_durable(1);
   const auto id = nodes[0].id();
   int expected_stock = 0;
@@ -151,7 +151,8 @@ TEST_CASE_FIXTURE(fixture, "a snapshot that is ordered is on the disk when it is
   CHECK(nodes[0].snapshot_now().get().error().code == errc::stopped);
 }
 
-TEST_CASE_FIXTURE(fixture, "D5: without room for a snapshot there is none, and the node goes on") {
+TEST_CASE_FIXTURE(fixture,
+                  "D5: without space for a snapshot there is none, and the node continues") {
   const test_support::mounted small{disk, "size=1m"};
   if (!small)
     return;
@@ -184,7 +185,8 @@ TEST_CASE_FIXTURE(fixture, "D5: without room for a snapshot there is none, and t
   end(a, true); // before its file system is unmounted
 }
 
-TEST_CASE_FIXTURE(fixture, "a machine that can be frozen is written down while it goes on") {
+TEST_CASE_FIXTURE(fixture,
+                  "a state machine that can be frozen keeps running while it is serialized") {
   struct shop : inventory {
     [[nodiscard]] shop freeze() const { return *this; }
   };
@@ -210,7 +212,7 @@ TEST_CASE_FIXTURE(fixture, "a machine that can be frozen is written down while i
   CHECK(count(fresh) == 6);
 }
 
-TEST_CASE_FIXTURE(fixture, "a voter that crashes comes back to its seat, and catches up") {
+TEST_CASE_FIXTURE(fixture, "a voter that crashes returns to its seat, and catches up") {
   grow_durable(3);
   restock(nodes[0]);
   auto& gone = follower();

@@ -158,7 +158,7 @@ TEST_CASE_FIXTURE(fixture, "a command that the machine's check refuses does not 
   CHECK(index_of_write(a) == before.next());
 }
 
-TEST_CASE_FIXTURE(fixture, "a peer's command that can not be read is refused at the door") {
+TEST_CASE_FIXTURE(fixture, "the forwarder refuses a peer's unreadable command") {
   const auto& a = found();
   const auto before = index_of_write(a);
   const bytes torn{std::string_view{"\0", 1}}; // the tag of a restock, without its fields
@@ -196,7 +196,7 @@ TEST_CASE_FIXTURE(fixture, "a machine that throws stops applying, and the status
   CHECK(*warnings > 0);
 }
 
-TEST_CASE_FIXTURE(fixture, "what is asked of a stopped node is answered at once") {
+TEST_CASE_FIXTURE(fixture, "a stopped node replies to requests immediately") {
   const auto& a = found();
   wait(a, [](const node_status& s) { return s.ready; });
   const auto over = a.stop();
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(fixture, "what is asked of a stopped node is answered at once"
   CHECK(warnings->load() == 0);
 }
 
-TEST_CASE_FIXTURE(fixture, "whoever waits when a node stops gets an answer that is true") {
+TEST_CASE_FIXTURE(fixture, "calls that wait when a node stops get a correct error") {
   // Its seed is gone, so it never finds a cluster. None of its requests can have been applied.
   found();
   nodes.reserve(8);
@@ -246,7 +246,7 @@ TEST_CASE_FIXTURE(fixture, "the last handle of a node takes the node with it") {
          || result.error().code == errc::stopped));
 }
 
-TEST_CASE_FIXTURE(fixture, "a wait in vain says how things stand") {
+TEST_CASE_FIXTURE(fixture, "a wait that times out reports the node's state") {
   const auto& a = found();
   wait(a, [](const node_status& s) { return s.ready; });
   const auto never = a.wait_until([](const node_status& s) { return s.voters.size() == 9; }, 1ms);

@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(fixture, "a listener's data outlives all voters, in a cluster 
   CHECK(restock(newcomer) == 3);
 }
 
-TEST_CASE_FIXTURE(fixture, "what is left of the old cluster does not reach the new one") {
+TEST_CASE_FIXTURE(fixture, "survivors of the old cluster cannot reach the new cluster") {
   grow_to(3, 3);
   CHECK(restock(nodes[0]) == 1);
   auto client = spawn_client<inventory>(system, {nodes[2]}).value();
@@ -151,7 +151,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(stock(heir) == 13); // each command was applied exactly once
 }
 
-TEST_CASE_FIXTURE(fixture, "the heir has an id of its own, even where chance is fixed") {
+TEST_CASE_FIXTURE(fixture, "a recovered node gets a new id, even with a fixed random seed") {
   auto o = options("a");
   o.found = true;
   o.random_seed = 11;

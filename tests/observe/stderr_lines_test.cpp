@@ -51,7 +51,7 @@ std::string report(std::uint64_t count) {
 
 } // namespace
 
-TEST_CASE("lines that nobody reads are dropped and counted, and reported when there is room") {
+TEST_CASE("lines that nobody reads are dropped and counted, and reported when there is space") {
   for (const auto& ends : {pipe_ends(), socket_ends()}) {
     line_stream lines{ends.write.get()};
     const std::string line = std::string(999, 'x') + '\n';

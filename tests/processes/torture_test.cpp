@@ -215,7 +215,7 @@ void torture(cluster& all, std::uint64_t seed, const std::function<void(ledger&)
 
 } // namespace
 
-TEST_CASE("nothing is lost, doubled or stale, whatever becomes of processes without a disk") {
+TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes without a disk") {
   const auto seed = test_support::number_from("UNDERSTUDY_SEED", 1);
   CAPTURE(seed);
   testing::random_stream random{seed};
@@ -225,7 +225,7 @@ TEST_CASE("nothing is lost, doubled or stale, whatever becomes of processes with
       all, seed, [&](ledger& told) { harm(all, told, random, count); }, count);
 }
 
-TEST_CASE("nothing is lost, doubled or stale, whatever becomes of processes and their disk") {
+TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes and their disk") {
   const auto seed = test_support::number_from("UNDERSTUDY_SEED", 1);
   CAPTURE(seed);
   testing::random_stream random{seed};

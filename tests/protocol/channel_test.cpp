@@ -133,7 +133,7 @@ TEST_CASE("SEC4: the name that is said is held against the certificate that was 
         == "not_trusted: the peer's certificate is for n3, not for the peer's own name");
 }
 
-TEST_CASE("who has no certificate that is believed is told nothing, and is let go") {
+TEST_CASE("a peer without a trusted certificate receives nothing and is disconnected") {
   const test_support::authority theirs;
   end a{1, side::opener, shows("n1", theirs)};
   end b{2, side::acceptor, shows("n2")};

@@ -176,7 +176,7 @@ TEST_CASE("both ends say who they are, and then messages go either way") {
   CHECK_FALSE(p.b.over);
 }
 
-TEST_CASE("T7: what the older of two releases does not know is not sent to it") {
+TEST_CASE("T7: a peer of an older release receives only messages that it knows") {
   auto old = node(1);
   old.protocol_max = 1;
   end a{old};
@@ -199,7 +199,7 @@ TEST_CASE("nothing is sent to whom nobody knows") {
   CHECK(a.take_output() == on_the_wire({protocol::encode(node(1))}));
 }
 
-TEST_CASE("T3: who does not say who it is in time is let go") {
+TEST_CASE("T3: a peer that sends no hello in time is disconnected") {
   end a{node(1)};
   a.take_output();
   CHECK(a.wake_at == instant{} + 2s);
@@ -218,7 +218,7 @@ TEST_CASE("SEC5: before it is known who is there, no more than a hello is read")
   CHECK(a.over->code == errc::too_large);
 }
 
-TEST_CASE("who begins with anything else than a hello is no peer") {
+TEST_CASE("a peer whose first frame is not a hello is refused") {
   end a{node(1)};
   a.receive(on_the_wire({{frame_kind::ping, {}}}));
   REQUIRE(a.over);
@@ -244,7 +244,7 @@ TEST_CASE("B14: another cluster's node is told why it is refused, and nothing mo
   CHECK(a.frames.back() == frame_kind::goodbye);
 }
 
-TEST_CASE("SEC3: who has the key is known, once each has proved it to the other") {
+TEST_CASE("SEC3: peers are accepted once both have proved that they have the key") {
   keyed_pair p{'k', 'k'};
   REQUIRE(p.a.met);
   REQUIRE(p.b.met);
@@ -289,7 +289,7 @@ TEST_CASE("SEC3: another key is refused, both ends learn why, and the acceptor p
   CHECK(std::ranges::count(p.b.frames, frame_kind::proof) == 0);
 }
 
-TEST_CASE("SEC3: who has no key is refused, on whichever side it is, and both learn why") {
+TEST_CASE("SEC3: a peer without the key is refused on either side, and both learn the reason") {
   for (const bool opener_has : {true, false}) {
     keyed_pair p{opener_has ? 'k' : '\0', opener_has ? '\0' : 'k'};
     CHECK(has_refused(p.a));
@@ -304,7 +304,7 @@ TEST_CASE("SEC3: who has no key is refused, on whichever side it is, and both le
   }
 }
 
-TEST_CASE("SEC3: who only says that it has the key gets nothing for it") {
+TEST_CASE("SEC3: a peer that only claims to have the key gains nothing") {
   for (const auto which : {side::opener, side::acceptor}) {
     auto liar = fresh(1);
     liar.keyed = true;
@@ -365,7 +365,7 @@ TEST_CASE("SEC3: a proof of one connection is none on another") {
   CHECK(has_refused(again));
 }
 
-TEST_CASE("SEC3: a proof by who says that it is the other end is none") {
+TEST_CASE("SEC3: a proof made for the opposite side is invalid") {
   // Both sides act as the opener.
   end a{fresh(1), keyed('k')};
   end b{fresh(2), keyed('k')};
@@ -374,7 +374,7 @@ TEST_CASE("SEC3: a proof by who says that it is the other end is none") {
   CHECK(has_refused(b));
 }
 
-TEST_CASE("T3: who says hello and does not prove it in time is let go") {
+TEST_CASE("T3: a peer that sends a hello but no proof in time is disconnected") {
   auto half = fresh(2);
   half.keyed = true;
   end a{fresh(1), keyed('k')};
@@ -403,12 +403,12 @@ TEST_CASE("T8: a node has the name of its certificate, or a certificate of the w
   CHECK(has_refused(met_with_certificate({"n3"}, o)));
 }
 
-TEST_CASE("T8: who has no part in the cluster may be called as it likes") {
+TEST_CASE("T8: the certificate of a client or an operator may have any name") {
   CHECK(met_with_certificate({"shop"}, {}, peer_role::client).met);
   CHECK(met_with_certificate({}, {}, peer_role::operator_).met);
 }
 
-TEST_CASE("a client that speaks as a member is shown out, and what it says is not looked at") {
+TEST_CASE("a client that sends a member's message is disconnected, and the message is ignored") {
   auto who = node(1);
   who.role = peer_role::client;
   for (const auto& m : protocol_samples::all()) {
@@ -434,7 +434,7 @@ TEST_CASE("an operator asks and orders, and has no vote") {
   CHECK_FALSE(may_send(peer_role{9}, frame_kind_of<requests>));
 }
 
-TEST_CASE("where a certificate is asked for, who has shown none is refused, whatever it is") {
+TEST_CASE("if certificates are required, a peer without one is refused in every role") {
   connection_options o;
   o.trust.require_certificate = true;
   CHECK(met_with_certificate({"n1"}, o).met);
@@ -449,7 +449,7 @@ TEST_CASE("where a certificate is asked for, who has shown none is refused, what
   }
 }
 
-TEST_CASE("a certificate does not stand in for the key, nor the key for a certificate") {
+TEST_CASE("a certificate does not replace the key, nor the key a certificate") {
   auto o = keyed('k');
   o.trust.require_certificate = true;
   for (const bool has_key : {true, false})
@@ -483,7 +483,7 @@ TEST_CASE("silence is asked about, and then it is the end") {
   CHECK(p.a.over->detail == "the peer is silent");
 }
 
-TEST_CASE("who answers is alive, however little there is to say") {
+TEST_CASE("an idle connection stays open while the peer replies") {
   pair p;
   for (auto now = instant{}; now < instant{} + 30s; now += 100ms) {
     p.a.pass_time(now);
@@ -497,7 +497,7 @@ TEST_CASE("who answers is alive, however little there is to say") {
   CHECK(pings < 150);
 }
 
-TEST_CASE("N9: a large frame that is long on its way is a sign of life while it comes") {
+TEST_CASE("N9: a large frame counts as contact while it arrives") {
   pair p;
   const auto start = instant{} + 10s;
   p.a.it.send(presence{});
@@ -525,7 +525,7 @@ TEST_CASE("a good-bye ends it, with the reason") {
   CHECK_FALSE(p.b.it.send(presence{}));
 }
 
-TEST_CASE("who is shown out while something is being written to it is told why all the same") {
+TEST_CASE("a peer that is disconnected during a write still receives the reason") {
   end a{node(1)};
   connection_outbox greeting;
   a.it.settle(a.now, greeting);
@@ -570,7 +570,7 @@ TEST_CASE("while something is being written the rest waits, up to a limit") {
   CHECK(a.it.listens());
 }
 
-TEST_CASE("SEC5: a client that does not take its answers is shown out, and a node is not") {
+TEST_CASE("SEC5: a client that does not read its replies is disconnected, and a node is not") {
   connection_options o;
   o.queue_bytes_max = 2'000;
   o.unread_bytes_max = 5'000;
@@ -711,7 +711,7 @@ TEST_CASE("options that make no sense are named") {
   CHECK(complaints(o).size() == 2);
 }
 
-TEST_CASE("a request for a sign of life stays open if a full queue drops its ping") {
+TEST_CASE("a request for contact stays open if a full queue drops its ping") {
   end a{node(1), {.queue_bytes_max = 1'000}};
   end b{node(2), {}, side::acceptor};
   exchange(a, b);
@@ -721,7 +721,7 @@ TEST_CASE("a request for a sign of life stays open if a full queue drops its pin
   CHECK(a.it.answers() < reply);
 }
 
-TEST_CASE("the reply to an earlier ping is not a new sign of life") {
+TEST_CASE("the reply to an earlier ping does not count as new contact") {
   pair both;
   REQUIRE(both.a.it.send(frame{frame_kind::ping, {}}));
   exchange(both.a, both.b);

@@ -27,7 +27,7 @@ TEST_CASE("an address of another kind is none") {
     CHECK_FALSE_MESSAGE(endpoint_of(text), text);
 }
 
-TEST_CASE("what people write is read, or they are told what is wrong with it") {
+TEST_CASE("an endpoint is parsed, or the error names its fault") {
   CHECK(parse_host_and_port("localhost:0") == endpoint{"localhost", 0, {}});
   CHECK(parse_host_and_port("[fe80::1]:80") == endpoint{"fe80::1", 80, {}});
   const auto why = [](const char* text) {

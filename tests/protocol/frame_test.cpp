@@ -94,7 +94,7 @@ TEST_CASE("the limit may be raised once it is known who the peer is") {
   CHECK(**next == some_frames[2]);
 }
 
-TEST_CASE("T2: whatever bit flips, no other frame comes of it") {
+TEST_CASE("T2: no flipped bit yields a different valid frame") {
   const auto good = on_the_wire({some_frames[1]});
   for (std::size_t bit = 0; bit < good.size() * 8; ++bit) {
     auto bad = good;
@@ -104,7 +104,7 @@ TEST_CASE("T2: whatever bit flips, no other frame comes of it") {
   }
 }
 
-TEST_CASE("what speaks another protocol is told apart at its first bytes") {
+TEST_CASE("another protocol is recognized by its first bytes") {
   for (const std::string hello :
        {"GET / HTTP/1.1\r\nHost: localhost\r\n",
         "\x16\x03\x01\x02\x0b\x01\x01\x01\xfc\x03\x03------------------"}) {

@@ -43,7 +43,7 @@ errc refusal(const hello& own, const hello& theirs) {
 
 } // namespace
 
-TEST_CASE("a hello comes back as it was, and is small") {
+TEST_CASE("a hello survives a round trip, and is small") {
   const auto there = protocol::encode(some_node);
   CHECK(*decode_hello(there) == some_node);
   auto longest = some_node;
@@ -100,11 +100,11 @@ TEST_CASE("newer releases compare services first, and then clusters") {
   CHECK(check_cluster(one.cluster, {}));
 }
 
-TEST_CASE("T6: who says that it is this node itself is refused") {
+TEST_CASE("T6: a peer that claims this node's id is refused") {
   CHECK(refusal(from({1}), from({1})) == errc::duplicate_id);
 }
 
-TEST_CASE("what is no hello is refused, with the reason") {
+TEST_CASE("an invalid hello is refused with the reason") {
   CHECK(decode_hello({frame_kind::ping, {}}).error().detail == "the first frame is not a hello");
   CHECK(decode_hello({frame_kind::hello, bytes{"GET / HTTP/1.1"}}).error().code
         == errc::undecodable);

@@ -79,7 +79,7 @@ TEST_CASE("from version 3 on both peers have to send the name of the same servic
   CHECK_FALSE(other.is_complete());
 }
 
-TEST_CASE("what is no name of a service is refused") {
+TEST_CASE("an invalid service name is refused") {
   for (const auto& bad :
        {frame{frame_kind::ping, {}}, frame{frame_kind_of<requests>, bytes{"stock"}},
         frame{frame_kind::service, bytes{"stock\n"}},
@@ -186,7 +186,7 @@ TEST_CASE("proofs are what they were from the first release on") {
   CHECK(hex_of(by_b.body) == "90d951028ec1b70f496decef33e6e140e53b5ada29a071d236d6a4c5f439210f");
 }
 
-TEST_CASE("whatever is changed in a hello on its way, the proof is none") {
+TEST_CASE("any change to a hello in transit invalidates the proof") {
   const introduction source{node(2), side::acceptor, with_key()};
   const auto good = source.opening();
   for (std::size_t i = 0; i < good.body.size(); ++i) {

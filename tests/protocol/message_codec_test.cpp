@@ -77,7 +77,7 @@ void check_golden(const std::string& name, const std::vector<peer_message>& samp
 
 } // namespace
 
-TEST_CASE("every message has a kind of its own, and comes back as it was") {
+TEST_CASE("every message has a kind of its own, and survives a round trip") {
   std::set<frame_kind> kinds;
   for (const auto& m : protocol_samples::all()) {
     const auto there = encode(m);
@@ -90,7 +90,7 @@ TEST_CASE("every message has a kind of its own, and comes back as it was") {
   CHECK(kinds.size() == peer_message_types::size);
 }
 
-TEST_CASE("what is in the fields is there afterwards") {
+TEST_CASE("the fields of a message survive a round trip") {
   const auto m = protocol_samples::all()[2].get<append_entries>();
   const auto back = there_and_back(m);
   REQUIRE(back.entries.size() == m.entries.size());
@@ -120,19 +120,19 @@ TEST_CASE("version 1 is written as it was from the first release on") {
     CHECK(protocol::version_of(kind_of(m)) == 1);
 }
 
-TEST_CASE("what version 2 has added is written as it was from then on") {
+TEST_CASE("the additions of version 2 keep their encoding") {
   check_golden("version_2.txt", protocol_samples::of_version_2());
   for (const auto& m : protocol_samples::of_version_2())
     CHECK(protocol::version_of(kind_of(m)) == 2);
 }
 
-TEST_CASE("what version 3 has added is written as it was from then on") {
+TEST_CASE("the additions of version 3 keep their encoding") {
   introduction one{{.protocol_max = 3, .id = {1}}, security::side::opener, {.service = "stock"}};
   check_golden("version_3.txt", *one.received(protocol::encode(hello{.id = {2}})));
   CHECK(protocol::version_of(frame_kind::service) == 3);
 }
 
-TEST_CASE("what version 4 has added is written as it was from then on") {
+TEST_CASE("the additions of version 4 keep their encoding") {
   const start_list starts{.forgotten = 3,
                           .listed = {{.number = 9, .found = {{{5}, {2}}, {70}}}, {.number = 10}}};
   const start_report shown{starts, "tcp:10.0.0.7:7000/1f3a"};
@@ -199,7 +199,7 @@ TEST_CASE("SEC5: a message that is cut off anywhere is refused") {
   }
 }
 
-TEST_CASE("SEC5: whatever the bytes are, what comes of them is a message or a refusal") {
+TEST_CASE("SEC5: arbitrary bytes decode to a message or an error") {
   testing::random_stream random{17};
   int refused = 0;
   for (const auto& m : protocol_samples::all())
@@ -232,7 +232,7 @@ TEST_CASE("an error that a later release has thought of claims as little as can 
   CHECK(is_uncertain(back.result.error().code));
 }
 
-TEST_CASE("what is no message is not taken for one") {
+TEST_CASE("an invalid message is refused") {
   for (unsigned kind = 0; kind < 256; ++kind) {
     const frame f{static_cast<frame_kind>(kind), {}};
     if (message_index(f.kind))

@@ -33,7 +33,7 @@ TEST_CASE("frames go out in the order in which they came, several at a time") {
   CHECK(q.bytes_waiting() == 0);
 }
 
-TEST_CASE("where there is no room what comes is dropped, and counted") {
+TEST_CASE("a full queue drops new frames and counts them") {
   send_queue q{1'000};
   CHECK(q.push(of(frame_kind_of<append_entries>, 5'000))); // one frame always fits
   CHECK_FALSE(q.push(of(frame_kind_of<append_entries>, 10)));
@@ -43,7 +43,7 @@ TEST_CASE("where there is no room what comes is dropped, and counted") {
   CHECK(q.push(of(frame_kind_of<append_entries>, 10)));
 }
 
-TEST_CASE("answers are kept, and the other end is not listened to while too many wait") {
+TEST_CASE("replies are kept, and reading from the peer pauses while too many wait") {
   send_queue q{1'000};
   CHECK_FALSE(q.is_congested());
   for (int i = 0; i < 20; ++i)

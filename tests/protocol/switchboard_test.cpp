@@ -34,7 +34,7 @@ switchboard_options running(const std::string& service) {
 
 } // namespace
 
-TEST_CASE("what is sent before there is a connection waits for it, and keeps its order") {
+TEST_CASE("messages sent before the connection exists wait for it in order") {
   exchange_hall hall{1};
   hall.open(1);
   hall.open(2);
@@ -72,7 +72,7 @@ TEST_CASE("a seed is met under the id that it has") {
   CHECK(hall.wires_between(1, 2) == 1);
 }
 
-TEST_CASE("what one end has sent the other has received") {
+TEST_CASE("the bytes that one peer counts as sent equal those that the other counts as received") {
   exchange_hall hall{3};
   hall.open(1);
   hall.open(2);
@@ -100,7 +100,7 @@ TEST_CASE("a node that is among its own seeds finds out, and asks no more") {
   CHECK(hall.at(1).messages.empty());
 }
 
-TEST_CASE("B8: what is meant for one process does not reach another that listens in its place") {
+TEST_CASE("B8: a message for one process does not reach another process at its address") {
   exchange_hall hall{5};
   hall.open(1);
   hall.open(2);
@@ -157,7 +157,7 @@ TEST_CASE("a member that ends is found out, also by one that never has anything 
   CHECK_FALSE(is_gone(3)); // its address is unknown
 }
 
-TEST_CASE("a broken connection is told at once, and made anew") {
+TEST_CASE("a broken connection is reported immediately, and reopened") {
   exchange_hall hall{6};
   hall.open(1);
   hall.open(2);
@@ -176,7 +176,7 @@ TEST_CASE("a broken connection is told at once, and made anew") {
   CHECK(hall.received(2, 1) == numbers{1, 3});
 }
 
-TEST_CASE("where connecting is refused the process that had answered has ended") {
+TEST_CASE("a refused connection shows that the process that had replied has ended") {
   exchange_hall hall{7};
   switchboard_options careful;
   careful.refused_means_ended = false;
@@ -199,7 +199,7 @@ TEST_CASE("where connecting is refused the process that had answered has ended")
   CHECK_FALSE(std::ranges::any_of(hall.at(3).lost, &peer_lost::gone));
 }
 
-TEST_CASE("attempts at one that can not be reached become rare, and end when nobody has a wish") {
+TEST_CASE("attempts at one that cannot be reached become rare, and end when nobody has a wish") {
   exchange_hall hall{8};
   hall.open(1);
   hall.send(1, exchange_hall::address_of(9));
@@ -370,7 +370,7 @@ TEST_CASE("a node that names no service is admitted as long as the roster has su
   }
 }
 
-TEST_CASE("T6: who says that it is a member has to have that member's name") {
+TEST_CASE("T6: a peer with a member's id must have that member's name") {
   exchange_hall hall{14};
   hall.open(1).board.learn({5}, {{member_id{2}, {"node 2"}}, {member_id{3}, {"node 3"}}});
   auto impostor = exchange_hall::hello_of(2);

@@ -38,7 +38,7 @@ TEST_CASE("a node abstains for twice the lease and a jump of its clock, and for 
   CHECK(abstention_for(10ms, {.heartbeat = 50ms, .election_timeout_min = 300ms}) == 300ms);
 }
 
-TEST_CASE("who has just started counts from then on") {
+TEST_CASE("a node that has just started counts the silence from its start") {
   abstention silence{50ms};
   CHECK(silence.passed(start) == 0ms);
   silence.pass(start);
@@ -46,7 +46,7 @@ TEST_CASE("who has just started counts from then on") {
   CHECK(silence.passed(start + 200ms) == 200ms);
 }
 
-TEST_CASE("each sign of a leader begins it anew") {
+TEST_CASE("each contact with a leader restarts the abstention") {
   abstention silence{50ms};
   silence.heard(start);
   live(silence, start, 200ms);

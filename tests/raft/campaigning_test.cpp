@@ -74,7 +74,7 @@ TEST_CASE("a candidate that a majority votes for leads, and all follow it") {
   CHECK(g.applied(3) == "x");
 }
 
-TEST_CASE("when the leader falls silent the first in line stands, and is elected") {
+TEST_CASE("when the leader falls silent the first in line campaigns, and is elected") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   g.part({1});
@@ -115,7 +115,7 @@ TEST_CASE("a vote is not given again when its candidate has become a follower (E
   CHECK(g.held[0].as<vote_reply>()->verdict == verdict::refused);
 }
 
-TEST_CASE("who is outvoted does not wait for a timeout, but lets the winner write to it first") {
+TEST_CASE("a candidate that loses skips the timeout, but lets the winner contact it first") {
   auto g = asking();
   SUBCASE("after a quick answer") {
     outvote(g);
@@ -132,7 +132,7 @@ TEST_CASE("who is outvoted does not wait for a timeout, but lets the winner writ
   }
 }
 
-TEST_CASE("who is outvoted again and again stands later each time, and as before after a leader") {
+TEST_CASE("a candidate backs off after each lost election, until there is a leader") {
   auto g = asking();
   interval first{0};
   interval last{0};
@@ -161,7 +161,7 @@ TEST_CASE("who is outvoted again and again stands later each time, and as before
   CHECK(time_to_stand(g) <= 16ms);
 }
 
-TEST_CASE("who is refused for its older log does not hurry: it can not win") {
+TEST_CASE("a candidate refused for its older log does not retry early") {
   auto g = asking();
   for (std::uint64_t voter : {2u, 3u})
     g.receive(1, voter, no_in(2));
@@ -192,7 +192,7 @@ TEST_CASE("a leader that was lost is not waited for in a vote, unless it answers
   }
 }
 
-TEST_CASE("who asks again and again and can not win puts nobody's turn off for good") {
+TEST_CASE("a persistent candidate that cannot win does not delay other nodes forever") {
   group g{made_of({1, 2, 3}, {1, 2, 3}), {.campaign_step = 700ms}};
   g.cut(2, 1);
   g.cut(3, 1); // node 1 sends, but receives nothing
@@ -270,7 +270,8 @@ TEST_CASE(
   CHECK(g.applied(next) == "a");
 }
 
-TEST_CASE("D5: on a full disk, too, nobody is asked for a vote before the own one is stored (E2)") {
+TEST_CASE(
+    "D5: even on a full disk, a candidate stores its own vote before it requests votes (E2)") {
   core_options o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
@@ -323,7 +324,7 @@ TEST_CASE("timeout_now means nothing to a listener, and nothing from who does no
   CHECK(g[2].campaigning_now());
 }
 
-TEST_CASE("a listener never stands by itself") {
+TEST_CASE("a listener never campaigns by itself") {
   group g{made_of({1, 2}, {1})};
   g.part({2});
   g.pass_time(5s);
@@ -495,7 +496,7 @@ TEST_CASE("a candidate takes what the leader of its term sends, a snapshot too (
   CHECK(g[1].commit() == log_index{5});
 }
 
-TEST_CASE("a second leader in the own term breaks this node, and is never merged (E14)") {
+TEST_CASE("a second leader in the current term breaks this node, and is never merged (E14)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   CHECK_THROWS_AS(g.receive(1, 2, append_entries{.term = {2}}), invariant_broken);
@@ -516,13 +517,13 @@ TEST_CASE("grants count for the round and the term they were asked in (E15)") {
   CHECK(g[1].leads());
 }
 
-TEST_CASE("a candidate whose log changes by a pull stands no more: it asked with another one") {
+TEST_CASE("a candidate stops campaigning when a pull changes its log") {
   auto g = asking();
   g.tell(1, pulled_entries{{{1}, {1}}, {entry_of(2, 1)}, {2}});
   CHECK_FALSE(g[1].campaigning_now());
 }
 
-TEST_CASE("a candidate whose machine fails goes on, and hands over what it wins") {
+TEST_CASE("a candidate whose machine fails continues, and hands over what it wins") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.stand(1);
   g.tell(1, machine_failed{.index = {1}});
@@ -545,7 +546,7 @@ TEST_CASE("L1: the only node with the newest log is elected though its machine h
   CHECK(g.applied(3) == "kept");
 }
 
-TEST_CASE("a leader whose machine has failed goes on until its successor has everything") {
+TEST_CASE("a leader whose machine has failed continues until its successor has everything") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   g.part({3}); // permanently
@@ -564,7 +565,7 @@ TEST_CASE("a leader whose machine has failed goes on until its successor has eve
   CHECK(g.applied(2) == "on its way");
 }
 
-TEST_CASE("only a node told to found makes itself the leader of an empty log") {
+TEST_CASE("only a node with found set makes itself the leader of an empty log") {
   group g{made_of({1}, {1})};
   g.add(5);
   g.tell(5, found_cluster{made_of({5}, {5})});

@@ -110,7 +110,7 @@ TEST_CASE("a snapshot is asked for when the log has grown, and one at a time") {
   CHECK(b.asks());
 }
 
-TEST_CASE("what was in the log and not applied when a snapshot was taken counts for the next one") {
+TEST_CASE("entries that were unapplied at a snapshot count towards the next snapshot") {
   bench b{often()};
   while (b.state.log.last().index < log_index{140}) // 40 more that are not committed yet
     b.state.append(entry_of(b.state.log.last().index.value + 1, 1));
@@ -156,7 +156,7 @@ TEST_CASE("a long log is cut in pieces, so that nobody waits while it is freed")
   CHECK(b.state.log.base().index == log_index{8'990});
 }
 
-TEST_CASE("what somebody still has to be sent is kept, as long as it weighs little enough") {
+TEST_CASE("entries that a peer still needs are kept, up to a size limit") {
   bench b{often()};
   b.taken(80, 33);
   CHECK(b.state.log.base().index == log_index{33});
@@ -187,7 +187,7 @@ TEST_CASE("a snapshot that was overtaken is dropped") {
   CHECK(b.state.image->at.index == log_index{80});
 }
 
-TEST_CASE("a snapshot that the store left out is staged once more for whoever orders it anew") {
+TEST_CASE("a snapshot that the store left out is staged again for a new request") {
   core_options o = often();
   o.volatile_log = false;
   bench b{o};
@@ -246,7 +246,7 @@ TEST_CASE("a snapshot that is ordered is taken however short the log, and answer
   CHECK(b.answers[1].result == log_index{50});
 }
 
-TEST_CASE("where the last snapshot has it all, that is the answer") {
+TEST_CASE("a snapshot request returns the last snapshot if that covers everything") {
   bench b{often()};
   CHECK(b.asks());
   b.taken(100);
@@ -268,7 +268,7 @@ TEST_CASE("a machine that has broken writes no snapshots, and says so") {
     CHECK(a.result.error().code == errc::machine_stopped);
 }
 
-TEST_CASE("what a snapshot covers is let go once it is on the disk, and not before") {
+TEST_CASE("entries are discarded only after their snapshot is on disk") {
   core_options o = often();
   o.volatile_log = false;
   bench b{o};
@@ -289,7 +289,7 @@ TEST_CASE("what a snapshot covers is let go once it is on the disk, and not befo
   CHECK(b.asks());
 }
 
-TEST_CASE("without room for a snapshot the log stays, and another one is tried before long") {
+TEST_CASE("without space for a snapshot the log stays, and another one is tried before long") {
   core_options o = often();
   o.volatile_log = false;
   bench b{o};
@@ -321,7 +321,7 @@ TEST_CASE("without room for a snapshot the log stays, and another one is tried b
   CHECK(b.asks()); // there is space again
 }
 
-TEST_CASE("who orders a snapshot does not wait for another try") {
+TEST_CASE("a snapshot request skips the pause before a retry") {
   core_options o = often();
   o.volatile_log = false;
   bench b{o};

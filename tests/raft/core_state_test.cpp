@@ -30,7 +30,7 @@ recovered_state some_log() {
 
 } // namespace
 
-TEST_CASE("a node that comes back has its ballot and its log, and has committed nothing yet") {
+TEST_CASE("a node that restarts has its ballot and its log, and has committed nothing yet") {
   const auto state = returned(some_log());
   CHECK(state.vote() == ballot{{2}, {3}});
   CHECK(state.log.last() == log_position{{3}, {2}});
@@ -40,7 +40,7 @@ TEST_CASE("a node that comes back has its ballot and its log, and has committed 
   CHECK(state.durable.durable() == log_index{}); // until the store has synced once more
 }
 
-TEST_CASE("its snapshot is committed and handed over; the log goes on behind it") {
+TEST_CASE("a recovered snapshot is committed and handed over, and the log continues after it") {
   auto image = std::make_shared<snapshot>();
   image->at = {{7}, {3}};
   image->members = {{5}, std::make_shared<configuration>(made_of({1, 2}, {1}))};
@@ -66,7 +66,7 @@ TEST_CASE(
   CHECK(out.notices.front().get<store_write>().vote == ballot{{2}, {}});
 }
 
-TEST_CASE("what was recovered is durable once the store has synced, and asserted only then") {
+TEST_CASE("recovered state is durable, and asserted, only after the store has synced") {
   auto state = returned(some_log());
   outbox out;
   state.durable.send_when_durable(out, {3}, vote_reply{});

@@ -43,7 +43,7 @@ std::string walk_of(std::uint64_t seed, int steps, coverage& all) {
 
 } // namespace
 
-TEST_CASE("whatever the network and the disks do, what is committed stays, and all come together") {
+TEST_CASE("under network and disk faults, committed entries stay and all nodes converge") {
   const char* wish = std::getenv("UNDERSTUDY_SEED");
   const auto first = wish ? std::strtoull(wish, nullptr, 10) : 1;
   const auto walks = wish ? 1 : std::max<std::uint64_t>(60, test_support::walks(240));

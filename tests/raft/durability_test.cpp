@@ -49,7 +49,7 @@ TEST_CASE("a log that ends with the process is durable at once, and nothing is w
   CHECK(out.notices.empty());
 }
 
-TEST_CASE("what asserts something leaves when the write that covers it is confirmed (E2, I14)") {
+TEST_CASE("a message that asserts state leaves once its write is confirmed (E2, I14)") {
   durability d{false};
   outbox out;
   d.ballot_changed({{3}, {9}});
@@ -103,7 +103,7 @@ TEST_CASE("a late confirmation does not vouch for what was written over (R3)") {
   CHECK(d.durable() == log_index{5});
 }
 
-TEST_CASE("what was durable and is truncated is not durable any more") {
+TEST_CASE("truncated entries no longer count as durable") {
   durability d{false};
   d.appended(entry_of(1, 1));
   d.appended(entry_of(2, 1));
@@ -184,7 +184,7 @@ TEST_CASE("D14: a disk stalls when a write is under way and nothing is confirmed
   CHECK_FALSE(d.stalls(at(9'000), limit));
 }
 
-TEST_CASE("D5: with a full disk a vote leaves once it is stored, and overtakes what needs room") {
+TEST_CASE("D5: with a full disk a vote leaves once it is stored, and overtakes what needs space") {
   durability d{false};
   outbox out;
   d.appended(entry_of(1, 1));
@@ -221,7 +221,7 @@ TEST_CASE("D14: on a disk that hangs a vote waits for all that was written befor
   CHECK(sent_by(d, log.write) == 1);
 }
 
-TEST_CASE("D14: what is stored of ballots does not hide that nothing else is") {
+TEST_CASE("D14: stored ballots do not hide a stalled log") {
   durability d{false};
   outbox out;
   const auto later = instant{} + std::chrono::seconds{9};

@@ -91,7 +91,7 @@ TEST_CASE("once a leader has written to the log, no founder has a vote in it") {
   CHECK(state.may_campaign());
 }
 
-TEST_CASE("what is stored is reported once it is durable") {
+TEST_CASE("stored entries are reported once they are durable") {
   core_state state{{2}, {.volatile_log = false}, 1};
   CHECK(view_founding(state).stored);
   static_cast<void>(candidate_after(state, {.vote = {{1}, {1}}}));

@@ -91,7 +91,7 @@ TEST_CASE("M22: the name of a dead leader does not go round for ever") {
     CHECK_FALSE(l->leader(start + 1min));
 }
 
-TEST_CASE("hearsay does not make older what was heard before") {
+TEST_CASE("a second-hand report does not make an earlier contact older") {
   listener l;
   l.told(a, start);
   l.told(a, start + 1ms, known_leader::hearsay);

@@ -41,7 +41,7 @@ errc code_of(const change_taken& taken) {
 
 // -- proposals ------------------------------------------------------------------------------------
 
-TEST_CASE("a batch of proposals is told where it stands in the log") {
+TEST_CASE("a batch of proposals receives its position in the log") {
   group g{made_of({1}, {1})};
   g.elect(1);
   g.tell(1, propose{.batch = {7}, .what = {share(no_op{}), share(no_op{})}});
@@ -69,7 +69,7 @@ TEST_CASE("beyond its limit a leader takes no more proposals until some are comm
   CHECK(g.told<proposed>(1).back().count == 1);
 }
 
-TEST_CASE("who does not lead says so, and who does") {
+TEST_CASE("a follower refuses requests with not_leader, and names the leader") {
   group g{made_of({1, 2}, {1, 2})};
   g.elect(1);
   g.propose(2, "x");
@@ -79,7 +79,7 @@ TEST_CASE("who does not lead says so, and who does") {
   CHECK(g.told<read_ready>(2).back().code == errc::not_leader);
 }
 
-TEST_CASE("log time goes on from where the log left it, and never back") {
+TEST_CASE("log time resumes from the last entry, and never goes back") {
   group g{made_of({1, 2}, {1, 2})};
   g.elect(1);
   g.pass_time(500ms);
@@ -228,7 +228,7 @@ TEST_CASE("a leader whose machine fails hands over") {
   CHECK(g.leader() > 1);
 }
 
-TEST_CASE("D14: a leader whose disk stands still hands over, and what was proposed is committed") {
+TEST_CASE("D14: a leader whose disk stalls hands over, and what was proposed is committed") {
   core_options o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
@@ -265,7 +265,8 @@ TEST_CASE("D14: a leader whose disk is needed keeps its place, however long that
   CHECK(g.applied(g.leader()) == "a");
 }
 
-TEST_CASE("D5: with all disks full a leader stays, reads go on, and what is written is refused") {
+TEST_CASE(
+    "D5: with all disks full a leader stays, reads continue, and what is written is refused") {
   core_options o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
@@ -296,7 +297,7 @@ TEST_CASE("D5: with all disks full a leader stays, reads go on, and what is writ
   CHECK(g.applied(g.leader()) == "ac");
 }
 
-TEST_CASE("D5: a voter whose disk is full counts for reads, and for nothing that takes room") {
+TEST_CASE("D5: a voter whose disk is full counts for reads, and for nothing that takes space") {
   core_options o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3, 4}, {1, 2, 3}), o};
@@ -425,7 +426,7 @@ TEST_CASE("a leader that was stopped does not take old answers for contact") {
   CHECK(code_of(g.change_voters(1, {2})) == errc::none);
 }
 
-TEST_CASE("no voters are changed before an entry of the own term is committed (M1)") {
+TEST_CASE("no voters are changed before an entry of the current term is committed (M1)") {
   group g{made_of({1, 2, 3, 4}, {1, 2, 3, 4})};
   g.hold([](const mail& m) { return m.as<append_entries>() != nullptr; });
   g.elect(1);
@@ -481,7 +482,7 @@ TEST_CASE("a claimant is sent everything, counts nowhere, and is caught up when 
   CHECK_FALSE(is_caught_up(g, 1, 3));
 }
 
-TEST_CASE("a change that needs an heir is taken while that one could take a seat (M10)") {
+TEST_CASE("a change that needs a successor is accepted while that member could take a seat (M10)") {
   group g{made_of({1, 2, 3, 4}, {1, 2, 3})};
   g.elect(1);
   g.tell(1, track_members{ids({4})});
@@ -500,7 +501,7 @@ TEST_CASE("a change that needs an heir is taken while that one could take a seat
   CHECK(find(*g[1].newest().content, {3})->status == standing::evicted);
 }
 
-TEST_CASE("who is to vote has to be ready when the change is made, not when it was planned (M4)") {
+TEST_CASE("a new voter must be ready when the change is made, not when it was planned (M4)") {
   group g{made_of({1, 2, 3, 4}, {1, 2, 3})};
   g.elect(1);
   CHECK(code_of(g.change_voters(1, {1, 2, 4})) == errc::busy); // node 4 is not tracked

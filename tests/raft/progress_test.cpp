@@ -58,7 +58,7 @@ TEST_CASE("a peer that agrees is sent as much as the windows allow") {
   CHECK(peer.has_room(1, 1));
 }
 
-TEST_CASE("what a peer holds never falls, and is never sent again (R5)") {
+TEST_CASE("a peer's match index never falls, and matched entries are never resent (R5)") {
   auto peer = replicating(10);
   peer.sent({20}, 10, 10);
   peer.accepted({20}, peer.attempt());
@@ -149,7 +149,7 @@ TEST_CASE("a chunk is sent again only to a peer that answers otherwise (N9)") {
   CHECK(peer.chunk_due(start + 300ms, 300ms, 50ms));
 }
 
-TEST_CASE("after its snapshot a peer goes on with the log") {
+TEST_CASE("after its snapshot a peer continues with the log") {
   auto peer = replicating(3);
   peer.begin_snapshot(image_at(50));
   CHECK(peer.needs_behind() == log_index{50});
@@ -171,7 +171,7 @@ TEST_CASE("a peer that got there by itself needs no snapshot any more") {
   CHECK(peer.next() == log_index{51});
 }
 
-TEST_CASE("contact is lost by silence and by a broken link, and comes back with an answer") {
+TEST_CASE("contact is lost by silence or a broken link, and restored by a reply") {
   progress peer{{1}, {0}};
   CHECK_FALSE(peer.in_contact(start, 300ms));
   peer.last_answer = start;

@@ -24,7 +24,7 @@ snapshot image_of(std::uint64_t index, const char* text, const placed_configurat
 
 } // namespace
 
-TEST_CASE("what is pulled is stored, committed and applied like what a leader sends") {
+TEST_CASE("pulled entries are stored, committed and applied like entries from a leader") {
   group g{made_of({1, 2}, {1})};
   g.tell(2, pulled_entries{{{1}, {1}}, {entry_of(2, 1, "a"), entry_of(3, 1, "b")}, {2}, {1}});
   CHECK(g[2].log().last().index == log_index{3});
@@ -35,7 +35,8 @@ TEST_CASE("what is pulled is stored, committed and applied like what a leader se
   CHECK(report.commit == log_index{2});
 }
 
-TEST_CASE("what does not follow on is left alone, and the puller hears where to go on (M19)") {
+TEST_CASE("entries that do not continue the log are ignored, and the puller learns where to resume "
+          "(M19)") {
   group g{made_of({1, 2}, {1})};
   g.forget_told();
   g.tell(2, pulled_entries{{{5}, {1}}, {entry_of(6, 1)}, {6}, {1}});
@@ -54,7 +55,7 @@ TEST_CASE("an uncommitted tail gives way to what is committed elsewhere, and onl
   CHECK(g[2].state().counts.truncations == 1);
 }
 
-TEST_CASE("storing an entry of a newer term raises the own term, and voids the vote") {
+TEST_CASE("storing an entry of a newer term raises the node's term, and voids the vote") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.receive(2, 1, request_vote{.term = {3}, .last = {{1}, {1}}});
   REQUIRE(g[2].vote() == ballot{{3}, {1}});
@@ -75,7 +76,7 @@ TEST_CASE("term and entry are durable together, before the puller is told") {
   CHECK(g.told<stored_through>(2).size() == 1);
 }
 
-TEST_CASE("a leader of the past can not contradict what was pulled (R2, M19)") {
+TEST_CASE("a leader of the past cannot contradict what was pulled (R2, M19)") {
   // The leader of term 4 committed entry 2 of term 2. Node 2 pulls it, but nothing of term 4 yet. A
   // message from the leader of term 3, which lacked that entry, is still in flight.
   group g{made_of({1, 2, 3, 4, 5}, {1, 2, 3, 4, 5})};

@@ -119,7 +119,7 @@ TEST_CASE("nothing is handed out to another cluster (I10)") {
   CHECK(answer->entries.empty());
 }
 
-TEST_CASE("what is compacted comes as a snapshot, from where the puller stopped") {
+TEST_CASE("compacted entries are served as a snapshot, from where the puller stopped") {
   core_options options;
   options.snapshot_chunk_bytes = 4;
   source s{options};
@@ -200,8 +200,7 @@ TEST_CASE("a newer question of a puller takes the place of the older") {
   CHECK(out.letters[1].what.get<pull_reply>().previous.index == log_index{4});
 }
 
-TEST_CASE(
-    "where too many wait, one who has all is sent elsewhere, and no one who lacks some (I15)") {
+TEST_CASE("if too many pulls wait, only an up-to-date puller is sent elsewhere (I15)") {
   core_options options;
   options.pullers_max = 2;
   source s{options};
@@ -218,7 +217,7 @@ TEST_CASE(
   CHECK(helped.entries.size() == 3);
 }
 
-TEST_CASE("who came lately holds up compaction, who stayed away does not (M17)") {
+TEST_CASE("a recent puller delays compaction, and an absent puller does not (M17)") {
   source s;
   s.ask({{3}, {1}});
   CHECK(s.pulls.needed_from({6}, start + 600ms, 600ms) == log_index{3});
@@ -226,7 +225,7 @@ TEST_CASE("who came lately holds up compaction, who stayed away does not (M17)")
   CHECK(s.pulls.find({9}) == nullptr);
 }
 
-TEST_CASE("M20: who does not pull is told by the leader where the log ends and what is committed") {
+TEST_CASE("M20: the leader sends its last index and commit index to a member that does not pull") {
   source s;
   outbox out;
   s.pulls.remind_absent(s.state, start, out);

@@ -70,7 +70,7 @@ TEST_CASE("a vote is carried by a majority of each half, and by nothing else (R7
   CHECK(carried("1 23", "123"));
 }
 
-TEST_CASE("who is not listed does not count, whatever it says (M16)") {
+TEST_CASE("a node that is not listed never counts towards a quorum (M16)") {
   CHECK_FALSE(carried("123", "1456789"));
   CHECK_FALSE(carried("12 3", "12"));
   CHECK(agreed("123", {5, 1, 1, 9, 9}) == 1);
@@ -81,7 +81,7 @@ TEST_CASE("a group of nobody decides nothing") {
   CHECK(agreed("", {9, 9, 9}) == 0);
 }
 
-TEST_CASE("what is committed is what a majority holds, however it is ordered (R7)") {
+TEST_CASE("the commit index is the index that a majority holds, in any order of voters (R7)") {
   CHECK(agreed("1", {7}) == 7);
   CHECK(agreed("12", {7, 4}) == 4);
   CHECK(agreed("123", {2, 9, 5}) == 5);
@@ -96,7 +96,7 @@ TEST_CASE("while joint, what both halves hold is committed") {
   CHECK(agreed("3 12", {4, 5, 9}) == 4);
 }
 
-TEST_CASE("a round is lost when one half can not be won any more") {
+TEST_CASE("a round is lost when one half cannot be won any more") {
   const auto lost = [](const std::string& text, const std::string& no) {
     return quorum_lost(half_and_half(text), [&](member_id id) {
       return no.find(static_cast<char>('0' + id.value)) != std::string::npos;

@@ -129,7 +129,7 @@ TEST_CASE("C3: a process that stood still finds its lease over") {
   CHECK_FALSE(g.answers());
 }
 
-TEST_CASE("the lease ends for good when another node is told to stand") {
+TEST_CASE("the lease ends for good when another node is asked to campaign") {
   leased g;
   g.hold<timeout_now>(1, 2);
   g.tell(1, transfer_leadership{.to = {2}});
@@ -156,7 +156,7 @@ TEST_CASE("a hand-over takes no longer for a lease") {
   CHECK(g.told<read_ready>(3).size() == 1);
 }
 
-TEST_CASE("who has not confirmed the newest configuration does not count") {
+TEST_CASE("a voter counts for the lease only after it confirms the newest configuration") {
   leased g;
   g.hold([](const mail& m) {
     const auto* a = m.as<append_entries>();
@@ -189,7 +189,7 @@ TEST_CASE(
   CHECK_FALSE(g.answers());
 }
 
-TEST_CASE("C3: nobody votes or stands before an election timeout has passed, link down or not") {
+TEST_CASE("C3: nobody votes or campaigns before an election timeout has passed, link down or not") {
   leased g;
   g.break_links();
   CHECK(g.asked_for_vote(2, 3, round::pre_vote) == verdict::hears_leader);
@@ -211,7 +211,7 @@ TEST_CASE("C3: a voter keeps its promise in a later term as well") {
   CHECK(g.asked_for_vote(3, 2, round::vote) == verdict::hears_leader);
 }
 
-TEST_CASE("where the lease is switched off a broken link is enough again") {
+TEST_CASE("after leases are switched off, a broken link again suffices for an election") {
   leased g;
   g.set_lease(0);
   g.pass_time(200ms);
@@ -220,7 +220,7 @@ TEST_CASE("where the lease is switched off a broken link is enough again") {
   CHECK(g.leader() != 1);
 }
 
-TEST_CASE("C3: a voter that comes back does not know what it has promised, and waits") {
+TEST_CASE("C3: a restarted voter does not know its promises, and waits") {
   auto first = made_of({1, 2, 3}, {1, 2, 3});
   first.rules.lease_ms = 100;
   const recovered_state found{.vote = {{1}, {}}, .entries = {entry_of(1, 1, first)}};

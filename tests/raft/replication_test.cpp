@@ -65,7 +65,7 @@ TEST_CASE("a new leader's first message carries its first entry") {
   CHECK(sizes.front() == 1);
 }
 
-TEST_CASE("an entry of an earlier term is committed by one of the own term only (R1)") {
+TEST_CASE("an entry of an earlier term is committed by one of the current term only (R1)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   g.part({1, 2});
@@ -114,7 +114,7 @@ TEST_CASE(
   CHECK(sent < 2 * window);
 }
 
-TEST_CASE("old and doubled messages change nothing that a newer one has brought (R2)") {
+TEST_CASE("old and duplicated messages change nothing that a newer one has brought (R2)") {
   group g{made_of({1, 2}, {1, 2})};
   g.elect(1);
   std::vector<mail> seen;
@@ -250,7 +250,7 @@ TEST_CASE("a slow disk does not vouch for entries that were written over (R3)") 
   g.exchange();
 }
 
-TEST_CASE("an answer from before a peer was removed is not credited after it came back (R4)") {
+TEST_CASE("a reply from before a peer was removed is not credited after it rejoins (R4)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   g.hold<append_reply>(3, 1);
@@ -267,7 +267,7 @@ TEST_CASE("an answer from before a peer was removed is not credited after it cam
   CHECK(match_of(g, 1, 3) == log_index{0});
 }
 
-TEST_CASE("what is beyond the match of a message is not committed by it (R8)") {
+TEST_CASE("a message commits no entry beyond its match (R8)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   const auto first = entry_of(1, 1, made_of({1, 2, 3}, {1, 2, 3}));
   g.know(2, {first, entry_of(2, 1), entry_of(3, 1)}, 1);
@@ -418,7 +418,7 @@ TEST_CASE("a follower that diverges below the compacted log is sent a snapshot (
   CHECK(g.agree({1, 2, 3}));
 }
 
-TEST_CASE("a snapshot goes on where it stopped when chunks and answers are lost (N6)") {
+TEST_CASE("a snapshot continues where it stopped when chunks and answers are lost (N6)") {
   group g{made_of({1, 2, 3}, {1, 2, 3}), compact_often()};
   g.elect(1);
   g.part({3});
@@ -459,7 +459,7 @@ TEST_CASE("D5: to a follower whose disk is full each piece of a snapshot is sent
   CHECK(g[3].durable() == g[1].log().last().index);
 }
 
-TEST_CASE("doubled answers do not double a snapshot that is under way") {
+TEST_CASE("duplicated replies do not duplicate a snapshot in transit") {
   group g{made_of({1, 2, 3}, {1, 2, 3}), compact_often()};
   g.elect(1);
   g.part({3});
@@ -570,7 +570,7 @@ TEST_CASE("a snapshot's configuration takes the place of an uncommitted one (M14
   CHECK(g[2].newest().content->voters == ids({1, 2}));
 }
 
-TEST_CASE("a term that nobody votes in can not bring back what another has committed (R14)") {
+TEST_CASE("a term that nobody votes in cannot bring back what another has committed (R14)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);
   g.part({1});

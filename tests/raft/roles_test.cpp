@@ -68,7 +68,7 @@ TEST_CASE("a node that resumes as the only voter leads as soon as it may") {
   CHECK(n.core.leads());
 }
 
-TEST_CASE("the only voter does not stand against a leader that it hears") {
+TEST_CASE("the only voter does not campaign against a leader that it hears") {
   lone_node n;
   outbox out;
   append_entries heartbeat{.term = {2}, .previous = {{1}, {1}}, .commit = {1}};

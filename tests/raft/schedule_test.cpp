@@ -10,7 +10,7 @@ namespace schedule_test {
 using namespace understudy;
 using support::made_of;
 
-TEST_CASE("voters stand in join order, the lost leader left out") {
+TEST_CASE("voters campaign in join order, the lost leader left out") {
   const auto in = made_of({1, 2, 3, 4, 5}, {5, 1, 4});
   CHECK(campaign_place(in, {1}, {}) == 0);
   CHECK(campaign_place(in, {4}, {}) == 1);
@@ -20,12 +20,12 @@ TEST_CASE("voters stand in join order, the lost leader left out") {
   CHECK(campaign_place(in, {1}, {5}) == 0);
 }
 
-TEST_CASE("who does not vote has no place") {
+TEST_CASE("only voters have a place in the campaign schedule") {
   CHECK_FALSE(campaign_place(made_of({1, 2, 3}, {1, 2}), {3}, {}).has_value());
   CHECK_FALSE(campaign_place(made_of({1, 2, 3}, {1, 2}), {9}, {}).has_value());
 }
 
-TEST_CASE("while joint the voters of both halves stand in one line") {
+TEST_CASE("in a joint configuration the voters of both halves share one schedule") {
   auto in = made_of({1, 2, 3, 4}, {4, 2});
   in.outgoing = support::ids({1, 2});
   CHECK(campaign_place(in, {1}, {}) == 0);

@@ -39,7 +39,7 @@ TEST_CASE("chunks in order make a snapshot") {
   CHECK(intake.received() == 0);
 }
 
-TEST_CASE("doubled, late and early chunks change nothing") {
+TEST_CASE("duplicated, late and early chunks change nothing") {
   snapshot_intake intake{1000, patience};
   const auto sent = image_of(9, "0123456789");
   intake.take(chunk_of(sent, 0, 4), start);

@@ -98,7 +98,7 @@ TEST_CASE("an order that is given while a snapshot is taken needs another one") 
   CHECK(b.answered().size() == 1);
 }
 
-TEST_CASE("orders that can not be carried out are refused, and those that were are not") {
+TEST_CASE("orders that cannot be carried out are refused, and those that were are not") {
   bench b;
   b.orders.give({1});
   b.orders.asked();
@@ -116,7 +116,7 @@ TEST_CASE("orders that can not be carried out are refused, and those that were a
 }
 
 TEST_CASE(
-    "an order whose snapshot the store left out for want of room is not told that it is there") {
+    "a snapshot request does not succeed if the store left the snapshot out for lack of space") {
   bench b;
   b.orders.give({1});
   b.orders.asked();

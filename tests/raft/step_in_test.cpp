@@ -86,7 +86,7 @@ TEST_CASE("S5: when the listener and a voter split the votes, nobody waits for a
   CHECK(g.leader() != 1);
 }
 
-TEST_CASE("S5: who gives a pre-vote stands back for a while, but not for good") {
+TEST_CASE("S5: a node that grants a pre-vote delays its own campaign for a limited time") {
   cluster g;
   g.hold([](const mail& m) {
     return m.as<vote_reply>() || (m.as<request_vote>() && m.from != member_id{4});
@@ -122,7 +122,7 @@ TEST_CASE("S5: silence alone is enough, as the sources of its pulls report it") 
   CHECK(g.leader() == 4);
 }
 
-TEST_CASE("S5: what goes from mouth to mouth is no sign of life of a leader") {
+TEST_CASE("S5: a second-hand report does not count as contact with a leader") {
   cluster g;
   const auto term = g[1].vote().term;
   g.part({1});
@@ -201,7 +201,7 @@ TEST_CASE("S5: a listener that leads counts its own log nowhere") {
   CHECK(g[4].commit() == commit);
 }
 
-TEST_CASE("S5: voters refuse a listener whose log is older, and go on without waiting for it") {
+TEST_CASE("S5: voters refuse a listener whose log is older, and continue without waiting for it") {
   cluster g;
   g.propose(1, "not pulled yet");
   g.exchange();
@@ -268,7 +268,7 @@ TEST_CASE("S5: the newest configuration in its log counts, committed or not") {
   CHECK(g[5].leads());
 }
 
-TEST_CASE("S5: a listener that led may stand again for what only it has") {
+TEST_CASE("S5: a listener that led may campaign again for what only it has") {
   group g{made_of({1, 2, 3, 4, 5}, {1, 2, 3})};
   g.elect(1);
   g.know(5, g[1].log().slice({1}, g[1].commit(), 10, 1 << 20), g[1].commit().value);
@@ -318,7 +318,7 @@ TEST_CASE("S5: a listener that led may stand again for what only it has") {
   CHECK_FALSE(g[2].newest().content->joint());
 }
 
-TEST_CASE("S5: a listener that led may stand again for the seat it took back") {
+TEST_CASE("S5: a listener that led may campaign again for the seat it took back") {
   cluster g;
   g.lose_leader();
   g.pass_time(3ms);
@@ -365,7 +365,7 @@ TEST_CASE("S5: a listener that holds half a snapshot does not ask") {
   CHECK(g.leader() == 2);
 }
 
-TEST_CASE("S5: who is marked, pinned or further back in line does not ask") {
+TEST_CASE("S5: a listener that is marked, pinned or further back in line requests no votes") {
   auto roster = made_of({1, 2, 3, 4, 5, 6}, {1, 2, 3});
   SUBCASE("marked") {
     roster.members[3].status = standing::leaving;
@@ -387,7 +387,7 @@ TEST_CASE("S5: who is marked, pinned or further back in line does not ask") {
   CHECK(g[4].vote().vote != member_id{4});
 }
 
-TEST_CASE("E4: a listener refuses to be told to stand") {
+TEST_CASE("E4: a listener refuses a request to campaign") {
   cluster g;
   g.receive(4, 1, append_entries{.term = g[1].vote().term, .previous = g[1].log().last()});
   const auto before = g[4].vote();
@@ -413,7 +413,7 @@ TEST_CASE("E2 S5: a listener's term and vote are durable before it asks anyone")
   CHECK_FALSE(g.held.empty());
 }
 
-TEST_CASE("S5: a listener that leads is seated like anyone else, and goes on leading") {
+TEST_CASE("S5: a listener that leads is seated like anyone else, and keeps leading") {
   cluster g;
   g.lose_leader();
   g.pass_time(3ms);

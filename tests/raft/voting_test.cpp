@@ -105,7 +105,7 @@ TEST_CASE("a pre-vote for a term in which the vote is gone is refused") {
   CHECK(v.answer(2, voter::ask(7, round::pre_vote)) == verdict::granted);
 }
 
-TEST_CASE("who hears a leader votes for nobody else, and keeps its term (E6)") {
+TEST_CASE("a voter in contact with a leader refuses other candidates, and keeps its term (E6)") {
   voter v;
   CHECK(v.answer(1, voter::ask(9), true) == verdict::hears_leader);
   CHECK(v.answer(1, voter::ask(9, round::pre_vote), true) == verdict::hears_leader);
@@ -126,7 +126,7 @@ TEST_CASE("a node that does not know yet that it votes gives its vote (E5)") {
   CHECK(box.answer({1}, voter::ask(6), false, state, start, out) == verdict::granted);
 }
 
-TEST_CASE("who has left the committed roster is told so, and its term is ignored (E6)") {
+TEST_CASE("a node that left the committed roster is notified, and its term is ignored (E6)") {
   voter v;
   v.state.append(entry_of(4, 5, made_of({1, 3}, {1, 3})));
   auto m = voter::ask(9);

@@ -189,7 +189,7 @@ TEST_CASE("no session of another history can be taken for one of this") {
   CHECK(refounded(log.left).base->at.index > begin_of_history(last, {55}));
 }
 
-TEST_CASE("what was recovered can be lost and recovered again") {
+TEST_CASE("a recovered cluster can be lost and recovered again") {
   old_log log;
   log.note(1, "a");
   remains left = log.left;
@@ -241,7 +241,7 @@ TEST_CASE("a machine that is frozen for its snapshots leaves the same behind") {
   CHECK(frozen->base->intact());
 }
 
-TEST_CASE("a machine that can not apply the log founds nothing") {
+TEST_CASE("a machine that cannot apply the log founds nothing") {
   old_log log;
   log.note(1, "poison");
   const auto made = refound(log.left, founder, {55}, make_port<diary>());
@@ -250,7 +250,7 @@ TEST_CASE("a machine that can not apply the log founds nothing") {
   CHECK(made.error().detail.find("it can not stand that") != std::string::npos);
 }
 
-TEST_CASE("who knows of no cluster founds nothing from it") {
+TEST_CASE("remains without a cluster cannot found a new cluster") {
   const auto made = refound(remains{.node = {2}}, founder, {55}, make_port<diary>());
   REQUIRE_FALSE(made);
   CHECK(made.error().code == errc::invalid_option);

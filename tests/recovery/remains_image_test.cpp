@@ -66,7 +66,7 @@ void write(const std::string& path, std::span<const std::byte> what) {
 
 } // namespace
 
-TEST_CASE("what is left comes back as it was") {
+TEST_CASE("remains survive a round trip") {
   for (const auto& all : {some_remains(), remains{.node = {9}}}) {
     const auto back = decode_remains(encode_remains(all).view());
     REQUIRE_MESSAGE(back, back.error().detail);
@@ -78,7 +78,7 @@ TEST_CASE("what is left comes back as it was") {
   check_same(no_snapshot, decode_remains(encode_remains(no_snapshot).view()).value());
 }
 
-TEST_CASE("whatever bit is not as it was, it is noticed, and so is whatever is missing") {
+TEST_CASE("every flipped bit and every truncation is detected") {
   const auto whole = encode_remains(some_remains());
   for (std::size_t bit = 0; bit < whole.size() * 8; ++bit) {
     std::vector<std::byte> changed(whole.view().begin(), whole.view().end());
@@ -114,7 +114,7 @@ TEST_CASE("a path is that of a file, or of a node's directory, and errors name i
   CHECK(remains_at(disk.path("pipe")).error().code == errc::storage_failed);
 }
 
-TEST_CASE("what is left is kept in a new file, whole, and takes nobody's place") {
+TEST_CASE("remains are saved whole to a new file, and never overwrite a file") {
   const test_support::scratch disk;
   const auto image = encode_remains(some_remains());
   const auto file = disk.path("left");

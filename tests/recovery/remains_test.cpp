@@ -77,7 +77,7 @@ TEST_CASE("a core hands out its snapshot, what follows it, and what it has heard
   CHECK(left.members().index == log_index{1});
 }
 
-TEST_CASE("the newest configuration is the one that stands last in the log") {
+TEST_CASE("the newest configuration is the last one in the log") {
   remains left{.node = {2}};
   left.kept.base = std::make_shared<snapshot>(base_at(7));
   left.kept.entries = {entry_of(8, 2, "x"), entry_of(9, 3, made_of({1, 2}, {1}))};
@@ -102,7 +102,7 @@ TEST_CASE("a directory is read, and not changed") {
   CHECK(contents(path) == before);
 }
 
-TEST_CASE("what a running node holds is not read from under it") {
+TEST_CASE("the directory of a running node is not read") {
   test_support::scratch disk;
   const auto path = disk.make("b");
   auto running = store_at(path);
@@ -111,7 +111,7 @@ TEST_CASE("what a running node holds is not read from under it") {
   CHECK(left.error().code == errc::storage_in_use);
 }
 
-TEST_CASE("files that are half put aside are not read, on either side") {
+TEST_CASE("half-archived files are read neither from the directory nor from the archive") {
   test_support::scratch disk;
   const auto path = disk.make("b");
   store_at(path).abandon();
@@ -149,7 +149,7 @@ TEST_CASE("a node whose log shows it can vote again, marked or not") {
   CHECK(left.can_go_on());
 }
 
-TEST_CASE("where no node has stored anything there are no remains") {
+TEST_CASE("a directory that no node has used has no remains") {
   test_support::scratch disk;
   for (const auto& path : {disk.make("empty"), disk.path("nowhere")}) {
     const auto left = remains_in(path);

@@ -69,7 +69,7 @@ TEST_CASE("a listener is as good as a voter") {
   CHECK(inherit(all)->from == 1);
 }
 
-TEST_CASE("a node that had heard of nothing is no heir, and stands in nobody's way") {
+TEST_CASE("a survivor without data is not chosen, and does not block recovery") {
   const std::vector all{remains{.node = {9}}, log_of(2, five, 1, 10)};
   CHECK(inherit(all)->from == 1);
 }
@@ -116,7 +116,7 @@ TEST_CASE("a voter that has nothing to vote for the newest log is of no help to 
   CHECK(inherit(std::vector{log_of(3, three, 2, 20), remains{.node = {1}}}));
 }
 
-TEST_CASE("in the middle of a change it takes a majority of both halves to go on") {
+TEST_CASE("in the middle of a change it takes a majority of both halves to continue") {
   auto change = made_of({1, 2, 3, 4, 5, 6}, {1, 2, 6});
   change.outgoing = ids({3, 4, 5});
   const auto log = [&](std::uint64_t id) { return log_of(id, change, 1, 5); };
@@ -126,7 +126,7 @@ TEST_CASE("in the middle of a change it takes a majority of both halves to go on
   CHECK(error_of({log(1), log(2), log(3), log(4)}) == errc::quorum_intact);
 }
 
-TEST_CASE("nodes of two clusters have no common heir") {
+TEST_CASE("nodes of two clusters cannot be recovered together") {
   auto other = five;
   other.cluster = {78};
   const auto found = inherit(std::vector{log_of(1, five, 1, 5), log_of(2, other, 1, 5)});
@@ -137,12 +137,12 @@ TEST_CASE("nodes of two clusters have no common heir") {
            "time");
 }
 
-TEST_CASE("where nobody knows of a cluster there is nothing to inherit") {
+TEST_CASE("recovery fails if no survivor knows a cluster") {
   CHECK(error_of({}) == errc::invalid_option);
   CHECK(error_of({remains{.node = {1}}}) == errc::invalid_option);
 }
 
-TEST_CASE("what is lost is said, as far as anybody can know") {
+TEST_CASE("recovery reports the losses as far as they are known") {
   auto members = five;
   members.members[2].name = "c";
   auto heir = log_of(1, members, 2, 40);
@@ -154,7 +154,7 @@ TEST_CASE("what is lost is said, as far as anybody can know") {
   CHECK_FALSE(says(text, "are lost."));
 }
 
-TEST_CASE("what somebody knows to have been committed, and nobody has, is lost for certain") {
+TEST_CASE("committed entries that no survivor has are reported as certainly lost") {
   auto heard = log_of(2, five, 2, 30);
   heard.committed = {45};
   CHECK(says(text_of({log_of(1, five, 2, 40), heard}),

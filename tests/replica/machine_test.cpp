@@ -225,7 +225,7 @@ TEST_CASE("a command is its place in the list and its body, and goes through the
   CHECK(machine.sum == 2);
 }
 
-TEST_CASE("a machine may ask where in the log a command stands") {
+TEST_CASE("a state machine can read the log position of a command") {
   full machine;
   const auto encoded = encode_command<full>(note_index{});
   const applied_at at{.index = {7}, .term = {3}, .stamp = {interval{9}}};
@@ -262,7 +262,7 @@ TEST_CASE("a machine may refuse commands and queries, with a reason") {
   CHECK(command_name<strict>(raw({9})) == "an unknown command");
 }
 
-TEST_CASE("what is no command or query is refused, and the machine stays as it is") {
+TEST_CASE("an invalid command or query is refused, and leaves the state machine unchanged") {
   full machine;
   for (const auto& body :
        {raw({}), raw({2, 0, 0, 0, 0}), raw({0, 1, 2, 3}), raw({0, 1, 2, 3, 4, 5}), raw({0x80}),

@@ -436,7 +436,7 @@ TEST_CASE("a machine that throws stops before that entry, once and for good") {
   }
 }
 
-TEST_CASE("what a machine changed before it threw is undone, and no query sees it") {
+TEST_CASE("changes made before a state machine throws are undone, and no query sees them") {
   log_book log;
   log.restock("apple", 3);
   log.add_command(inventory::misbehave{4});
@@ -487,7 +487,7 @@ TEST_CASE("a state that cannot be rebuilt answers no query") {
   CHECK(b.take<snapshot_taken>().empty());
 }
 
-TEST_CASE("a machine refuses a command with a reason, and goes on") {
+TEST_CASE("a machine refuses a command with a reason, and continues") {
   log_book log;
   log.restock("apple", 3);
   log.add_command(inventory::misbehave{5});
@@ -535,7 +535,7 @@ TEST_CASE("a stopped machine takes no snapshot, neither out nor in") {
   CHECK(b.component.applied() == log_index{1});
 }
 
-TEST_CASE("a command that can not be read stops the machine, and leaves the session as it was") {
+TEST_CASE("a command that cannot be read stops the machine, and leaves the session as it was") {
   log_book log;
   log.restock("apple", 3);
   bench before;
@@ -612,7 +612,7 @@ TEST_CASE("U6: a node that meets a version it does not know stops before it, and
   CHECK(second.component.applied() == log_index{});
 }
 
-TEST_CASE("a machine that can not go on with a version stops before it") {
+TEST_CASE("a machine that cannot continue with a version stops before it") {
   log_book log;
   configuration next{.cluster = {1}, .machine_version = 2};
   next.members.push_back({.id = {101}, .entered = {1}, .machine_version = 2});
@@ -692,7 +692,7 @@ TEST_CASE("a snapshot that is damaged, or is not what it says, stops the machine
   }
 }
 
-TEST_CASE("a machine that can be frozen goes on while it is written down, as the same bytes") {
+TEST_CASE("a frozen state machine keeps running, and serializes to the same bytes") {
   struct shelf : inventory {
     [[nodiscard]] inventory freeze() const { return *this; }
   };
@@ -719,7 +719,7 @@ TEST_CASE("a machine that can be frozen goes on while it is written down, as the
   CHECK(what.image() == expected_image->image);
 }
 
-TEST_CASE("a frozen state that can not be written down stops the machine") {
+TEST_CASE("a frozen state that cannot be written down stops the machine") {
   bench b;
   log_book log;
   log.restock("apple", 3);
@@ -730,7 +730,7 @@ TEST_CASE("a frozen state that can not be written down stops the machine") {
   CHECK(failed[0].why.find("shy") != std::string::npos);
 }
 
-TEST_CASE("a machine that can not be written stops, and says so instead of a snapshot") {
+TEST_CASE("a machine that cannot be written stops, and says so instead of a snapshot") {
   log_book log;
   bench b{{.refuses_to_be_written = true}};
   b.give(log.all());

@@ -52,7 +52,7 @@ TEST_CASE("replies are found by number, in whatever order they were stored") {
   CHECK(window.stored_bytes() == 7);
 }
 
-TEST_CASE("what is forgotten does not come back, and the bound never sinks") {
+TEST_CASE("a forgotten reply stays forgotten, and the bound never falls") {
   reply_window window;
   window.store({1}, stored("one"));
   window.store({5}, stored("five"));

@@ -113,7 +113,7 @@ TEST_CASE("a number below what the client has answers for is not applied again")
   CHECK(d.applied == 2);
 }
 
-TEST_CASE("a number that comes back with another command is an error") {
+TEST_CASE("a number that is reused for another command is an error") {
   auto d = with_session();
   CHECK(d.run(request({7}, 1, "a")));
   CHECK(code_of(d.run(request({7}, 1, "b"))) == errc::sequence_reused);
@@ -202,7 +202,7 @@ TEST_CASE("releases that know no refusals read a refused number as used up, and 
   CHECK(wire::encode(*read) == written);
 }
 
-TEST_CASE("settling says nothing that it can not keep") {
+TEST_CASE("settling says nothing that it cannot keep") {
   auto d = with_session({.session_window = 4});
   CHECK(code_of(d.table.settle({{7}, {5}}, {})) == errc::overloaded);
   CHECK(d.run(request({7}, 5, "body", 4)));
@@ -256,7 +256,7 @@ TEST_CASE("a closed session is forgotten after as long as an idle one") {
   CHECK(d.table.find({7}) == nullptr);
 }
 
-TEST_CASE("no open session is given up for room") {
+TEST_CASE("no open session is dropped to free space") {
   driver d;
   d.table.follow(roster_of({1}, {.sessions_max = 3}), {});
   CHECK(d.table.open({2}, {}));

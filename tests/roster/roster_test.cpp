@@ -52,7 +52,7 @@ TEST_CASE("a vote counts in either half") {
   CHECK_FALSE(has_vote(base, {3}));
 }
 
-TEST_CASE("S10: a newcomer stands at the end of the roster, from the entry that took it in") {
+TEST_CASE("S10: a newcomer is last in the roster, from the entry that admitted it") {
   const auto base = group(2, 1);
   const auto next = apply(base, enter_member{{.id = {7}, .name = "g", .start = 5}}, {30});
   REQUIRE(next.has_value());
@@ -140,7 +140,7 @@ TEST_CASE("only a member without a vote is dropped") {
   CHECK(next->members.back().id == member_id{4});
 }
 
-TEST_CASE("M12: who has left does not enter again under its id") {
+TEST_CASE("M12: a member that has left cannot enter again under its id") {
   auto now = apply(group(3, 1), drop_member{{3}}, {9}).value();
   CHECK(has_departed(now, {3}));
   CHECK_FALSE(has_departed(now, {2}));
@@ -213,7 +213,7 @@ TEST_CASE("U1: a version of the machine is used once every member in line knows 
   CHECK(go_back(*joint).machine_version == 2);
 }
 
-TEST_CASE("U2: who knows less than what is used does not enter, and is not shown to know less") {
+TEST_CASE("U2: a node can neither enter with nor declare a version below the one in use") {
   auto base = group(2, 2);
   for (auto& m : base.members)
     m.machine_version = 3;

@@ -39,7 +39,7 @@ TEST_CASE("S3: the mark of a voter opens its seat to the next in line") {
   CHECK(claimants(now) == ids({4}));
 }
 
-TEST_CASE("where a claimant is passed over the next in line may ask") {
+TEST_CASE("if a claimant is passed over, the next in line may ask") {
   const auto now = group(6, {1, 2}, 3);
   const auto three = [](member_id id) { return id == member_id{3}; };
   CHECK(claimants(now) == ids({3}));

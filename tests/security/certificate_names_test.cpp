@@ -38,7 +38,7 @@ TEST_CASE("a name that is none is left out, and the common name does not take it
   CHECK(names_in({.names = {"not one"}, .common_name = "n2"}).empty());
 }
 
-TEST_CASE("case makes no difference, and a star stands for itself") {
+TEST_CASE("names ignore case, and a star is not a wildcard") {
   CHECK(is_same_name("Node-1.Example", "node-1.eXAMPLE"));
   CHECK_FALSE(is_same_name("n1", "n10"));
   CHECK_FALSE(is_same_name("*.example", "n1.example"));

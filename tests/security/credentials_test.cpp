@@ -57,7 +57,7 @@ TEST_CASE("renewed files are used once they are read again, by all copies") {
   CHECK(names_shown(copy, copy) == names{"n2"});
 }
 
-TEST_CASE("what was there before is used where the new files are of no use") {
+TEST_CASE("the previous credentials stay in use if the new files are invalid") {
   const shelf s;
   const auto shown = *credentials::load(s.files);
   write_file(s.files.key, s.ours.issue({}).key_pem()); // half of a renewal
@@ -71,7 +71,7 @@ TEST_CASE("what was there before is used where the new files are of no use") {
   CHECK(names_shown(shown, shown) == names{"n3"});
 }
 
-TEST_CASE("a session goes on with what it began with") {
+TEST_CASE("a session keeps the credentials that it began with") {
   const shelf s;
   const auto shown = *credentials::load(s.files);
   auto opener = *tls_session::begin(shown.current(), side::opener);

@@ -29,7 +29,7 @@ std::string complaint(const std::string& path, readable_by who = readable_by::th
 
 } // namespace
 
-TEST_CASE("what is in the file is read") {
+TEST_CASE("a secret is read from its file") {
   const test_support::scratch dir;
   const auto path = dir.path("key");
   for (const mode_t mode : {0600u, 0400u}) {

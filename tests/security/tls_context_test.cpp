@@ -86,7 +86,7 @@ TEST_CASE("a file that is missing is named") {
   }
 }
 
-TEST_CASE("what is no PEM is refused, with the file's name") {
+TEST_CASE("a file that is not PEM is refused by name") {
   for (const auto& which : {&tls_files::certificate, &tls_files::key, &tls_files::authority})
     for (const std::string text : {"", "not PEM at all\n"}) {
       const shelf s;
@@ -162,7 +162,7 @@ TEST_CASE("a key with a passphrase is refused; nobody is asked for it") {
   CHECK(has(s.complaint(), s.files.key + ": must not be protected by a passphrase"));
 }
 
-TEST_CASE("what tools/certs makes can be loaded, and is not made twice") {
+TEST_CASE("the files from tools/certs can be loaded, and are not created twice") {
   const test_support::scratch dir;
   const tls_files files{dir.path("n1.pem"), dir.path("n1-key.pem"), dir.path("ca.pem")};
   CHECK(run_certs(dir.path()) == 2);

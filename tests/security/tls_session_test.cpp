@@ -183,7 +183,7 @@ TEST_CASE("two ends show who they are, and then talk both ways") {
   CHECK(p.b.plain == data_of("to b"));
 }
 
-TEST_CASE("what is on the way is not what is said") {
+TEST_CASE("the plaintext does not appear on the wire") {
   pair p;
   const auto said = data_of("the number of ada is 555-0100");
   REQUIRE(p.a.it.send(said));
@@ -252,7 +252,7 @@ TEST_CASE("the stream may be cut anywhere, and messages may cross") {
   }
 }
 
-TEST_CASE("T8: who has a certificate of another authority is refused, and told so") {
+TEST_CASE("T8: a peer with another authority's certificate is refused and notified") {
   const authority other{"another authority"};
   const auto stranger = context_of(other.issue({.names = {"n1"}}), ours());
   const auto why = refusal_of(stranger, context_for("n2"));
@@ -260,7 +260,7 @@ TEST_CASE("T8: who has a certificate of another authority is refused, and told s
   CHECK(why.at_opener.find("alert") != why.at_opener.npos);
 }
 
-TEST_CASE("T8: whom the opener does not believe gets nothing from it") {
+TEST_CASE("T8: the opener sends no data to a peer that it does not trust") {
   const authority other{"another authority"};
   pair p{context_for("n1"), context_of(other.issue({.names = {"n2"}}), ours())};
   REQUIRE(p.a.over);
@@ -304,7 +304,7 @@ TEST_CASE("a certificate that is out of date, or not valid yet, is refused") {
         != std::string::npos);
 }
 
-TEST_CASE("who shows no certificate is refused") {
+TEST_CASE("a peer without a certificate is refused") {
   end b{context_for("n2"), side::acceptor};
   foreign_opener a;
   for (int i = 0; i < 3; ++i)
@@ -323,7 +323,7 @@ TEST_CASE("TLS 1.2 is not spoken") {
   CHECK_FALSE(b.it.take_output().empty()); // an alert
 }
 
-TEST_CASE("T12: what speaks no TLS at all is refused with a reason") {
+TEST_CASE("T12: a peer that does not use TLS is refused with a reason") {
   CHECK(refusal_of("GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n") == "TLS: http request");
   CHECK(refusal_of("usdy\x01\x01, a hello without TLS") == "TLS: wrong version number");
   CHECK(refusal_of("usd").empty()); // too short to judge
@@ -350,7 +350,7 @@ TEST_CASE("T12: garbage ends a session, in the handshake and after it, and hurts
   }
 }
 
-TEST_CASE("what was said before a fault is not lost, and after it nothing is heard") {
+TEST_CASE("data before a damaged record is delivered, and later data is not") {
   pair p;
   REQUIRE(p.a.it.send(data_of("good")));
   auto stream = p.a.it.take_output();
@@ -389,14 +389,14 @@ TEST_CASE("a good-bye is told from being cut off") {
   CHECK(p.a.it.ended());
 }
 
-TEST_CASE("who is cut off in the handshake is told so") {
+TEST_CASE("a connection that ends during the handshake is reported") {
   end a{context_for("n1"), side::opener};
   a.it.close(); // sends nothing before the handshake
   CHECK(a.it.ended().error().detail == "TLS: the connection ended during the handshake");
   CHECK(a.it.send(data_of("x")).error().code == errc::not_trusted);
 }
 
-TEST_CASE("SEC5: who is not known yet gets little room") {
+TEST_CASE("SEC5: a handshake that exceeds its size limit is refused") {
   // A handshake message that is announced to be long, and comes in many records.
   end b{context_for("n2"), side::acceptor, {.handshake_bytes_max = 2'000}};
   foreign_opener a;
@@ -428,7 +428,7 @@ TEST_CASE("T11: no more than the limit waits to be taken") {
   CHECK(p.b.plain.size() == 12'000);
 }
 
-TEST_CASE("keys are renewed while the session goes on") {
+TEST_CASE("keys are renewed while the session continues") {
   end b{context_for("n2"), side::acceptor};
   foreign_opener a{context_for("n1")};
   for (int i = 0; i < 3; ++i)
@@ -448,7 +448,7 @@ TEST_CASE("keys are renewed while the session goes on") {
   CHECK(b.plain.size() == 15);
 }
 
-TEST_CASE("T11: who asks for answers and does not take them is let go") {
+TEST_CASE("T11: a peer that requests replies and does not read them is disconnected") {
   end b{context_for("n2"), side::acceptor, {.output_bytes_max = 2'000}};
   foreign_opener a{context_for("n1")};
   for (int i = 0; i < 3; ++i)

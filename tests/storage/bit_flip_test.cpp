@@ -149,7 +149,7 @@ TEST_CASE("after a stop or a kill every flipped bit is noticed, or changes nothi
   CHECK(counts.of_mark > 0);
 }
 
-TEST_CASE("what the mark does not vouch for can be taken for torn, and nothing else (D1)") {
+TEST_CASE("only damage after the synced mark can pass as a torn write (D1)") {
   const stored s{24 * 1024};
   SUBCASE("it is of the time before the last batch") {
     s.disk->put(storage::mark_name, s.older_mark);

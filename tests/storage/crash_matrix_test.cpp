@@ -52,7 +52,7 @@ void check_disk(const recorded_run& run, const run_point& at,
 
 } // namespace
 
-TEST_CASE("whatever byte of whatever write a crash tears, what is found is allowed (D1, D9, D10)") {
+TEST_CASE("a crash at any byte of any write leaves an allowed state (D1, D9, D10)") {
   recorded_run run{1, 70};
   const auto& recording = run.disk->recording();
   random_stream random{5};
@@ -140,7 +140,7 @@ TEST_CASE("a start that crashes as well loses no more, however often") {
   }
 }
 
-TEST_CASE("what a killed process has renamed is made sure of before what it replaces goes (N2)") {
+TEST_CASE("a killed process's rename is synced before the replaced files are removed (N2)") {
   recorded_run run{3, 60};
   std::size_t crashes = 0;
   for (std::size_t k = 1; k <= run.disk->recording().size(); ++k) {

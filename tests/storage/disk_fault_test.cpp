@@ -229,7 +229,7 @@ TEST_CASE("a ballot that a start has found is not lost with the next one that is
     }
 }
 
-TEST_CASE("a start makes anew only what may lose its name (D4)") {
+TEST_CASE("a start recreates only files that may lose their name (D4)") {
   const auto disk = std::make_shared<faulty_disk>();
   auto store = open_store(disk);
   REQUIRE(store);
@@ -272,7 +272,7 @@ TEST_CASE("a start makes anew only what may lose its name (D4)") {
   CHECK(named == anew);
 }
 
-TEST_CASE("a full disk loses nothing, and when there is room again all goes on (D5)") {
+TEST_CASE("a full disk loses nothing, and writing resumes when there is space (D5)") {
   const auto roomy = std::make_shared<faulty_disk>();
   failing_run whole{8, roomy};
   REQUIRE_FALSE(whole.go(60));
@@ -315,7 +315,7 @@ TEST_CASE("a full disk loses nothing, and when there is room again all goes on (
   CHECK(full > 100);
 }
 
-TEST_CASE("of snapshots for which a full disk has no room only the newest waits (D5)") {
+TEST_CASE("of snapshots for which a full disk has no space only the newest waits (D5)") {
   const auto disk = std::make_shared<faulty_disk>();
   auto store = open_store(disk);
   REQUIRE(store);
@@ -334,7 +334,7 @@ TEST_CASE("of snapshots for which a full disk has no room only the newest waits 
   CHECK(found->entries.size() == 1);
 }
 
-TEST_CASE("a snapshot with room for itself alone is written once, and goes when overtaken (D5)") {
+TEST_CASE("a snapshot with space for itself alone is written once, and goes when overtaken (D5)") {
   const auto disk = std::make_shared<faulty_disk>();
   auto store = open_store(disk);
   REQUIRE(store);
@@ -385,7 +385,7 @@ TEST_CASE("a store whose file system becomes read-only stops, and says why (D4)"
   CHECK_MESSAGE(complaint.empty(), complaint);
 }
 
-TEST_CASE("to cut off a torn end a start needs no room but for a header (D5)") {
+TEST_CASE("to cut off a torn end a start needs no space but for a header (D5)") {
   const auto disk = disk_with_torn_end();
   disk->limit_room(disk->bytes_taken() + 200);
   const auto again = open_store(disk);
@@ -393,8 +393,8 @@ TEST_CASE("to cut off a torn end a start needs no room but for a header (D5)") {
   CHECK(again->last().index == log_index{2});
 }
 
-TEST_CASE("a start has the room of what was never finished, and where that is not enough changes "
-          "nothing else (D5)") {
+TEST_CASE(
+    "a start reclaims unfinished files, and changes nothing else if that is too little (D5)") {
   const auto disk = disk_with_torn_end();
   const auto unfinished = storage::snapshot_name({{2}, {1}}) + ".new";
   std::size_t bytes = 0;

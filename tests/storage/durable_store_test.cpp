@@ -91,7 +91,7 @@ TEST_CASE("a new store has nothing, and belongs to the newcomer") {
   CHECK(found->vote == ballot{});
 }
 
-TEST_CASE("what was synced is found again, by whom it belongs to") {
+TEST_CASE("synced data is recovered together with its owner") {
   const used_disk used;
   CHECK(used.segments().size() > 3);
   auto store = durable_store::open(std::make_unique<faulty_directory>(used.disk),
@@ -118,7 +118,7 @@ TEST_CASE("a store that was closed says so, whatever is asked of it") {
   CHECK(store->retire().error().code == errc::stopped);
 }
 
-TEST_CASE("what waits when a segment is full goes to the next one, and costs no sync of its own") {
+TEST_CASE("records that overflow a segment go to the next segment without an extra sync") {
   const auto disk = std::make_shared<faulty_disk>();
   auto store = open_store(disk);
   REQUIRE(store);
@@ -150,7 +150,7 @@ TEST_CASE("a snapshot lets the segments go that it covers") {
   CHECK(used.is_whole());
 }
 
-TEST_CASE("one ballot that can not be read is made good from the other (D9)") {
+TEST_CASE("one ballot that cannot be read is made good from the other (D9)") {
   const auto& names = storage::ballot_names;
   for (const auto name : names)
     for (const auto harm : {0, 1, 2}) {
@@ -349,7 +349,7 @@ TEST_CASE("files of another node, cluster, format or program are refused (B7, B1
   }
 }
 
-TEST_CASE("what an earlier life left is put aside whole, and kept") {
+TEST_CASE("all files of a previous incarnation are archived and kept") {
   used_disk used;
   const auto before = used.image();
   {
@@ -368,7 +368,7 @@ TEST_CASE("what an earlier life left is put aside whole, and kept") {
   CHECK(store->recover()->entries.empty());
 }
 
-TEST_CASE("putting aside can be interrupted anywhere") {
+TEST_CASE("archiving can be interrupted at any point") {
   const used_disk used;
   const auto recorded = used.disk->clone();
   recorded->record();

@@ -93,7 +93,7 @@ std::vector<std::byte> content_of(const std::filesystem::path& path) {
 
 } // namespace
 
-TEST_CASE("what a release wrote every later one reads") {
+TEST_CASE("every later release reads the files of a release") {
   store_model model;
   store_everything(std::make_unique<faulty_directory>(std::make_shared<faulty_disk>()), model);
   int versions = 0;

@@ -84,7 +84,7 @@ TEST_CASE("an empty directory is no damage") {
   CHECK_FALSE(found.refusal);
 }
 
-TEST_CASE("whatever is damaged is named, and the rest is shown all the same") {
+TEST_CASE("an inspection names the damaged parts, and still shows the rest") {
   const auto disk = used_disk();
   std::string name = "ballot-a";
   bool refused = false;

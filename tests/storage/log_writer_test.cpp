@@ -197,7 +197,7 @@ TEST_CASE(
   CHECK(whole.ballots <= whole.write);
 }
 
-TEST_CASE("who confirms a write says which snapshot is not in it") {
+TEST_CASE("the confirmation of a write names the snapshot that the store left out") {
   bench_of<leaving_store> b;
   b.write(1);
   b.writer.settle({}, b.out);

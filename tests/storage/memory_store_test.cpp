@@ -49,7 +49,7 @@ TEST_CASE("a new store has nothing") {
   CHECK(store.recover()->vote == ballot{});
 }
 
-TEST_CASE("what was written is found again") {
+TEST_CASE("a memory store returns the state that was written") {
   auto store = filled_to(3);
   REQUIRE(store.write({.vote = ballot{{4}, {2}}}));
   REQUIRE(store.sync());
@@ -68,7 +68,7 @@ TEST_CASE("a gap is a broken invariant, not a log") {
   CHECK_THROWS_AS((void)store.write({.entries = {entry_of(4, 1)}}), invariant_broken);
 }
 
-TEST_CASE("a snapshot of the own log leaves what follows it") {
+TEST_CASE("a snapshot of the node's own log keeps the entries after it") {
   auto store = filled_to(6);
   REQUIRE(store.write({.base = image_at(4, 1)}));
   CHECK(kept(store) == "base 4: 5/1 6/1");

@@ -14,7 +14,7 @@ namespace peer_file_test {
 
 using namespace understudy;
 
-TEST_CASE("what was stored is read again, and what is damaged counts as nothing") {
+TEST_CASE("stored peers are read back, and a damaged file counts as empty") {
   const test_support::scratch where;
   auto in = storage::posix_directory::open(where.path(), storage::access::look);
   REQUIRE(in);

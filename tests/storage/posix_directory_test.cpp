@@ -107,7 +107,7 @@ TEST_CASE("one at a time holds a directory; looking is free (B7)") {
   CHECK(posix_directory::open(where.path(), access::hold));
 }
 
-TEST_CASE("what is written is read, and a file ends where it ends") {
+TEST_CASE("written bytes are read back, and a read stops at the end of the file") {
   const scratch where;
   const auto in = hold(where);
   auto made = in->create("a");
@@ -156,7 +156,7 @@ TEST_CASE("a renamed file takes the place of the other one") {
   CHECK(content_of(**in->open("old")) == "new");
 }
 
-TEST_CASE("a store on a real file system comes back") {
+TEST_CASE("a store on a real file system can be reopened") {
   const scratch where;
   store_workload work{21, store_owner.node, 3'000};
   for (int life = 0; life < 5; ++life) {

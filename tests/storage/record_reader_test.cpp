@@ -61,7 +61,7 @@ struct with_content {
 
 } // namespace
 
-TEST_CASE("what was added is read, whatever its length, up to the end or the first zeros") {
+TEST_CASE("records of any length are read back, up to the end or the first zeros") {
   const std::vector<std::string> contents{"a", "12345678", std::string(3'000'000, 'x'), "end"};
   const auto all = records_of(contents);
   with_content file{all};
@@ -103,7 +103,7 @@ TEST_CASE("every changed byte of a record is noticed") {
   }
 }
 
-TEST_CASE("no room is made for what the file can not hold") {
+TEST_CASE("no memory is allocated for a record that the file cannot hold") {
   auto torn = records_of({std::string(5'000, 'x')});
   torn.resize(torn.size() - 1);
   CHECK(with_content{torn}.read() == "| this is not a record");

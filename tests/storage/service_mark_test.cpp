@@ -57,7 +57,7 @@ TEST_CASE("a directory in which no node can start stays as it was") {
   CHECK_FALSE(std::filesystem::exists(where.path("aside-0")));
 }
 
-TEST_CASE("a mark that a crash has left unfinished is made anew") {
+TEST_CASE("a mark that a crash left unfinished is recreated") {
   const scratch where;
   std::filesystem::create_directory(where.path("aside-0"));
   std::ofstream{where.path("aside-0/service.new")} << "st";
@@ -65,7 +65,7 @@ TEST_CASE("a mark that a crash has left unfinished is made anew") {
   CHECK(start_in(where, "orders") == errc::service_mismatch);
 }
 
-TEST_CASE("what is put aside keeps its number, and the directory its service") {
+TEST_CASE("the first archive has number 1, and the directory keeps its service mark") {
   const scratch where;
   REQUIRE(start_in(where, "stock") == errc::none);
   auto anew = store_in(where.path())({.newcomer = {{7}, 8}, .anew = true, .service = "stock"});

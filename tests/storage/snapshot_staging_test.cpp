@@ -73,7 +73,7 @@ std::string name_at(std::uint64_t index) {
 
 } // namespace
 
-TEST_CASE("what was staged only has to be given its name") {
+TEST_CASE("a staged snapshot only needs a rename") {
   bench b;
   b.disk->record();
   REQUIRE(b.store.stager()(*image_at(30)));
@@ -89,7 +89,7 @@ TEST_CASE("what was staged only has to be given its name") {
   CHECK(found->entries.size() == 5);
 }
 
-TEST_CASE("what was staged and never asked for goes, with the next one or with the next start") {
+TEST_CASE("an unused staged snapshot is removed by the next snapshot or the next start") {
   bench b;
   REQUIRE(b.store.stager()(*image_at(20)));
   REQUIRE(b.store.stager()(*image_at(30)));
@@ -109,7 +109,7 @@ TEST_CASE("another snapshot of the same place is not taken for the one that was 
   CHECK(open_store(b.disk)->recover()->base->image == image_at(30, 20)->image);
 }
 
-TEST_CASE("a snapshot of a log that the disk does not hold is written anew, and says so") {
+TEST_CASE("a staged snapshot is recovered even if its entries were never written") {
   bench b;
   REQUIRE(b.store.stager()(*image_at(50)));
   b.write({.base = image_at(50)}); // as when the entries were never written before it
@@ -131,7 +131,7 @@ TEST_CASE("files that are staged bear the cluster's name, though it was not know
   CHECK(open_store(disk));
 }
 
-TEST_CASE("on a full disk what was staged gives way to the log, and the log goes on") {
+TEST_CASE("on a full disk what was staged gives way to the log, and the log continues") {
   const auto room_taken = [](const std::shared_ptr<faulty_disk>& disk) {
     std::uint64_t sum = 0;
     faulty_directory in{disk};
@@ -180,7 +180,7 @@ TEST_CASE("a store says that it left a snapshot out, until one is there") {
   CHECK(b.snapshots() == std::vector{name_at(30)});
 }
 
-TEST_CASE("a large snapshot is written while the log goes on") {
+TEST_CASE("a large snapshot is written while the log continues") {
   test_support::scratch on_disk;
   const auto open = [&] {
     auto held = storage::posix_directory::open(on_disk.path(), storage::access::hold).value();

@@ -30,7 +30,7 @@ std::shared_ptr<const snapshot> some_snapshot() {
 
 } // namespace
 
-TEST_CASE("what the replica froze is written down, with its digest") {
+TEST_CASE("the replica's frozen state is serialized with its digest") {
   const auto told = answer_to(
       write_down{.at = {{7}, {2}}, .stamp = {interval{5}}, .image = [] { return bytes{"all"}; }});
   const auto& taken = told.get<snapshot_taken>();
@@ -40,7 +40,7 @@ TEST_CASE("what the replica froze is written down, with its digest") {
   CHECK(taken.digest == digest_of(taken.image.view()));
 }
 
-TEST_CASE("a state that can not be written down is told to the replica") {
+TEST_CASE("a state that cannot be written down is told to the replica") {
   const auto told
       = answer_to(write_down{.image = []() -> bytes { throw std::runtime_error{"shy"}; }});
   CHECK(told.get<not_written>().why == "shy");

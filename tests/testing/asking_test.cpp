@@ -71,7 +71,7 @@ TEST_CASE("I8: a call is answered once, and none that was never asked") {
   CHECK_THROWS_AS(run.answer_with({99}, holding(1)), invariant_violated);
 }
 
-TEST_CASE("whoever asked a node that crashed learns that nobody knows, and nobody else does") {
+TEST_CASE("a crash fails only that node's calls with outcome_unknown") {
   listener_of_calls run;
   const auto lost = run.call({7}, bump());
   const auto other = run.call({8}, bump());

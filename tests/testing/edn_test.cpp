@@ -52,7 +52,7 @@ TEST_CASE("a map is asked by keyword") {
   CHECK(map.find(":key") == nullptr);
 }
 
-TEST_CASE("what can not be read is said with its line and column") {
+TEST_CASE("invalid EDN is reported with its line and column") {
   CHECK(complaint("") == "1:1: the text ends where a value should be");
   CHECK(complaint("\n  ]") == "2:3: unexpected ']'");
   CHECK(complaint("[1\n {2 3}")

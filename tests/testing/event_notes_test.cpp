@@ -25,7 +25,7 @@ TEST_CASE("another source is a switch, the first one of a process is none") {
   CHECK(counters.source_switches == 1);
 }
 
-TEST_CASE("what kept a node out last is remembered") {
+TEST_CASE("the last reason that kept a node from entering is recorded") {
   event_notes notes;
   node_counters counters;
   CHECK(notes.obstacle({1}) == errc::none);

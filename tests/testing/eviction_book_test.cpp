@@ -14,7 +14,7 @@ constexpr member_id a{1}, b{2};
 
 } // namespace
 
-TEST_CASE("I12: whom a leader sends away while it runs needs an heir, and nobody else does") {
+TEST_CASE("I12: only a running member that a leader evicts needs a successor") {
   eviction_book book;
   CHECK_FALSE(book.needs_heir(a));
   book.decided(a, true);
@@ -24,7 +24,8 @@ TEST_CASE("I12: whom a leader sends away while it runs needs an heir, and nobody
   CHECK_FALSE(book.needs_heir(a));
 }
 
-TEST_CASE("I12: whom an operator wants to go needs none, whatever a leader decides besides") {
+TEST_CASE(
+    "I12: a member that an operator evicts needs no successor, even if a leader evicts it too") {
   eviction_book book;
   SUBCASE("before") {
     book.ordered(a);

@@ -114,7 +114,7 @@ TEST_CASE("a directory is listed sorted, one level of it") {
   CHECK(user.directory.list().value() == std::vector<std::string>{"a.b", "b"});
 }
 
-TEST_CASE("what can not be done is refused by name") {
+TEST_CASE("an impossible operation is refused by name") {
   process user{std::make_shared<faulty_disk>()};
   user.create("log");
   REQUIRE(user.directory.make_subdirectory("sub"));
@@ -150,7 +150,7 @@ TEST_CASE("an open file keeps its bytes whatever happens to its name") {
   CHECK(other->size().value() == 3);
 }
 
-TEST_CASE("what is synced survives, and a power failure may take the rest") {
+TEST_CASE("synced data survives a power failure, and other data may be lost") {
   scene s{"1234"};
   write(*s.log, 0, "ab");
   REQUIRE(s.log->sync());
@@ -335,7 +335,7 @@ TEST_CASE("the power fails in place for a machine that starts again") {
   CHECK(next.open("log")->size().value() == 4);
 }
 
-TEST_CASE("what was recorded is crashed at every byte of every write without running it again") {
+TEST_CASE("a recording is crashed at every byte of every write without a rerun") {
   scene s{"1234"};
   s.disk->record();
   write(*s.log, 0, "ab");
@@ -481,7 +481,7 @@ TEST_CASE("a lying disk syncs nothing") {
   CHECK(text_of(s.disk->after_crash(lose_unsynced())) == "ab34");
 }
 
-TEST_CASE("a full disk takes what has room, and has room again when something goes") {
+TEST_CASE("a full disk accepts writes that fit, and regains the space of removed data") {
   scene s{"1234"};
   s.disk->limit_room(6);
   CHECK(error_of(s.log->write(2, raw("abcdef")))
@@ -520,7 +520,7 @@ TEST_CASE("a disk that is read-only refuses all changes") {
   write(*s.log, 0, "a");
 }
 
-TEST_CASE("what is on the disk is damaged behind everybody's back, and stays so") {
+TEST_CASE("stored data can be damaged silently and permanently") {
   scene s{"abcdefgh"};
   s.disk->flip_bit("log", 8 * 1 + 5);
   CHECK(text_of(s.disk) == "aBcdefgh");

@@ -24,7 +24,7 @@ constexpr storage::log_layout small_segments{.segment_bytes = 4096};
 
 } // namespace
 
-TEST_CASE("D1: what the store has synced is in its files after any crash") {
+TEST_CASE("D1: synced data is in the store's files after any crash") {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     file_disk disk{owner, small_segments};
     random_stream random{seed};
@@ -58,7 +58,7 @@ TEST_CASE("of what the store has not synced a crash leaves more or less, in orde
                                  "t2: 1 2 3 4", "t3: 1 2 3 4 5"});
 }
 
-TEST_CASE("what a crash has left to mend is told, until the next one") {
+TEST_CASE("the disk reports the damage of a crash until the next crash") {
   int torn = 0;
   int unmarked = 0;
   int whole = 0;
@@ -80,7 +80,7 @@ TEST_CASE("what a crash has left to mend is told, until the next one") {
   CHECK(whole > 0);
 }
 
-TEST_CASE("what the store has taken up after one crash is there after the next") {
+TEST_CASE("state recovered after one crash survives the next crash") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     file_disk disk{owner, small_segments};
     random_stream random{seed};
@@ -93,7 +93,7 @@ TEST_CASE("what the store has taken up after one crash is there after the next")
   }
 }
 
-TEST_CASE("D5: full files take what has been allocated, then ballots alone, until there is room") {
+TEST_CASE("D5: full files take what has been allocated, then ballots alone, until there is space") {
   file_disk disk{owner, small_segments};
   REQUIRE(disk.write(entries(1, 1, 1, 1)));
   REQUIRE(disk.sync());

@@ -38,7 +38,7 @@ TEST_CASE("tuples are read as maps are") {
   CHECK(read_history("[[0 :invoke :read nil] [0 :ok :read 1]]").events.size() == 2);
 }
 
-TEST_CASE("what is no client is passed over") {
+TEST_CASE("events of processes that are not clients are skipped") {
   CHECK(read_history("[{:process :nemesis, :type :info, :f :kill} [0 :invoke :read nil]]")
             .events.size()
         == 1);
@@ -105,7 +105,7 @@ TEST_CASE("a log is read line by line") {
   CHECK(all.events[1].value.text == ":timed-out");
 }
 
-TEST_CASE("what can not be read is said with its line and column") {
+TEST_CASE("an unreadable history is reported with its line and column") {
   CHECK(complaint("") == "1:1: the file is empty");
   CHECK(complaint(" \n; nothing\n").starts_with("1:1: the file is empty"));
   CHECK(complaint("hello").starts_with("1:1: this is neither a history"));

@@ -32,7 +32,7 @@ TEST_CASE("I1: a second leader in one term is seen") {
   CHECK(x.broken_by(x.nb) == "I1");
 }
 
-TEST_CASE("I9: a node that comes back has what it had stored, and need not have more") {
+TEST_CASE("I9: a node that restarts has what it had stored, and need not have more") {
   hand_cluster x;
   x.nc.log.add(1, share(no_op{}));
   x.nc.durable = 2;
@@ -58,7 +58,7 @@ TEST_CASE("I9: a node that comes back has what it had stored, and need not have 
   }
 }
 
-TEST_CASE("I9: what a snapshot of another log has replaced is not missed, what was committed is") {
+TEST_CASE("I9: entries replaced by a snapshot of another log may be lost, unless committed") {
   hand_cluster x;
   for (int i = 0; i < 3; ++i) // the first differs from the committed entry
     x.nc.log.add(1, share(no_op{}));
@@ -100,7 +100,7 @@ TEST_CASE("I9: what a snapshot of another log has replaced is not missed, what w
   }
 }
 
-TEST_CASE("I9: what was committed is owed, though a snapshot that is not stored has replaced it") {
+TEST_CASE("I9: committed entries must survive, even if an unstored snapshot replaced them") {
   hand_cluster x;
   x.nc.log.add(1, x.na.log.at({2}).what);
   x.look(x.nc); // stores the committed entry, unaware of the commit
@@ -127,7 +127,7 @@ TEST_CASE("I9: what was committed is owed, though a snapshot that is not stored 
   }
 }
 
-TEST_CASE("I1: a node that leads, comes back and leads in the same term is seen") {
+TEST_CASE("I1: a node that leads, restarts and leads in the same term is seen") {
   hand_cluster x;
   x.rules.returned(a);
   x.na.commit = 0;
@@ -282,7 +282,7 @@ TEST_CASE("I4: two states after the same entry are seen") {
   CHECK(x.broken_by(x.nb) == "I4");
 }
 
-TEST_CASE("I4b: a node that goes on where it does not know what is used is seen (U6)") {
+TEST_CASE("I4b: a node that continues where it does not know what is used is seen (U6)") {
   hand_cluster x;
   x.na.applied = 1; // here version 1 is in use, which all nodes support
   auto o = x.na.seen();
@@ -381,7 +381,7 @@ TEST_CASE("I6: a configuration that makes no sense is seen") {
   CHECK(x.broken_by(x.na) == "I6");
 }
 
-TEST_CASE("I7: who reads under a lease while another has been elected is seen") {
+TEST_CASE("I7: a lease read after another leader's election is detected") {
   hand_cluster x;
   ++x.na.lease_reads;
   CHECK(x.broken_by(x.na) == "none");
@@ -427,7 +427,7 @@ TEST_CASE("I11: a source that gives away what is not committed is seen (M19)") {
   CHECK(x.broken_by(x.na, {{d, reply}}) == "I11");
 }
 
-TEST_CASE("I12: a roster in which somebody overtakes or comes back is seen") {
+TEST_CASE("I12: a roster in which a member overtakes another or rejoins is detected") {
   hand_cluster x;
   const auto commit = [&](configuration_ptr what) {
     x.na.log.add(1, share(what));
@@ -529,7 +529,7 @@ TEST_CASE("I12: a new voter that lacks what the leader found when it was elected
   }
 }
 
-TEST_CASE("I12: a voter that runs is sent away only when somebody is there to take its seat") {
+TEST_CASE("I12: a running voter is evicted only when a successor can take its seat") {
   hand_cluster x;
   x.na.log.add(1, share(members({a, b, c, d}, {a, b, c})));
   x.look(x.na);
@@ -656,7 +656,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("what a run has been through is counted") {
+TEST_CASE("the events of a run are counted") {
   hand_cluster x;
   x.nc.log.add(1, share(open_session{}));
   x.nc.log.entries.back().term = {1};

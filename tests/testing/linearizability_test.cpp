@@ -179,7 +179,7 @@ TEST_CASE("a lost append is found among ten thousand operations") {
   CHECK(check_linearizable(key_value{}, history).found == linearity::not_linearizable);
 }
 
-TEST_CASE("where a limit is reached, nothing is claimed") {
+TEST_CASE("a search that reaches a limit gives no verdict") {
   random_stream random{first_seed()};
   const auto history = made_history::registers{100}(random, {50, 2'000});
   CHECK(check_linearizable(cas_register{}, history, {.configurations_max = 100}).found
@@ -188,7 +188,7 @@ TEST_CASE("where a limit is reached, nothing is claimed") {
         == linearity::unknown);
 }
 
-TEST_CASE("a fault under one key is found whatever can not be decided under another") {
+TEST_CASE("a fault under one key is found whatever cannot be decided under another") {
   random_stream random{first_seed()};
   auto history = made_history::registers{100}(random, {50, 2'000});
   for (auto& o : history)

@@ -85,7 +85,7 @@ TEST_CASE("a roster grows at its end, and nobody overtakes anybody") {
   CHECK(wrong_roster_change(next, three, ever));
 }
 
-TEST_CASE("U1: a version that is used is known to all who were not sent away, and stays") {
+TEST_CASE("U1: a version that is used is known to all who were not evicted, and stays") {
   auto in = made(3, {1, 2});
   CHECK_FALSE(wrong_by_itself(in));
   in.machine_version = 2;

@@ -59,7 +59,7 @@ TEST_CASE("without faults every message arrives once, within the delays given") 
   CHECK(x.net.counters().duplicated == 0);
 }
 
-TEST_CASE("messages are lost, doubled and late as often as asked for, and counted") {
+TEST_CASE("messages are lost, duplicated and late as often as asked for, and counted") {
   bench x{{.drop = 0.2, .duplicate = 0.1, .straggle = 0.1, .straggle_max = 1s}};
   for (int i = 0; i < 10'000; ++i)
     x.send(a, b);
@@ -129,7 +129,7 @@ TEST_CASE("a partition separates its sets from each other, and nobody else") {
   CHECK(x.net.connected(c, b));
 }
 
-TEST_CASE("what is held waits until it is released, in the order in which it was sent") {
+TEST_CASE("held messages wait until they are released, and keep their order") {
   bench x{{.delay_min = 1ms, .delay_max = 100ms}};
   const auto rule
       = x.net.hold([](member_id, member_id to, const peer_message&) { return to == b; });

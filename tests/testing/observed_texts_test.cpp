@@ -19,7 +19,7 @@ std::string drawn(random_stream& random, std::uint64_t size_max) {
   return text;
 }
 
-TEST_CASE("a beginning has one place, and goes on where a text does") {
+TEST_CASE("a prefix has one position, and continues where a text does") {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
     random_stream random{seed};

@@ -12,7 +12,7 @@ using namespace understudy;
 using namespace understudy::testing;
 using namespace std::chrono_literals;
 
-TEST_CASE("what is recorded first comes first, also at one instant") {
+TEST_CASE("events keep their recorded order, even at the same instant") {
   operation_recorder<cas_register> recorder;
   const auto now = instant{} + 1s;
   const auto a = recorder.invoke(1, cas_register::write("4"), now);

@@ -35,7 +35,7 @@ TEST_CASE("each order goes to the node that is asked, under a number of its own"
   CHECK(run.told[2].second.is<leave_cluster>());
 }
 
-TEST_CASE("whom an operator sends away is told to the run") {
+TEST_CASE("an operator's eviction is reported to the run") {
   listener_of_orders run;
   run.give_order({1}, mark_member{{2}, standing::evicted});
   run.give_order({1}, mark_member{{3}, standing::leaving});

@@ -38,7 +38,7 @@ TEST_CASE("a clock starts where it was set, and goes at its own speed") {
   }
 }
 
-TEST_CASE("a clock that comes to go differently goes on from where it is") {
+TEST_CASE("a clock that changes its rate continues from its current time") {
   pace p{{.clock_offset = 1h}};
   p.go_at(2'000, start + 10s);
   CHECK(p.local(start + 10s) == instant{1h + 10s});

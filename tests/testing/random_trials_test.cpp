@@ -39,7 +39,7 @@ struct bench {
 
 } // namespace
 
-TEST_CASE("L3: of the links a majority keeps its own, with the leader in it, and goes on") {
+TEST_CASE("L3: a connected majority that includes the leader keeps working") {
   bench all{7, {.rules = {.max_voters = 5}}};
   auto& x = all.x;
   const auto core = all.trials.thin_out();
@@ -92,7 +92,8 @@ TEST_CASE("nobody is replaced where no listener is") {
   CHECK(all.x.run.nodes().size() == 3);
 }
 
-TEST_CASE("L4: while a majority stands still nobody changes who votes, and then all goes on") {
+TEST_CASE(
+    "L4: the voters stay unchanged while a majority is paused, and then the cluster resumes") {
   bench all{4};
   CHECK(all.rule_broken([&] { all.trials.hold_the_majority(); }) == "none");
   all.x.rest();
@@ -111,7 +112,7 @@ TEST_CASE("L4: a configuration that is made without a majority is found") {
   CHECK(all.rule_broken([&] { all.trials.hold_the_majority(); }) == "L4");
 }
 
-TEST_CASE("B1: a node that is told to found where a cluster is enters it") {
+TEST_CASE("B1: a node with found set enters an existing cluster") {
   bench all{3};
   CHECK(all.rule_broken([&] { all.trials.found_another(); }) == "none");
   CHECK(all.trials.done().founders_refused == 1);
@@ -126,7 +127,7 @@ TEST_CASE("B1: a second cluster is found") {
   CHECK(all.rule_broken([&] { all.trials.found_another(); }) == "B1");
 }
 
-TEST_CASE("I10: a cluster that is founded beside this one stays alone, whoever comes back") {
+TEST_CASE("I10: a second cluster stays separate, whichever node restarts") {
   simulation_options options{.durable = 1};
   bench all{3, options};
   CHECK(all.rule_broken([&] { all.trials.meet_strangers(); }) == "none");

@@ -84,7 +84,7 @@ constexpr std::string_view told_right = "# Two enter.\n"
 
 } // namespace
 
-TEST_CASE("a script is read line by line, and its text comes back as it was") {
+TEST_CASE("a script is read line by line, and its text survives a round trip") {
   constexpr std::string_view text = "# E6: nobody is disturbed\n"
                                     "\n"
                                     "nodes 3   # and a comment\n"
@@ -108,7 +108,7 @@ TEST_CASE("a script that expects nothing is none") {
   CHECK(play("nodes 1\nrun 1s while a leads\n").verdict == play_verdict::ok);
 }
 
-TEST_CASE("what can not be read is named, with its line") {
+TEST_CASE("an invalid script is reported with its line") {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 31> cases{{
       {"nodes 3\ndance a", "2: unknown command dance"},
       {"nodes", "1: number of nodes is missing"},
@@ -148,7 +148,7 @@ TEST_CASE("what can not be read is named, with its line") {
     CHECK(wrong_with(expecting(std::string{lines})) == complaint);
 }
 
-TEST_CASE("a condition that can not be read is named, with its line") {
+TEST_CASE("a condition that cannot be read is named, with its line") {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 11> cases{{
       {"b leads", "2: unknown node b"},
       {"a wins", "2: unknown condition wins"},
@@ -172,7 +172,7 @@ TEST_CASE("all commands are known before the first one is carried out") {
         == "3: unknown command forget; did you mean forge?");
 }
 
-TEST_CASE("an expectation that does not hold is reported with its line, and how all stand") {
+TEST_CASE("a failed expectation is reported with its line and the state of all nodes") {
   const auto result = play("nodes 3\nexpect a leads\nexpect a leads and b leads and a.term = 7\n");
   CHECK(result.verdict == play_verdict::differs);
   CHECK(result.line == 3);
@@ -181,7 +181,7 @@ TEST_CASE("an expectation that does not hold is reported with its line, and how 
   CHECK(result.text.empty());
 }
 
-TEST_CASE("what does not come, or does not stay, is reported") {
+TEST_CASE("a condition that is never reached, or does not last, is reported") {
   const auto never = play("nodes 3\nwait b leads within 5s\nexpect b leads\n");
   CHECK(never.verdict == play_verdict::differs);
   CHECK(never.line == 2);
@@ -192,7 +192,7 @@ TEST_CASE("what does not come, or does not stay, is reported") {
   CHECK(gone.report.starts_with("the condition did not stay true: a leads"));
 }
 
-TEST_CASE("what is shown is compared with what is recorded, and the play goes on") {
+TEST_CASE("output is compared with the recorded result, and the script continues") {
   const auto wrong = play(told_wrong);
   CHECK(wrong.verdict == play_verdict::differs);
   CHECK(wrong.line == 3);
@@ -278,7 +278,7 @@ TEST_CASE("nodes that start again are new ones, and both keep their names") {
   CHECK_MESSAGE(result.verdict == play_verdict::ok, result.report);
 }
 
-TEST_CASE("what a leader decided about seats is told with names") {
+TEST_CASE("a leader's decisions about seats are shown with names") {
   const auto result = play("nodes 3\n"
                            "expect a journal \"plan: change a b c\" and not a journal evict\n"
                            "evict c at b\n"
@@ -300,7 +300,7 @@ TEST_CASE("a client calls, and is no node") {
         == "7: outside is a client, not a node");
 }
 
-TEST_CASE("messages are dropped, held, doubled and counted by kind, link and content") {
+TEST_CASE("messages are dropped, held, duplicated and counted by kind, link and content") {
   const auto result = play("nodes 3\n"
                            "count append_entries a>* with commands as sent\n"
                            "count append_entries b,c>a as back\n"

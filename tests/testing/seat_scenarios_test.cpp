@@ -58,7 +58,7 @@ TEST_CASE("M6: a leader that leaves answers who waits, and leadership goes over 
   CHECK(x.count(x.d) == 2);
 }
 
-TEST_CASE("M6: a leader that is sent away is replaced, and does not go on leading") {
+TEST_CASE("M6: a leader that is evicted is replaced, and does not keep leading") {
   scripted_cluster x{4};
   x.run.give_order(x.b, mark_member{x.a, standing::evicted});
   CHECK(gap_in_leadership(x, x.a) < x.run.options().core.election_timeout_min);
@@ -117,7 +117,7 @@ TEST_CASE("M8: a change that leaves nobody to vote is refused before it is appen
   CHECK(x.run.leader());
 }
 
-TEST_CASE("M8: when all leave at once they only stop, and come back with data and votes") {
+TEST_CASE("M8: when all leave at once they only stop, and restart with data and votes") {
   scripted_cluster x{3, {.durable = 1}};
   x.bump(x.b);
   const auto configurations = x.history().size();
@@ -178,7 +178,7 @@ TEST_CASE("M11: a leader leaves while a voter is out of sight, and parity takes 
   CHECK(x.voters(lead) == std::vector{x.b, x.c, x.d});
 }
 
-TEST_CASE("M11: who leaves stays while those who are left would be no majority") {
+TEST_CASE("M11: a leaving voter stays while the remaining voters would not be a majority") {
   scripted_cluster x{3};
   x.run.pause(x.c);
   x.run.leave(x.a, 60s);
@@ -194,7 +194,7 @@ TEST_CASE("M11: who leaves stays while those who are left would be no majority")
   CHECK(x.voters(x.run.leader()) == std::vector{x.b, x.c});
 }
 
-TEST_CASE("M12: a member that is sent away does not come back under its id, a new start does") {
+TEST_CASE("M12: a member that is evicted does not rejoin under its id, a new start does") {
   for (const bool votes : {true, false}) {
     CAPTURE(votes);
     scripted_cluster x{5, at_most_voters(3)};
@@ -217,7 +217,7 @@ TEST_CASE("M12: a member that is sent away does not come back under its id, a ne
   }
 }
 
-TEST_CASE("M13: who votes is the same behind a snapshot, after a promotion and with new settings") {
+TEST_CASE("M13: nodes agree on the voters after a snapshot, a promotion and new settings") {
   auto options = at_most_voters(3);
   options.core.snapshot_after_bytes = 512;
   options.core.retain_entries = 0;

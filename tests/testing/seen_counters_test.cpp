@@ -85,7 +85,7 @@ TEST_CASE("a change of anything else is none of the voters") {
   CHECK(count.joint + count.growth + count.swaps + count.shrinking + count.abandoned == 0);
 }
 
-TEST_CASE("what several runs have seen adds up") {
+TEST_CASE("the counters of several runs add up") {
   auto all = seen({1}, {1, 2, 3});
   all += seen({1, 2, 3}, {1, 2, 4});
   all += seen_counters{.elections = 2, .listener_elections = 1, .lease_reads = 3};

@@ -84,7 +84,7 @@ TEST_CASE("nodes enter, take requests and answer them, and hold the same in the 
     CHECK(x.run.machine(id).stock.at("apple") == 3);
 }
 
-TEST_CASE("a client outside the cluster goes on when the leader crashes") {
+TEST_CASE("a client outside the cluster continues when the leader crashes") {
   bench x;
   const auto caller = x.run.add_client("caller");
   const auto first = x.run.submit(caller, inventory::restock{"pear", 1});
@@ -137,7 +137,7 @@ TEST_CASE("a minority that is cut off elects nobody, and finds the others again"
   CHECK(x.run.leader() == next);
 }
 
-TEST_CASE("a node that stands still for a while is overtaken, and catches up") {
+TEST_CASE("a node that stalls for a while is overtaken, and catches up") {
   bench x;
   const auto old = x.run.leader();
   x.run.pause(old);
@@ -147,7 +147,7 @@ TEST_CASE("a node that stands still for a while is overtaken, and catches up") {
   CHECK(x.run.run_until([&] { return x.run.settled(); }, 10s));
 }
 
-TEST_CASE("a part of a node may hang, and goes on where it was") {
+TEST_CASE("a part of a node may hang, and continues where it was") {
   bench x;
   const auto follower = x.run.leader() == x.b ? x.c : x.b;
   x.run.stall(follower, place_of::replica, 1s);
@@ -236,8 +236,7 @@ TEST_CASE("with a store that takes its time nothing is confirmed early") {
   CHECK(x.run.result<inventory::restock>(sold).value() == 2);
 }
 
-TEST_CASE(
-    "D6: when the power fails everywhere, durable nodes come back with all that was answered") {
+TEST_CASE("D6: when the power fails everywhere, durable nodes restart with all that was answered") {
   bench x{{.durable = 1}};
   const auto sold = x.run.submit(x.c, inventory::restock{"lime", 2});
   REQUIRE(x.run.run_until([&] { return x.run.answer(sold).has_value(); }, 5s));
@@ -259,7 +258,7 @@ TEST_CASE(
   x.run.check_all();
 }
 
-TEST_CASE("B4: a durable node whose disk is lost comes back as a new incarnation") {
+TEST_CASE("B4: a durable node whose disk is lost restarts as a new incarnation") {
   bench x{{.durable = 1}};
   CHECK(x.run.keeps_log(x.b));
   x.run.crash(x.b);

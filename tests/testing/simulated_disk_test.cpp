@@ -16,7 +16,7 @@ using namespace understudy::testing;
 using disk_writes::entries;
 using disk_writes::text;
 
-TEST_CASE("what is synced is there after a crash") {
+TEST_CASE("synced data survives a crash") {
   simulated_disk disk;
   random_stream random{1};
   disk.write(entries(1, 1, 2, 1));
@@ -49,7 +49,7 @@ TEST_CASE("of what is not synced any beginning of the log may survive, and any b
   CHECK(seen.size() == 9);
 }
 
-TEST_CASE("what survived one crash may be lost by the next, until it is synced") {
+TEST_CASE("unsynced data that survived one crash may be lost in the next") {
   std::set<std::string> seen;
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     simulated_disk disk;
@@ -101,7 +101,7 @@ TEST_CASE("D5: a full disk takes ballots alone, and a crash leaves an old log wi
   CHECK(seen == std::set<std::string>{"t5: 1 2", "t5: 1 2 3"});
 }
 
-TEST_CASE("D5: a full disk with nothing to store but a ballot has room enough") {
+TEST_CASE("D5: a full disk can still store a ballot") {
   simulated_disk disk;
   disk.be_full(true);
   disk.write({.write = {1}, .vote = ballot{{2}, {}}});

@@ -134,7 +134,7 @@ TEST_CASE("a build that can apply a command continues where an earlier one threw
   run.check_all();
 }
 
-TEST_CASE("no two nodes need have the same machine: what differs is found") {
+TEST_CASE("state machines that differ between nodes are detected") {
   simulation<bank> run{{.digest_every = 1}, 5};
   int started = 0;
   run.prepare = [&](member_id, bank& machine) { machine.accounts["seen"] = ++started; };

@@ -48,7 +48,7 @@ struct limited_cluster : hand_cluster {
 
 } // namespace
 
-TEST_CASE("I15: what a node holds is not more than its limit") {
+TEST_CASE("I15: a node holds no more than its limits allow") {
   hand_cluster x;
   x.nb.holdings[1] = {"letters", 5, 5};
   x.look(x.nb);
@@ -65,7 +65,7 @@ TEST_CASE("I15: no more entries are handed to the replica than its window allows
   CHECK(x.broken_by(x.na) == "I15");
 }
 
-TEST_CASE("I15: what a snapshot covers is in nobody's hands") {
+TEST_CASE("I15: entries that a snapshot covers do not count towards the apply window") {
   limited_cluster x;
   x.limits.apply_window = 1;
   x.na.image = snapshot{.at = {log_index{2}, term_number{1}},

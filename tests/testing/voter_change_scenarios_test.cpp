@@ -189,7 +189,7 @@ TEST_CASE("M4: a listener that lags gets the seat of a lost voter only when it h
   x.wait([&] { return x.voters(x.a) == std::vector{x.a, x.b, x.d}; });
 }
 
-TEST_CASE("M5: a listener that the leader can not reach gets no seat, though it asks and pulls") {
+TEST_CASE("M5: a listener that the leader cannot reach gets no seat, though it asks and pulls") {
   simulation_options options;
   options.rules.max_voters = 3;
   options.membership.catch_up_limit = 2s;
@@ -277,7 +277,7 @@ TEST_CASE("M24: a seat that only the dead leader knew of is none") {
   CHECK(asked_by_d == std::set{x.a, x.b, x.c});
 }
 
-TEST_CASE("M24: a listener that is told to stand, and whose turn it is not, does nothing") {
+TEST_CASE("M24: a listener that is asked to campaign, and whose turn it is not, does nothing") {
   simulation_options options;
   options.rules.max_voters = 3;
   scripted_cluster x{5, options};

@@ -58,7 +58,7 @@ TEST_CASE("an uncertain command may count or not, a refused one must not") {
   CHECK(ledger.wrong_in_the_end(2));
 }
 
-TEST_CASE("what was acknowledged before a request was sent is before it") {
+TEST_CASE("a write acknowledged before a request was sent is ordered before that request") {
   tally_ledger ledger;
   CHECK_FALSE(ledger.bumped(ledger.asked_to_bump(), std::uint64_t{3}));
   const auto floor = ledger.asked_to_bump();

@@ -78,7 +78,7 @@ struct bench {
 
 } // namespace
 
-TEST_CASE("timers fire, messages arrive and answers come back") {
+TEST_CASE("timers fire, and messages and replies arrive") {
   bench x;
   x.town.advance_until(instant{} + 105ms);
   CHECK(x.of(a).wakes == 11);
@@ -122,7 +122,7 @@ TEST_CASE("a node that crashed hears nothing, and the others are told if they ar
   }
 }
 
-TEST_CASE("a node that stands still misses nothing, and is late for all of it") {
+TEST_CASE("a node that stalls misses nothing, and is late for all of it") {
   bench x;
   x.town.advance_until(instant{} + 5ms);
   const auto before = x.of(b).heard.size();
@@ -179,7 +179,7 @@ TEST_CASE("a cut stops what was on its way") {
   CHECK(x.of(a).heard.size() == 1);
 }
 
-TEST_CASE("what no component takes is observed, and what is asked for later happens then") {
+TEST_CASE("unhandled notices are observed, and scheduled actions run on time") {
   bench x;
   x.town.notify(*x.town.find(a), take_snapshot{}, 30ms);
   x.town.advance_until(instant{} + 29ms);

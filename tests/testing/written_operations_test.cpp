@@ -74,7 +74,7 @@ TEST_CASE("values have keys where all have") {
   CHECK(plain.history[0].call == cas_register::write("[3 1]"));
 }
 
-TEST_CASE("events that can not be are named") {
+TEST_CASE("events that cannot be are named") {
   CHECK(complaint("[[0 :ok :read 1]]")
         == "1:2: process 0 ends an operation that it has not invoked");
   CHECK(complaint("[0 :invoke :read nil]\n[0 :invoke :read nil]")

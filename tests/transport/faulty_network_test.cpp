@@ -213,7 +213,7 @@ struct town {
 
 } // namespace
 
-TEST_CASE("whatever the network does, clients are told what one inventory could have told them") {
+TEST_CASE("under network faults, the clients' history is linearizable") {
   const auto seed = test_support::number_from("UNDERSTUDY_SEED", 1);
   const auto rounds = test_support::number_from("UNDERSTUDY_ROUNDS", 12);
   CAPTURE(seed);

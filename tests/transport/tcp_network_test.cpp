@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(fixture, "nodes and clients find a seed by the name of its hos
   REQUIRE_MESSAGE(done, done.error());
 }
 
-TEST_CASE_FIXTURE(fixture, "B9: of two founders that are each other's seeds only one goes on") {
+TEST_CASE_FIXTURE(fixture, "B9: of two founders that are each other's seeds only one continues") {
   std::vector<inventory_node> nodes;
   static_cast<void>(free_place());
   static_cast<void>(free_place());
@@ -219,7 +219,7 @@ TEST_CASE_FIXTURE(fixture, "B9: of two founders that are each other's seeds only
   CHECK(nodes[0].status().cluster == nodes[1].status().cluster);
 }
 
-TEST_CASE_FIXTURE(fixture, "a client calls nodes by where they listen, and goes on at the next") {
+TEST_CASE_FIXTURE(fixture, "a client calls nodes by where they listen, and continues at the next") {
   auto nodes = grow(3);
   auto shop = spawn_client<inventory>(system, {seed(nodes[0]), seed(nodes[1]), seed(nodes[2])}, {},
                                       0, over_tcp({}))
@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(fixture, "a client calls nodes by where they listen, and goes 
   CHECK(*second == 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "a client that was given one node goes on when that one is replaced") {
+TEST_CASE_FIXTURE(fixture, "a client that was given one node continues when that one is replaced") {
   auto nodes = grow(3);
   const auto shop = spawn_client<inventory>(system, {seed(nodes[0])}, {}, 0, over_tcp({})).value();
   const auto first = shop.submit(inventory::restock{"apple", 1}).get();
@@ -322,7 +322,7 @@ TEST_CASE_FIXTURE(fixture, "nodes, clients and directories of another service ar
   }
 }
 
-TEST_CASE_FIXTURE(fixture, "a durable node comes back at any address") {
+TEST_CASE_FIXTURE(fixture, "a durable node restarts at any address") {
   auto o = options("a");
   o.found = true;
   o.directory = disk.path("a");
@@ -466,7 +466,7 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "a renamed node enters anew, and a wrong certificate costs no identity") {
+                  "a renamed node enters again, and a wrong certificate costs no identity") {
   const test_support::authority ours;
   std::vector<contact> seeds;
   const auto as = [&](const std::string& directory, const std::string& name,
@@ -551,7 +551,8 @@ TEST_CASE("without CAF's network layer there is an error that says how to get it
   CHECK(started.error().detail.find("networked_config") != std::string::npos);
 }
 
-TEST_CASE_FIXTURE(fixture, "T12: strangers that talk nonsense are shown out, and nobody suffers") {
+TEST_CASE_FIXTURE(
+    fixture, "T12: unknown peers that send garbage are disconnected without harm to the cluster") {
   auto nodes = grow(2);
   const auto place = *protocol::endpoint_of(static_cast<contact>(nodes[0]).address);
   for (const std::string& text :

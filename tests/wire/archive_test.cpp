@@ -101,7 +101,7 @@ TEST_CASE("a size takes as many bytes as it needs, and has one form only") {
   CHECK_THROWS_AS(read(beyond_64_bits), wire::malformed);
 }
 
-TEST_CASE("a size that the bytes left can not hold is refused, also by the width of its items") {
+TEST_CASE("a size that the bytes left cannot hold is refused, also by the width of its items") {
   const auto data = raw({4, 1, 2, 3, 4});
   CHECK(wire::input_archive{data}.read_size() == 4);
   CHECK_THROWS_AS(static_cast<void>(wire::input_archive{data}.read_size(2)), wire::malformed);

@@ -120,7 +120,7 @@ forest random_forest(random_source& random) {
 
 } // namespace
 
-TEST_CASE("nested values of all kinds come back as they were") {
+TEST_CASE("nested values of all kinds survive a round trip") {
   const auto seed = seed_of_run();
   CAPTURE(seed);
   random_source random{seed};
@@ -133,7 +133,7 @@ TEST_CASE("nested values of all kinds come back as they were") {
   }
 }
 
-TEST_CASE("the types of the core come back as they were") {
+TEST_CASE("the types of the core survive a round trip") {
   configuration original{.cluster = {7}, .rules = {.max_voters = 3}};
   original.members.push_back({.id = {1}, .name = "a", .address = "b:1", .entered = {1}});
   original.voters = {{1}};
@@ -149,7 +149,7 @@ TEST_CASE("the types of the core come back as they were") {
   CHECK(wire::decode<expected<leaf>>(wire::encode(failed).view()).value() == failed);
 }
 
-TEST_CASE("bytes that go on behind the value are an error, and so are missing ones") {
+TEST_CASE("trailing bytes and missing bytes are errors") {
   const auto encoded = wire::encode(std::uint32_t{1}, std::uint8_t{2});
   const auto longer = wire::decode<std::uint32_t>(encoded.view(), "number");
   REQUIRE_FALSE(longer);

@@ -98,7 +98,7 @@ bytes announcement(std::uint64_t count) {
 
 } // namespace
 
-TEST_CASE("every container comes back as it was") {
+TEST_CASE("every container survives a round trip") {
   check_round_trip(std::vector<int>{1, -2, 3});
   check_round_trip(std::vector<std::string>{"a", "", "ccc"});
   check_round_trip(std::vector<bool>{true, false, true});
@@ -116,7 +116,8 @@ TEST_CASE("every container comes back as it was") {
   check_round_trip(bytes{});
 }
 
-TEST_CASE("an element takes a byte at least, so any number of empty ones comes back") {
+TEST_CASE(
+    "an element takes at least a byte, so any number of empty elements survives a round trip") {
   check_round_trip(std::vector<nothing>(100));
   check_round_trip(std::vector<silent>(3));
   check_round_trip(std::list<std::monostate>(2));
