@@ -5,7 +5,7 @@
 
 #include "node/token_file.hpp"
 #include "nodectl/commands.hpp"
-#include "nodectl/http_door.hpp"
+#include "nodectl/http_admin_client.hpp"
 #include "nodectl/options.hpp"
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -32,7 +32,7 @@ exit_code run(const options& told) {
     std::cerr << "nodectl: " << token.error().detail << '\n';
     return exit_code::bad_options;
   }
-  http_door nodes{
+  http_admin_client nodes{
       {.timeout = as_duration(told.timeout), .authority = told.authority, .token = *token}};
   return commands{told, nodes, std::cout, std::cerr,
                   ::isatty(STDOUT_FILENO) ? terminal_rows : nullptr}

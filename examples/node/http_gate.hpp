@@ -47,14 +47,14 @@ namespace node_program {
 ///
 /// Fewer threads let a killed process end faster. The kernel closes its sockets only after all
 /// threads have ended, and the other nodes wait for that.
-class http_crew {
+class http_thread_pool {
 public:
   /// Calls `freed` after each job.
-  http_crew(std::size_t most, std::function<void()> freed)
+  http_thread_pool(std::size_t most, std::function<void()> freed)
       : freed_{std::move(freed)}, most_{most} {}
-  http_crew(const http_crew&) = delete;
-  http_crew& operator=(const http_crew&) = delete;
-  ~http_crew() { join(); }
+  http_thread_pool(const http_thread_pool&) = delete;
+  http_thread_pool& operator=(const http_thread_pool&) = delete;
+  ~http_thread_pool() { join(); }
 
   /// Runs `job` in a thread. Returns false if all threads are busy.
   [[nodiscard]] bool start(std::function<void()> job) {
@@ -339,7 +339,7 @@ private:
     crowded_ = !waiting_.empty();
   }
 
-  bool hand_over(http_crew& to, const http_channel_ptr& channel, bool urgent) {
+  bool hand_over(http_thread_pool& to, const http_channel_ptr& channel, bool urgent) {
     return to.start([this, channel, urgent] {
       watch(channel->socket(), 0, EPOLL_CTL_DEL); // `serve` may close the socket
       how_.serve(channel, urgent);
@@ -357,8 +357,8 @@ private:
   clock::time_point complain_at_ = {};
   std::atomic<bool> closed_ = false;
   std::atomic<bool> crowded_ = false;
-  http_crew regular_{limits_.connections_max, [this] { notify(); }};
-  http_crew reserve_{limits_.reserve, [this] { notify(); }};
+  http_thread_pool regular_{limits_.connections_max, [this] { notify(); }};
+  http_thread_pool reserve_{limits_.reserve, [this] { notify(); }};
 };
 
 } // namespace node_program

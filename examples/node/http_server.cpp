@@ -220,7 +220,7 @@ private:
   /// leave the processor to the node.
   static constexpr std::chrono::microseconds part_pause{250};
   std::atomic<int> streaming_ = 0;
-  http_crew streams_{limits_.streams_max, [] {}};
+  http_thread_pool streams_{limits_.streams_max, [] {}};
 };
 
 /// Listens at the first usable address of `at`.

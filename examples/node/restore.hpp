@@ -24,10 +24,11 @@ namespace detail {
 [[nodiscard]] inline understudy::expected<understudy::log_index>
 stored_index(const std::string& directory) {
   using namespace understudy;
-  const auto files = storage::posix_directory::open(directory, storage::access::hold)
-                         .and_then([](const auto& held) {
-                           return finish_aside(*held).and_then([&] { return survey_of(*held); });
-                         });
+  const auto files
+      = storage::posix_directory::open(directory, storage::access::hold)
+            .and_then([](const auto& held) {
+              return archive_retired_files(*held).and_then([&] { return survey_of(*held); });
+            });
   if (!files)
     return tl::unexpected{files.error()};
   if (!files->snapshots.empty())

@@ -12,8 +12,8 @@
 #include <nlohmann/json.hpp>
 
 #include "../node/admin_table.hpp"
+#include "admin_client.hpp"
 #include "backup_contents.hpp"
-#include "door.hpp"
 #include "events.hpp"
 #include "json_text.hpp"
 #include "options.hpp"
@@ -31,7 +31,7 @@ namespace nodectl {
 
 class commands {
 public:
-  commands(const options& told, door& nodes, std::ostream& out, std::ostream& err,
+  commands(const options& told, admin_client& nodes, std::ostream& out, std::ostream& err,
            terminal_height height = {})
       : told_{told}, nodes_{nodes}, out_{out}, err_{err}, height_{std::move(height)} {}
 
@@ -294,7 +294,7 @@ private:
   }
 
   const options& told_;
-  door& nodes_;
+  admin_client& nodes_;
   std::ostream& out_;
   std::ostream& err_;
   terminal_height height_;

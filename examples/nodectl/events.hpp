@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "door.hpp"
+#include "admin_client.hpp"
 #include "json_text.hpp"
 #include "tables.hpp"
 
@@ -63,7 +63,7 @@ public:
   }
 
   /// Prints new events as they arrive, until the output closes. Reconnects after `pause`.
-  void follow(const std::vector<std::string>& addresses, door& nodes,
+  void follow(const std::vector<std::string>& addresses, admin_client& nodes,
               std::chrono::milliseconds pause = std::chrono::seconds{1}) {
     std::vector<std::jthread> readers;
     for (const auto& at : addresses)
@@ -83,7 +83,7 @@ private:
   };
 
   /// Reads one stream to its end. Returns true if the output is still open.
-  bool read_stream(const std::string& at, door& nodes) {
+  bool read_stream(const std::string& at, admin_client& nodes) {
     std::string unread;
     auto stream = plain_request("events");
     stream.query.emplace_back("follow", "true");

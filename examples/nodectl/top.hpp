@@ -7,7 +7,7 @@
 #include <understudy/core/text_file.hpp>
 
 #include "../node/log.hpp"
-#include "door.hpp"
+#include "admin_client.hpp"
 #include "options.hpp"
 #include "tables.hpp"
 
@@ -52,7 +52,7 @@ struct top_page {
 };
 
 /// Asks all nodes in parallel with a short timeout, so that stalled nodes do not stall the display.
-[[nodiscard]] inline top_page read_top_page(const options& told, door& nodes) {
+[[nodiscard]] inline top_page read_top_page(const options& told, admin_client& nodes) {
   auto status = plain_request("status");
   status.timeout = as_duration(std::min(told.timeout, std::max(told.interval, 1.0)));
   std::vector<std::future<reply>> replies;
@@ -74,7 +74,7 @@ struct top_page {
 } // namespace detail
 
 /// Runs until `--count` tables are shown or the output closes. The last table decides the result.
-[[nodiscard]] inline exit_code show_top(const options& told, door& nodes, std::ostream& out,
+[[nodiscard]] inline exit_code show_top(const options& told, admin_client& nodes, std::ostream& out,
                                         const terminal_height& height) {
   for (std::uint64_t shown = 1;; ++shown) {
     const auto next = std::chrono::steady_clock::now() + as_duration(told.interval);

@@ -54,10 +54,10 @@ struct shop {
                     }}};
     keeper = spawn_keeper<shopkeeper>(world.system, std::make_shared<keeper_task>(keeper_task{
                                                         stage, replica{make_port<inventory>()}}));
-    all.enlist<replica>(keeper);
+    all.add_actor<replica>(keeper);
     body = std::make_unique<node_body>(stage, all, world.system,
-                                       node_doors{.front = keeper, .keeper = keeper});
-    all.raise_curtain({});
+                                       entry_points{.front = keeper, .keeper = keeper});
+    all.connect_and_start({});
     world.run();
   }
   shop(const shop&) = delete;

@@ -119,17 +119,17 @@ struct toy_node {
     if (together) {
       first = spawn_actor<shell<toy_core, toy_writer>>(system, false, stage, std::move(core),
                                                        toy_writer{});
-      all.enlist<toy_core, toy_writer>(first);
+      all.add_actor<toy_core, toy_writer>(first);
     } else {
       first = spawn_actor<shell<toy_core>>(system, false, stage, std::move(core));
-      all.enlist<toy_core>(first);
-      all.enlist<toy_writer>(spawn_actor<shell<toy_writer>>(system, false, stage, toy_writer{}));
+      all.add_actor<toy_core>(first);
+      all.add_actor<toy_writer>(spawn_actor<shell<toy_writer>>(system, false, stage, toy_writer{}));
     }
     const auto other = spawn_actor<shell<toy_filler>>(system, false, stage, toy_filler{});
-    all.enlist<toy_filler>(other);
+    all.add_actor<toy_filler>(other);
     local_links::publish(system, stage->address, {first, other, other, other});
-    body_ = std::make_unique<node_body>(stage, all, system, node_doors{.front = other});
-    all.raise_curtain({});
+    body_ = std::make_unique<node_body>(stage, all, system, entry_points{.front = other});
+    all.connect_and_start({});
   }
 
   [[nodiscard]] const node_body& body() const { return *body_; }

@@ -45,7 +45,7 @@ bool says(const std::string& text, std::string_view part) {
 }
 
 /// Fake nodes that return preset replies, keyed by `ADDRESS METHOD PATH`.
-class set_doors final : public door {
+class canned_client final : public admin_client {
 public:
   reply ask(const std::string& address, const request& what) override {
     const std::lock_guard lock{mutex};
@@ -81,7 +81,7 @@ understudy::remains log_of(std::uint64_t id, std::uint64_t last) {
 }
 
 struct fixture {
-  set_doors nodes;
+  canned_client nodes;
   std::string out;
   std::string err;
 
@@ -142,7 +142,7 @@ json event(int number, const char* when, const char* process = "7") {
 }
 
 /// Sends one of `streams` for each request, byte by byte. Then it closes `out`.
-struct streaming_door final : door {
+struct streaming_client final : admin_client {
   reply ask(const std::string&, const request& what) override {
     if (next == streams.size())
       out.setstate(std::ios::badbit);
@@ -572,7 +572,7 @@ TEST_CASE_FIXTURE(fixture, "events of all nodes are sorted, and have no control 
 
 TEST_CASE("following prints each event once across reconnections and restarts, and reports gaps") {
   const auto sent = [](const json& what) { return "data: " + what.dump() + "\n\n"; };
-  streaming_door node;
+  streaming_client node;
   node.streams = {sent(event(1, "T1")) + ":\n\ndata: nonsense\n\ndata: {\"cut",
                   sent(event(1, "T1")) + sent(event(5, "T2")),
                   std::string(70'000, 'x') + '\n' + sent(event(6, "after an overlong line")),

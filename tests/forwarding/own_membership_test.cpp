@@ -39,8 +39,8 @@ TEST_CASE("the node's session is its enter entry, and opens once") {
 TEST_CASE("an evicted node is removed once, whichever report arrives first") {
   own_membership it{self, node_life::first};
   CHECK(it.update(at(4, 4, {a})).session_open);
-  CHECK(it.send_away());
-  CHECK_FALSE(it.send_away());
+  CHECK(it.note_eviction());
+  CHECK_FALSE(it.note_eviction());
   CHECK(it.removed());
   CHECK_FALSE(it.update(at(9, 0, {a})).removed);
 }

@@ -16,10 +16,10 @@ using membership_test::bench;
 namespace {
 
 /// Node 1 as founder and leader, and its replies to newcomers.
-struct door {
+struct fixture {
   bench b;
 
-  explicit door(std::size_t entering_max = 256) {
+  explicit fixture(std::size_t entering_max = 256) {
     auto o = bench::founder(1);
     o.entering_max = entering_max;
     b.start(o);
@@ -46,7 +46,7 @@ struct door {
 } // namespace
 
 TEST_CASE("a newcomer is answered when its entry is committed, not when it is appended") {
-  door d;
+  fixture d;
   d.b.commits = false;
   d.knock(2);
   CHECK(d.b.log().newest().content->members.size() == 2);
@@ -58,7 +58,7 @@ TEST_CASE("a newcomer is answered when its entry is committed, not when it is ap
 }
 
 TEST_CASE("several enter at a time, each behind the other") {
-  door d;
+  fixture d;
   d.b.commits = false;
   for (std::uint64_t id : {5u, 3u, 4u})
     d.knock(id);
@@ -70,7 +70,7 @@ TEST_CASE("several enter at a time, each behind the other") {
 }
 
 TEST_CASE("I15: only so many can be on their way in") {
-  door d{2};
+  fixture d{2};
   d.b.commits = false;
   d.knock(2);
   d.knock(3);
@@ -84,7 +84,7 @@ TEST_CASE("I15: only so many can be on their way in") {
 }
 
 TEST_CASE("B7: two starts of one id that enter together: the second is refused") {
-  door d;
+  fixture d;
   d.b.commits = false;
   d.knock(2, 7);
   d.knock(2, 8);
@@ -97,7 +97,7 @@ TEST_CASE("B7: two starts of one id that enter together: the second is refused")
 }
 
 TEST_CASE("the newcomer receives the core's refusal") {
-  door d;
+  fixture d;
   auto nameless = bench::options(2).self;
   nameless.name = std::string(300, 'x');
   d.b.tell(2, 1, enter_request{.newcomer = nameless});
@@ -105,7 +105,7 @@ TEST_CASE("the newcomer receives the core's refusal") {
 }
 
 TEST_CASE("M21: a leader that lost its term forgets who was entering, and the next takes them in") {
-  door d;
+  fixture d;
   d.b.commits = false;
   d.knock(2);
   d.b.lead(0); // the entry is gone
@@ -120,7 +120,7 @@ TEST_CASE("M21: a leader that lost its term forgets who was entering, and the ne
 }
 
 TEST_CASE("M12: a very late request of one that left is refused by a leader that never saw it") {
-  door d;
+  fixture d;
   d.b.start(bench::options(2, {1}));
   d.knock(3);
   CHECK(d.answers(3) == "none");
@@ -134,7 +134,7 @@ TEST_CASE("M12: a very late request of one that left is refused by a leader that
 }
 
 TEST_CASE("M12: no newcomer is refused because an uncommitted entry forgot a departure") {
-  door d;
+  fixture d;
   for (std::uint64_t id = 100; id < 100 + departed_limit; ++id) {
     d.b.change(enter_member{bench::options(id).self});
     d.b.change(drop_member{{id}});
@@ -153,7 +153,7 @@ TEST_CASE("M12: no newcomer is refused because an uncommitted entry forgot a dep
 }
 
 TEST_CASE("an entry that a leader finds in its log is not appended again") {
-  door d;
+  fixture d;
   d.b.commits = false;
   d.b.change(enter_member{bench::options(2).self});
   d.knock(2);
@@ -164,7 +164,7 @@ TEST_CASE("an entry that a leader finds in its log is not appended again") {
 }
 
 TEST_CASE("T6: nobody enters under another's id") {
-  door d;
+  fixture d;
   d.b.tell(2, 1, enter_request{.newcomer = bench::options(3).self});
   CHECK(d.b.content().members.size() == 1);
   CHECK(d.b.events(1, node_event::kind::protocol_violation) == 1);
@@ -172,7 +172,7 @@ TEST_CASE("T6: nobody enters under another's id") {
 }
 
 TEST_CASE("a newcomer's entry is its log index, whatever it claims") {
-  door d;
+  fixture d;
   auto liar = bench::options(2).self;
   liar.entered = {1};
   liar.status = standing::evicted;

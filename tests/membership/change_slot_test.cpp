@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 
 TEST_CASE("the next change waits for the answer to the last, and for the view that shows it") {
   constexpr instant now{1h};
-  ticket_line tickets;
+  ticket_sequence tickets;
   change_slot slot;
   outbox out;
   core_view view;
@@ -31,7 +31,7 @@ TEST_CASE("the next change waits for the answer to the last, and for the view th
 
 TEST_CASE("after a refusal there is a pause") {
   constexpr instant now{1h};
-  ticket_line tickets;
+  ticket_sequence tickets;
   change_slot slot;
   outbox out;
   const core_view view;
@@ -43,7 +43,7 @@ TEST_CASE("after a refusal there is a pause") {
 
 TEST_CASE("a newer configuration ends the pause only for a change with a base") {
   constexpr instant now{1h};
-  ticket_line tickets;
+  ticket_sequence tickets;
   change_slot slot;
   outbox out;
   core_view view;

@@ -16,7 +16,7 @@ TEST_CASE("the ground is firm when the log's entries cannot be reverted") {
   core_view view{.leads = true, .term_committed = true};
   view.newest = view.committed = {{5}, std::make_shared<const configuration>(group(2, {1}))};
   const signs_of_life signs;
-  ticket_line tickets;
+  ticket_sequence tickets;
   journal notes;
   outbox out;
   const auto firm
@@ -37,7 +37,7 @@ TEST_CASE("the ground is firm when the log's entries cannot be reverted") {
 }
 
 TEST_CASE("no ticket is drawn twice, and none of them means none") {
-  ticket_line line;
+  ticket_sequence line;
   const auto first = line.next();
   CHECK(first);
   CHECK(line.next() != first);

@@ -183,7 +183,7 @@ TEST_CASE("an own order is given until it is carried out, with a pause when it c
   const auto options = std::make_shared<const monitor_options>(drill::options(2, {1}));
   const core_view view{.term = {1}, .leader = {1}};
   const signs_of_life signs;
-  ticket_line tickets{1};
+  ticket_sequence tickets{1};
   class journal notes;
   admin_handler handler{options};
   admin_sender sender{options};

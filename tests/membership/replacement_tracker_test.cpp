@@ -34,7 +34,7 @@ struct leader {
 
   core_view view;
   signs_of_life signs;
-  ticket_line tickets;
+  ticket_sequence tickets;
   journal notes;
   outbox out;
   monitor_context s{{1}, view, signs, instant{1h}, tickets, notes, out};

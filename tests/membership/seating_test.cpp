@@ -219,7 +219,7 @@ TEST_CASE("a seat request that arrives together with the start of the leadership
   view.committed = view.newest = {{9}, std::make_shared<const configuration>(std::move(known))};
   giver.asked({3}, view); // before anything was done in this term
   signs_of_life signs;
-  ticket_line tickets{7};
+  ticket_sequence tickets{7};
   journal notes;
   outbox out;
   giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, {}, false);

@@ -21,10 +21,10 @@ using test_support::exchange_hall;
 namespace {
 
 /// Two members, 1 and 2, and processes with the identity of node 5.
-struct scene {
+struct fixture {
   exchange_hall hall;
 
-  explicit scene(std::uint64_t seed) : hall{seed} {
+  explicit fixture(std::uint64_t seed) : hall{seed} {
     hall.open(1);
     hall.open(2);
     meet(1, 2);
@@ -56,7 +56,7 @@ struct scene {
 TEST_CASE("B7: a copy of a directory stops, and the original is not disturbed") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     CAPTURE(seed);
-    scene s{seed};
+    fixture s{seed};
     s.start(50, {1});
     s.meet(50, 1);
     s.start(51, {1, 2});
@@ -69,7 +69,7 @@ TEST_CASE("B7: a copy of a directory stops, and the original is not disturbed") 
 }
 
 TEST_CASE("a restarted node is accepted as soon as the old connection has ended") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   SUBCASE("at once after the process has ended") {
@@ -92,7 +92,7 @@ TEST_CASE("a restarted node is accepted as soon as the old connection has ended"
 }
 
 TEST_CASE("the original stops if a copy has started after it") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.kill(50);
@@ -105,7 +105,7 @@ TEST_CASE("the original stops if a copy has started after it") {
 }
 
 TEST_CASE("an old copy of a directory is refused by each member that knows more") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.hall.at(50).board.records().confirm_own({.vote = {{5}, {1}}, .last = {10}}, {});
   s.meet(50, 1);
@@ -127,7 +127,7 @@ TEST_CASE("an old copy of a directory is refused by each member that knows more"
 }
 
 TEST_CASE("if two members have accepted two processes, both stop") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.run_for(200ms);
@@ -150,7 +150,7 @@ TEST_CASE("if two members have accepted two processes, both stop") {
 }
 
 TEST_CASE("a node is accepted again after a start with an older protocol") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.kill(50);
@@ -167,7 +167,7 @@ TEST_CASE("a node is accepted again after a start with an older protocol") {
 }
 
 TEST_CASE("a moved node is reached once the previous owner of its address is disconnected") {
-  scene s{1};
+  fixture s{1};
   s.hall.at(1).board.learn({}, {{{2}, {"node 2", endpoint{"host", 51, {2}}}},
                                 {{5}, {"node 5", endpoint{"host", 50, {5}}}}});
   s.start(51, {1});
@@ -180,7 +180,7 @@ TEST_CASE("a moved node is reached once the previous owner of its address is dis
 }
 
 TEST_CASE("a refused process sends nothing more, even to members that have accepted it") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.open(3);
@@ -192,7 +192,7 @@ TEST_CASE("a refused process sends nothing more, even to members that have accep
 }
 
 TEST_CASE("a member takes no further message of a connected process whose identity is void") {
-  scene s{1};
+  fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.at(1).board.records().declare_void({5});
@@ -204,7 +204,7 @@ TEST_CASE("a member takes no further message of a connected process whose identi
 TEST_CASE("of three starts that connect at the same time, exactly one is not refused") {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     CAPTURE(seed);
-    scene s{seed};
+    fixture s{seed};
     s.start(50, {1});
     s.start(51, {1, 2});
     s.start(52, {1, 2, 3});
@@ -220,7 +220,7 @@ TEST_CASE("of three starts that connect at the same time, exactly one is not ref
 }
 
 TEST_CASE("a member forgets the starts of a node some time after the roster has dropped it") {
-  scene s{1};
+  fixture s{1};
   auto& board = s.hall.at(1).board;
   board.learn({}, {{{2}, {"node 2"}}, {{5}, {"node 5"}}});
   s.start(50, {1});
@@ -235,7 +235,7 @@ TEST_CASE("a member forgets the starts of a node some time after the roster has 
 }
 
 TEST_CASE("an updated node replaces the dead connection of its start with an older protocol") {
-  scene s{1};
+  fixture s{1};
   auto older = exchange_hall::hello_of(5);
   older.protocol_max = 2;
   s.hall.open(older);
@@ -247,7 +247,7 @@ TEST_CASE("an updated node replaces the dead connection of its start with an old
 }
 
 TEST_CASE("a member connects to a moved node at the address that another member has passed on") {
-  scene s{1};
+  fixture s{1};
   s.start(51, {1});
   s.meet(51, 1);
   s.hall.run_for(1s);
@@ -256,7 +256,7 @@ TEST_CASE("a member connects to a moved node at the address that another member 
 }
 
 TEST_CASE("a member does not look for a node at the address of a connected peer") {
-  scene s{1};
+  fixture s{1};
   s.start(51, {1});
   s.meet(51, 1);
   s.hall.send(1, endpoint{"host", 51, {6}});

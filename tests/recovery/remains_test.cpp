@@ -130,7 +130,7 @@ TEST_CASE("half-archived files are read neither from the directory nor from the 
   }
   {
     auto in = storage::posix_directory::open(path, storage::access::hold).value();
-    REQUIRE(storage::finish_aside(*in));
+    REQUIRE(storage::archive_retired_files(*in));
   }
   CHECK(remains_in(path).error().code == errc::storage_missing);
   const auto left = remains_in(path + "/aside-1");
@@ -141,12 +141,12 @@ TEST_CASE("half-archived files are read neither from the directory nor from the 
 TEST_CASE("a node whose log shows it can vote again, marked or not") {
   auto members = made_of({1, 2}, {1, 2});
   remains left{.node = {2}};
-  CHECK_FALSE(left.can_go_on());
+  CHECK_FALSE(left.can_resume());
   left.kept.entries = {entry_of(1, 1, members)};
-  CHECK(left.can_go_on());
+  CHECK(left.can_resume());
   members.members[1].status = standing::leaving;
   left.kept.entries = {entry_of(1, 1, members)};
-  CHECK(left.can_go_on());
+  CHECK(left.can_resume());
 }
 
 TEST_CASE("a directory that no node has used has no remains") {

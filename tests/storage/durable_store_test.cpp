@@ -354,7 +354,7 @@ TEST_CASE("all files of a previous incarnation are archived and kept") {
   const auto before = used.image();
   {
     faulty_directory in{used.disk};
-    REQUIRE(storage::set_aside(in));
+    REQUIRE(storage::archive_files(in));
   }
   std::vector<std::vector<std::byte>> aside;
   for (const auto& name : used.disk->names())
@@ -374,7 +374,7 @@ TEST_CASE("archiving can be interrupted at any point") {
   recorded->record();
   {
     faulty_directory in{recorded};
-    REQUIRE(storage::set_aside(in));
+    REQUIRE(storage::archive_files(in));
   }
   random_stream random{4};
   for (std::size_t k = 0; k <= recorded->recording().size(); ++k)

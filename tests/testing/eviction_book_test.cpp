@@ -16,12 +16,12 @@ constexpr member_id a{1}, b{2};
 
 TEST_CASE("I12: only a running member that a leader evicts needs a successor") {
   eviction_book book;
-  CHECK_FALSE(book.needs_heir(a));
+  CHECK_FALSE(book.needs_successor(a));
   book.decided(a, true);
-  CHECK(book.needs_heir(a));
-  CHECK_FALSE(book.needs_heir(b));
+  CHECK(book.needs_successor(a));
+  CHECK_FALSE(book.needs_successor(b));
   book.decided(a, false); // the earlier decision was never logged, and the node has now ended
-  CHECK_FALSE(book.needs_heir(a));
+  CHECK_FALSE(book.needs_successor(a));
 }
 
 TEST_CASE(
@@ -35,7 +35,7 @@ TEST_CASE(
     book.decided(a, true);
     book.ordered(a);
   }
-  CHECK_FALSE(book.needs_heir(a));
+  CHECK_FALSE(book.needs_successor(a));
 }
 
 } // namespace eviction_book_test

@@ -59,8 +59,8 @@ void write(storage::file& file, std::uint64_t offset, std::string_view text) {
 }
 
 /// A disk on which "log" holds `text`, and a process that has it open.
-struct scene {
-  explicit scene(std::string_view text = {}) {
+struct fixture {
+  explicit fixture(std::string_view text = {}) {
     disk->put("log", raw(text));
     log = user.open("log");
   }
@@ -151,7 +151,7 @@ TEST_CASE("an open file keeps its bytes whatever happens to its name") {
 }
 
 TEST_CASE("synced data survives a power failure, and other data may be lost") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   REQUIRE(s.log->sync());
   write(*s.log, 2, "cdef");
@@ -180,7 +180,7 @@ TEST_CASE("a file whose name is not synced may vanish, and a name may come witho
 }
 
 TEST_CASE("after a rename over a file that was not synced there is the old or the new one") {
-  scene s{"old"};
+  fixture s{"old"};
   const auto temporary = s.user.create("tmp");
   write(*temporary, 0, "new");
   REQUIRE(temporary->sync());
@@ -197,7 +197,7 @@ TEST_CASE("after a rename over a file that was not synced there is the old or th
 }
 
 TEST_CASE("a rename that comes through without the bytes leaves an empty file") {
-  scene s{"old"};
+  fixture s{"old"};
   const auto temporary = s.user.create("tmp");
   write(*temporary, 0, "new");
   s.user.rename("tmp", "log");
@@ -225,7 +225,7 @@ TEST_CASE("a step that builds upon a lost one has no effect") {
 }
 
 TEST_CASE("emptying a file by creating it again is lost like any change of its size") {
-  scene s{"1234"};
+  fixture s{"1234"};
   const auto again = s.user.create("log");
   write(*again, 0, "a");
   CHECK(text_of(s.disk) == "a");
@@ -235,7 +235,7 @@ TEST_CASE("emptying a file by creating it again is lost like any change of its s
 }
 
 TEST_CASE("any subset of the un-synced steps may survive, and every part of a write") {
-  scene s{repeated('-', 1024)};
+  fixture s{repeated('-', 1024)};
   write(*s.log, 256, repeated('a', 1024)); // three sectors
   write(*s.log, 1280, repeated('b', 10));
   REQUIRE(s.log->allocate(1300));
@@ -261,7 +261,7 @@ TEST_CASE("any subset of the un-synced steps may survive, and every part of a wr
 }
 
 TEST_CASE("a disk that works in order stops at every byte") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   REQUIRE(s.log->allocate(5));
   const auto other = s.user.create("other");
@@ -277,7 +277,7 @@ TEST_CASE("a disk that works in order stops at every byte") {
 }
 
 TEST_CASE("of one write any part is left, by bytes or sectors, with the others kept or lost") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   write(*s.log, 2, "cdef");
   const auto left
@@ -305,7 +305,7 @@ TEST_CASE("of one write any part is left, by bytes or sectors, with the others k
 }
 
 TEST_CASE("a killed process leaves all as it was seen, and still to be lost") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   const auto copy = s.disk->clone();
   s.disk->kill();
@@ -324,7 +324,7 @@ TEST_CASE("a killed process leaves all as it was seen, and still to be lost") {
 }
 
 TEST_CASE("the power fails in place for a machine that starts again") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   s.disk->crash(last_step_left(remnant::first(1), the_others::lost));
   CHECK_FALSE(s.log->size());
@@ -336,7 +336,7 @@ TEST_CASE("the power fails in place for a machine that starts again") {
 }
 
 TEST_CASE("a recording is crashed at every byte of every write without a rerun") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->record();
   write(*s.log, 0, "ab");
   REQUIRE(s.log->sync());
@@ -410,7 +410,7 @@ TEST_CASE("a recorded run ends in the disk that it was recorded from") {
 }
 
 TEST_CASE("the nth call fails, of any kind or of one, once or from then on") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->fail_call(2, errc::storage_failed);
   write(*s.log, 0, "a");
   CHECK(s.log->size());
@@ -441,7 +441,7 @@ TEST_CASE("the nth call fails, of any kind or of one, once or from then on") {
 }
 
 TEST_CASE("a write that fails may have written a beginning") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->fail_call({.call = disk_call::write, .written = 2});
   CHECK_FALSE(s.log->write(0, raw("abc")));
   CHECK(text_of(s.disk) == "ab34");
@@ -449,7 +449,7 @@ TEST_CASE("a write that fails may have written a beginning") {
 
 TEST_CASE(
     "D4: after a failed sync the next one succeeds, and what was dirty is lost all the same") {
-  scene s{"1234"};
+  fixture s{"1234"};
   write(*s.log, 0, "ab");
   s.disk->fail_call(1, errc::storage_failed, disk_call::sync);
   CHECK(error_of(s.log->sync()) == "storage_failed: sync log: input/output error (simulated)");
@@ -469,7 +469,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a lying disk syncs nothing") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->lie(true);
   write(*s.log, 0, "ab");
   REQUIRE(s.log->sync());
@@ -482,7 +482,7 @@ TEST_CASE("a lying disk syncs nothing") {
 }
 
 TEST_CASE("a full disk accepts writes that fit, and regains the space of removed data") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->limit_room(6);
   CHECK(error_of(s.log->write(2, raw("abcdef")))
         == "storage_full: write to log: no space left (simulated)");
@@ -506,7 +506,7 @@ TEST_CASE("a full disk accepts writes that fit, and regains the space of removed
 }
 
 TEST_CASE("a disk that is read-only refuses all changes") {
-  scene s{"1234"};
+  fixture s{"1234"};
   s.disk->be_read_only(true);
   CHECK(error_of(s.log->write(0, raw("a")))
         == "storage_failed: write to log: read-only file system (simulated)");
@@ -521,7 +521,7 @@ TEST_CASE("a disk that is read-only refuses all changes") {
 }
 
 TEST_CASE("stored data can be damaged silently and permanently") {
-  scene s{"abcdefgh"};
+  fixture s{"abcdefgh"};
   s.disk->flip_bit("log", 8 * 1 + 5);
   CHECK(text_of(s.disk) == "aBcdefgh");
   s.disk->swap_blocks("log", 0, 3, 2);
@@ -538,7 +538,7 @@ TEST_CASE("stored data can be damaged silently and permanently") {
 }
 
 TEST_CASE("disks that came of one share nothing that can be seen") {
-  scene s;
+  fixture s;
   const auto large = repeated('-', 20'000);
   write(*s.log, 0, large);
   const auto copy = s.disk->clone();

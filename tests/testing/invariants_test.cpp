@@ -533,7 +533,7 @@ TEST_CASE("I12: a running voter is evicted only when a successor can take its se
   hand_cluster x;
   x.na.log.add(1, share(members({a, b, c, d}, {a, b, c})));
   x.look(x.na);
-  const auto send_away = [&](member_id whom) {
+  const auto note_eviction = [&](member_id whom) {
     auto marked = *members({a, b, c, d}, {a, b, c});
     std::ranges::find(marked.members, whom, &member::id)->status = standing::evicted;
     x.na.log.add(1, share(std::make_shared<const configuration>(std::move(marked))));
@@ -542,19 +542,19 @@ TEST_CASE("I12: a running voter is evicted only when a successor can take its se
   SUBCASE("who has the data") {
     x.copy(x.na, d);
     x.rules.evictions().decided(c, true);
-    CHECK(send_away(c) == "none");
+    CHECK(note_eviction(c) == "none");
   }
   SUBCASE("and has not got the data") {
     x.rules.evictions().decided(c, true);
-    CHECK(send_away(c) == "I12");
+    CHECK(note_eviction(c) == "I12");
   }
   SUBCASE("one that has no vote has no seat to be taken") {
     x.rules.evictions().decided(d, true);
-    CHECK(send_away(d) == "none");
+    CHECK(note_eviction(d) == "none");
   }
   SUBCASE("unless an operator wants it") {
     x.rules.evictions().ordered(c);
-    CHECK(send_away(c) == "none");
+    CHECK(note_eviction(c) == "none");
   }
 }
 

@@ -16,7 +16,7 @@ namespace {
 /// Records the notices to its nodes.
 struct listener_of_orders : ordering<listener_of_orders> {
   void tell(member_id to, sibling_message what) { told.emplace_back(to, std::move(what)); }
-  void sends_away(member_id whom) { away.push_back(whom); }
+  void eviction_requested(member_id whom) { away.push_back(whom); }
 
   std::vector<std::pair<member_id, sibling_message>> told;
   std::vector<member_id> away;

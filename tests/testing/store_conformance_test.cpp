@@ -26,7 +26,7 @@ store_opener durable_on(const disk_ptr& disk) {
   return [disk](const store_wish& wish) -> expected<any_store> {
     auto in = std::make_unique<faulty_directory>(disk);
     if (wish.anew)
-      if (auto done = storage::set_aside(*in); !done)
+      if (auto done = storage::archive_files(*in); !done)
         return tl::unexpected<failure>{done.error()};
     return open_any(durable_store::open(std::move(in),
                                         {.node = wish.newcomer.id, .start = wish.newcomer.start},

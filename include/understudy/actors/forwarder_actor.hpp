@@ -4,7 +4,7 @@
 /// \file
 /// Takes an application's commands and queries for a node or client, and returns the results.
 
-#include <understudy/actors/answer_aside.hpp>
+#include <understudy/actors/answer_async.hpp>
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
@@ -157,7 +157,7 @@ private:
       return true;
     auto slot = callers_.remove(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
-      answer_aside(this->system(), std::move(slot), std::move(answer->result));
+      answer_async(this->system(), std::move(slot), std::move(answer->result));
     else if (slot.has_future())
       futures_.emplace_back(std::move(slot), std::move(answer->result));
     else

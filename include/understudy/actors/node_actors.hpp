@@ -51,13 +51,13 @@ public:
   }
 
   /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.
-  template <class... Components> void enlist(const any_actor& actor) {
+  template <class... Components> void add_actor(const any_actor& actor) {
     table_->actors.push_back(actor);
     (subscribe_to(actor, typename Components::notices{}), ...);
   }
 
   /// Adds an actor that takes `notices`.
-  void enlist(const any_actor& actor, const notice_set& notices) {
+  void add_actor(const any_actor& actor, const notice_set& notices) {
     table_->actors.push_back(actor);
     for (std::size_t i = 0; i < notices.size(); ++i)
       if (notices[i])
@@ -65,13 +65,13 @@ public:
   }
 
   /// Adds the actor with the node's connections.
-  void enlist_exchange(const any_actor& actor) {
+  void add_exchange(const any_actor& actor) {
     table_->actors.push_back(actor);
     table_->exchange = actor;
   }
 
   /// Connects all actors with each other and with the seeds, and only then starts them.
-  void raise_curtain(const std::vector<contact>& seeds) {
+  void connect_and_start(const std::vector<contact>& seeds) {
     post_from_outside(table_->supervisor, node_control{connect_siblings{table_}});
     for (const auto& actor : table_->actors)
       post_from_outside(actor, node_control{connect_siblings{table_}});

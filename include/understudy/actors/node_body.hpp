@@ -35,7 +35,7 @@ struct node_context;
 class node_actors;
 
 /// The actors that handles send to. A client has only `front`.
-struct node_doors {
+struct entry_points {
   any_actor front = nullptr;  ///< takes calls
   any_actor back = nullptr;   ///< takes admin requests
   any_actor core = nullptr;   ///< has the log
@@ -46,7 +46,7 @@ struct node_doors {
 /// destroyed. `node`, `caller` and `cluster_client` document the functions.
 struct node_body {
   node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
-            caf::actor_system& in, node_doors open);
+            caf::actor_system& in, entry_points open);
   node_body(const node_body&) = delete;
   node_body& operator=(const node_body&) = delete;
   ~node_body();
@@ -89,7 +89,7 @@ struct node_body {
   const std::shared_ptr<node_context> stage;
   const any_actor supervisor;
   const std::vector<any_actor> actors;
-  const node_doors doors;
+  const entry_points doors;
   const std::shared_future<void> over;
   caf::actor_system& system;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/answer_aside.hpp>
+#include <understudy/actors/answer_async.hpp>
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_actors.hpp>
@@ -49,7 +49,8 @@ template <class Result, class Look>
 } // namespace detail
 
 UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
-                                     const node_actors& all, caf::actor_system& in, node_doors open)
+                                     const node_actors& all, caf::actor_system& in,
+                                     entry_points open)
     : stage{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
       doors{std::move(open)}, over{all.over()}, system{in} {}
 
@@ -93,7 +94,7 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
     if (one.slot.has_future())
       one.slot.answer(why);
     else // a callback that tries again must not block the thread that empties the intake
-      answer_aside(system, std::move(one.slot), why);
+      answer_async(system, std::move(one.slot), why);
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,

@@ -257,10 +257,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
       return tl::unexpected<failure>{std::move(done.error())};
     return start;
   }
-  auto before = open_life(opener_of(o), {.newcomer = {start.self.id, start.self.start},
-                                         .seed = random.next(),
-                                         .on_loading = o.on_loading,
-                                         .service = start.service});
+  auto before = open_incarnation(opener_of(o), {.newcomer = {start.self.id, start.self.start},
+                                                .seed = random.next(),
+                                                .on_loading = o.on_loading,
+                                                .service = start.service});
   if (!before)
     return tl::unexpected<failure>{std::move(before.error())};
   start.self.id = before->self.id;
@@ -290,7 +290,7 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 
 /// Opens a store for the founder of a recovered cluster. Moves old data of the recovered cluster
 /// aside. Fails if the data belongs to another cluster, which an earlier recovery may have founded.
-[[nodiscard]] inline expected<any_store> open_for_heir(const node_options& o, store_wish wish) {
+[[nodiscard]] inline expected<any_store> open_for_recovery(const node_options& o, store_wish wish) {
   const auto opener = opener_of(o);
   auto store = opener(wish);
   if (!store || store->identity() == wish.newcomer)
@@ -311,16 +311,16 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 
 /// Writes the initial state of a recovered cluster to a new store, and syncs it. If that fails, the
 /// next start does not resume from the store.
-[[nodiscard]] inline expected<any_store> found_store(const node_options& o, const node_start& heir,
-                                                     std::uint64_t seed) {
-  auto store = open_for_heir(o, {.newcomer = {heir.self.id, heir.self.start},
-                                 .seed = seed,
-                                 .on_loading = o.on_loading,
-                                 .service = heir.service});
+[[nodiscard]] inline expected<any_store>
+found_store(const node_options& o, const node_start& founder, std::uint64_t seed) {
+  auto store = open_for_recovery(o, {.newcomer = {founder.self.id, founder.self.start},
+                                     .seed = seed,
+                                     .on_loading = o.on_loading,
+                                     .service = founder.service});
   if (!store)
     return store;
-  auto done
-      = store->write({.write = {1}, .base = heir.found.base, .keep = {}, .vote = heir.found.vote});
+  auto done = store->write(
+      {.write = {1}, .base = founder.found.base, .keep = {}, .vote = founder.found.vote});
   if (done)
     done = store->sync();
   if (!done) {
@@ -349,9 +349,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 }
 
 /// Starts the founder, and only member, of a new cluster with the data of an old one.
-[[nodiscard]] inline expected<node_start> begin_heir(const node_options& o, random_source& random,
-                                                     caf::actor_system& system,
-                                                     const machine_port& machine) {
+[[nodiscard]] inline expected<node_start> begin_recovered(const node_options& o,
+                                                          random_source& random,
+                                                          caf::actor_system& system,
+                                                          const machine_port& machine) {
   const auto& kind = machine.kind();
   const auto old = o.recover->members().content;
   node_start start{.self = draw_member(o, random, kind.version), .service = kind.service};

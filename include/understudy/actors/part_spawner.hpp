@@ -39,7 +39,7 @@ public:
                                         machine_interface machine) const
       = 0;
 
-  /// Starts and enlists the actor of the added part at `position` in the node's list.
+  /// Starts and registers the actor of the added part at `position` in the node's list.
   virtual void add(part_start start, std::size_t position) const = 0;
 };
 

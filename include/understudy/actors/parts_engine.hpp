@@ -134,7 +134,7 @@ public:
     part_launch launch{std::move(start)};
     added_part own{launch.instance(), position};
     const auto notices = own.overheard();
-    all.enlist(launch.spawn<added_part_shell>(std::move(own)), notices);
+    all.add_actor(launch.spawn<added_part_shell>(std::move(own)), notices);
   }
 };
 

@@ -39,7 +39,7 @@ namespace detail {
 
 /// Adds an actor that takes the notices of `Components`.
 template <class... Components> [[nodiscard]] any_actor join(node_actors& all, any_actor actor) {
-  all.enlist<Components...>(actor);
+  all.add_actor<Components...>(actor);
   return actor;
 }
 
@@ -125,7 +125,7 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
   const auto& kind = what.machine->kind();
   random_source random{detail::draw_seed(options.random_seed)};
   auto start = options.recover
-                   ? detail::begin_heir(options, random, system, *what.machine)
+                   ? detail::begin_recovered(options, random, system, *what.machine)
                    : detail::begin_node(options, random, system, kind.version, kind.service);
   if (!start)
     return tl::unexpected<failure>{std::move(start.error())};
@@ -153,14 +153,14 @@ start_node(caf::actor_system& system, node_options options, hosted_machine what)
       = detail::start_keepers(system, all, stage, options, *start, places, std::move(what));
 
   if (start->network.exchange) {
-    all.enlist_exchange(start->network.exchange);
+    all.add_exchange(start->network.exchange);
     post_from_outside(start->network.exchange,
                       node_control{connect_receivers{stage, {actors.begin(), actors.end()}}});
   }
   local_links::publish(system, self.address, actors);
-  all.raise_curtain(options.seeds);
+  all.connect_and_start(options.seeds);
   return std::make_shared<const node_body>(stage, all, system,
-                                           node_doors{actors[3], actors[2], actors[0], keeper});
+                                           entry_points{actors[3], actors[2], actors[0], keeper});
 }
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
@@ -194,13 +194,13 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
                system, places.replaceable(machine.kind->calls_check), stage,
                client{options, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange) {
-    all.enlist_exchange(opened->exchange);
+    all.add_exchange(opened->exchange);
     std::vector<any_actor> actors(actor_kind_count);
     actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
     post_from_outside(opened->exchange, node_control{connect_receivers{stage, std::move(actors)}});
   }
-  all.raise_curtain(nodes);
-  return std::make_shared<const node_body>(stage, all, system, node_doors{front});
+  all.connect_and_start(nodes);
+  return std::make_shared<const node_body>(stage, all, system, entry_points{front});
 }
 
 } // namespace understudy

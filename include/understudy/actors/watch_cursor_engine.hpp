@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/answer_aside.hpp>
+#include <understudy/actors/answer_async.hpp>
 #include <understudy/actors/node_context.hpp>
 #include <understudy/actors/watch_cursor.hpp>
 #include <understudy/wire/watch.hpp>
@@ -40,7 +40,7 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
         };
   call_slot slot{false, [this, then = std::move(then)](expected<reply>&& result) mutable {
                    if (result || result.error().code != errc::stopped)
-                     answer_aside(system_, {false, std::move(then)}, std::move(result));
+                     answer_async(system_, {false, std::move(then)}, std::move(result));
                    else // the actor system may be shutting down
                      then(std::move(result));
                  }};

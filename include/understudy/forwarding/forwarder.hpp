@@ -183,7 +183,7 @@ public:
   /// Handles this node's eviction. Its own roster may lack the eviction, and may list only members
   /// that have stopped.
   void on(sent_away& m, instant, outbox&) {
-    if (!membership_.send_away())
+    if (!membership_.note_eviction())
       return;
     auto to_ask = roster() ? roster()->voters : std::vector<member_id>{};
     to_ask.push_back(m.leader);

@@ -54,7 +54,7 @@ public:
   }
 
   /// Records an eviction that this node's log may lack. Returns true the first time.
-  bool send_away() { return !std::exchange(removed_, true); }
+  bool note_eviction() { return !std::exchange(removed_, true); }
 
   /// Returns the session that the node's enter entry opened, or none before that entry commits.
   [[nodiscard]] session_id session() const { return session_; }

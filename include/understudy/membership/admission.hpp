@@ -51,7 +51,7 @@ public:
   /// Replies to a request from the committed configuration, which any member can do. Passes a new
   /// node to `leader`, which is null unless this node leads.
   static void request(enter_request& asked, admission* leader, const core_view& view,
-                      ticket_line& tickets, outbox& out) {
+                      ticket_sequence& tickets, outbox& out) {
     auto& newcomer = asked.newcomer;
     const auto& known = *view.committed.content;
     if (asked.cluster && asked.cluster != known.cluster)
@@ -120,7 +120,7 @@ private:
                              .leader_address = leader_address(view)});
   }
 
-  void append(enter_request& asked, const core_view& view, ticket_line& tickets, outbox& out) {
+  void append(enter_request& asked, const core_view& view, ticket_sequence& tickets, outbox& out) {
     auto& newcomer = asked.newcomer;
     const auto found = std::ranges::find(pending_, newcomer.id, &waiting::id);
     if (found != pending_.end()) {

@@ -28,7 +28,7 @@ public:
 
   /// Returns the ticket for the next change. If the change requires the configuration `base`, a
   /// newer configuration ends the pause after a refusal.
-  [[nodiscard]] ticket begin(ticket_line& tickets, std::optional<log_index> base = {}) {
+  [[nodiscard]] ticket begin(ticket_sequence& tickets, std::optional<log_index> base = {}) {
     base_ = base;
     hold_until_ = {};
     return asked_ = tickets.next();

@@ -154,7 +154,7 @@ public:
     const auto why = entering_.heard(from, what, now, out);
     if (!why || state_ == membership::entering)
       return give_up(why, out);
-    send_away(*why, now, out);
+    note_eviction(*why, now, out);
   }
 
   void on(member_id from, seat_request&, instant now, outbox&) {
@@ -395,10 +395,10 @@ private:
   void check_own_membership(instant now, outbox& out) {
     if (has_been_listed() && !leaver_.has_begun())
       if (const auto why = mark_.loss(*view_.committed.content))
-        send_away(*why, now, out);
+        note_eviction(*why, now, out);
   }
 
-  void send_away(const failure& why, instant now, outbox& out) {
+  void note_eviction(const failure& why, instant now, outbox& out) {
     if (!std::exchange(sent_away_, true)) {
       out.tell(understudy::sent_away{why.leader ? why.leader : view_.leader});
       out.tell(node_event{.what = node_event::kind::evicted,
@@ -453,7 +453,7 @@ private:
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;
-  ticket_line tickets_;
+  ticket_sequence tickets_;
   own_mark mark_;
   signs_of_life signs_ = {};
   class journal journal_ = {};

@@ -23,10 +23,10 @@ namespace understudy {
 ///
 /// Numbers that leave the process start at a random value. A node that restarts under its id must
 /// not accept replies meant for its previous process.
-class ticket_line {
+class ticket_sequence {
 public:
   /// The first number is `drawn` + 1.
-  explicit ticket_line(std::uint64_t drawn = 0) : drawn_{drawn} {}
+  explicit ticket_sequence(std::uint64_t drawn = 0) : drawn_{drawn} {}
 
   [[nodiscard]] ticket next() { return {++drawn_}; }
 
@@ -42,7 +42,7 @@ struct monitor_context {
   const core_view& view;
   const signs_of_life& signs;
   instant now;
-  ticket_line& tickets;
+  ticket_sequence& tickets;
   journal& notes;
   outbox& out;
 

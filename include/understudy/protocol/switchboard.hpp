@@ -191,7 +191,7 @@ private:
       return;
     if (l->peer && register_.is_void(l->peer)) {
       if (!l->starts || check_starts(id, now, out)) // the starts give the more exact reason
-        turn_away(id, copied_directory_of(l->peer), now, out);
+        refuse_starts(id, copied_directory_of(l->peer), now, out);
       return;
     }
     for (auto& m : came.said.messages) {
@@ -291,7 +291,7 @@ private:
     const auto& l = lines_.at(id);
     const auto good = register_.check(l.end.theirs().id, l.starts->starts);
     if (!good)
-      turn_away(id, good.error(), now, out);
+      refuse_starts(id, good.error(), now, out);
     return good.has_value();
   }
 
@@ -306,12 +306,12 @@ private:
   void decide(const dispute& about, instant now, switchboard_outbox& out) {
     if (about.newer == 0)
       register_.declare_void(about.who);
-    turn_away(about.newer == 0 ? about.older : about.newer, copied_directory_of(about.who), now,
-              out);
+    refuse_starts(about.newer == 0 ? about.older : about.newer, copied_directory_of(about.who), now,
+                  out);
   }
 
   /// Refuses the starts of a process, which stops then.
-  void turn_away(line_id id, const failure& why, instant now, switchboard_outbox& out) {
+  void refuse_starts(line_id id, const failure& why, instant now, switchboard_outbox& out) {
     auto* l = lines_.find(id);
     if (!l)
       return;

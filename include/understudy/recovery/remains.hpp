@@ -24,7 +24,7 @@ struct remains {
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
-  [[nodiscard]] bool can_go_on() const;
+  [[nodiscard]] bool can_resume() const;
 
   /// Returns the end of the log.
   [[nodiscard]] log_position last() const {

@@ -16,7 +16,7 @@
 
 namespace understudy {
 
-UNDERSTUDY_SEAM bool remains::can_go_on() const {
+UNDERSTUDY_SEAM bool remains::can_resume() const {
   return find_own_record(kept, node).has_value();
 }
 
@@ -34,11 +34,11 @@ namespace detail {
   std::error_code unknown;
   for (const auto& where : {here, is_aside ? here.parent_path() : here})
     if (std::filesystem::exists(where / storage::retired_name, unknown))
-      return fail(errc::storage_damaged,
-                  path
-                      + ": incomplete, because a start was interrupted while it moved the files of "
-                      + where.string()
-                      + " aside; start the node there again, or call storage::finish_aside");
+      return fail(
+          errc::storage_damaged,
+          path + ": incomplete, because a start was interrupted while it moved the files of "
+              + where.string()
+              + " aside; start the node there again, or call storage::archive_retired_files");
   return {};
 }
 

@@ -23,13 +23,13 @@
 namespace understudy {
 
 /// The survivor to continue from, and the resulting losses.
-struct inheritance {
+struct recovery_choice {
   std::size_t from = 0;                 ///< index among the survivors
   std::vector<member_id> missing = {};  ///< voters that are not among the survivors
   std::vector<std::string> losses = {}; ///< human-readable possible and certain losses
 };
 
-inline std::ostream& operator<<(std::ostream& out, const inheritance& what) {
+inline std::ostream& operator<<(std::ostream& out, const recovery_choice& what) {
   for (const auto& line : what.losses)
     out << line << '\n';
   return out;
@@ -42,7 +42,7 @@ inline std::ostream& operator<<(std::ostream& out, const inheritance& what) {
 /// | `invalid_option` | there is no survivor whose data names a cluster |
 /// | `cluster_mismatch` | the survivors belong to different clusters |
 /// | `quorum_intact` | the survivors can elect a leader, so the old cluster must continue |
-[[nodiscard]] UNDERSTUDY_SEAM expected<inheritance> inherit(std::span<const remains> survivors);
+[[nodiscard]] UNDERSTUDY_SEAM expected<recovery_choice> inherit(std::span<const remains> survivors);
 
 } // namespace understudy
 

@@ -26,15 +26,15 @@ namespace detail {
 }
 
 [[nodiscard]] inline std::vector<std::string> losses_of(std::span<const remains> survivors,
-                                                        const inheritance& so_far) {
-  const auto& heir = survivors[so_far.from];
-  const auto last = heir.last();
-  const auto& members = *heir.members().content;
+                                                        const recovery_choice& so_far) {
+  const auto& chosen = survivors[so_far.from];
+  const auto last = chosen.last();
+  const auto& members = *chosen.members().content;
   std::string missing;
   for (const auto id : so_far.missing)
     missing += (missing.empty() ? "" : ", ") + label_of(members, id);
   std::vector<std::string> lines;
-  lines.push_back(label_of(members, heir.node) + " has the newest data: its log ends with entry "
+  lines.push_back(label_of(members, chosen.node) + " has the newest data: its log ends with entry "
                   + std::to_string(last.index.value) + " of term " + std::to_string(last.term.value)
                   + ".");
   lines.push_back("Of " + std::to_string(members.voters.size()) + " voters, these are missing: "
@@ -43,8 +43,8 @@ namespace detail {
   if (known > last.index)
     lines.push_back("The cluster had committed entries up to " + std::to_string(known.value) + ". "
                     + std::to_string(known - last.index) + " of them are lost.");
-  if (heir.committed < last.index)
-    lines.push_back("Entries after " + std::to_string(heir.committed.value)
+  if (chosen.committed < last.index)
+    lines.push_back("Entries after " + std::to_string(chosen.committed.value)
                     + " are kept, although they may be uncommitted.");
   lines.push_back("All sessions end, and every other node must enter the cluster again.");
   return lines;
@@ -54,21 +54,21 @@ namespace detail {
 /// not lost.
 [[nodiscard]] inline bool could_lead(const remains& leader, std::span<const remains> survivors) {
   const auto in_force = leader.members().content;
-  return in_force && leader.can_go_on() && quorum_of(*in_force, [&](member_id id) {
+  return in_force && leader.can_resume() && quorum_of(*in_force, [&](member_id id) {
            return std::ranges::any_of(survivors, [&](const remains& one) {
-             return one.node == id && one.can_go_on() && one.last() <= leader.last();
+             return one.node == id && one.can_resume() && one.last() <= leader.last();
            });
          });
 }
 
 } // namespace detail
 
-UNDERSTUDY_SEAM expected<inheritance> inherit(std::span<const remains> survivors) {
+UNDERSTUDY_SEAM expected<recovery_choice> inherit(std::span<const remains> survivors) {
   const auto cluster_of = [](const remains& r) {
     const auto in = r.members().content;
     return in ? in->cluster : cluster_id{};
   };
-  inheritance found;
+  recovery_choice found;
   cluster_id cluster;
   std::set<member_id> here;
   for (std::size_t i = 0; i < survivors.size(); ++i) {

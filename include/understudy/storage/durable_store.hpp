@@ -168,7 +168,7 @@ private:
                                              const storage::file_owner& newcomer,
                                              const storage::log_layout& layout,
                                              const load_hook& on_loading) {
-    if (auto done = storage::finish_aside(*in); !done)
+    if (auto done = storage::archive_retired_files(*in); !done)
       return tl::unexpected<failure>{done.error()};
     auto found = storage::recover_store(*in, newcomer, on_loading);
     if (!found)

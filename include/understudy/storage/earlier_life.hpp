@@ -30,7 +30,8 @@ struct earlier_life {
 /// includes a member with a mark, because the other voters may need its vote to elect a leader.
 /// Otherwise the store moves its files aside, and the node is a newcomer with a new id. Without the
 /// log it must not vote under an id that may have voted (B4).
-[[nodiscard]] inline expected<earlier_life> open_life(const store_opener& opener, store_wish wish) {
+[[nodiscard]] inline expected<earlier_life> open_incarnation(const store_opener& opener,
+                                                             store_wish wish) {
   auto opened = opener(wish);
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
@@ -45,7 +46,7 @@ struct earlier_life {
   if (auto done = opened->close(); !done)
     return tl::unexpected<failure>{std::move(done.error())};
   wish.anew = true;
-  return open_life(opener, wish);
+  return open_incarnation(opener, wish);
 }
 
 } // namespace understudy

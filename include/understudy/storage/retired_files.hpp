@@ -18,7 +18,7 @@ namespace understudy::storage {
 
 /// Moves retired files aside, if there are any. This also completes a move that a crash
 /// interrupted.
-[[nodiscard]] inline expected<void> finish_aside(directory& in) {
+[[nodiscard]] inline expected<void> archive_retired_files(directory& in) {
   const auto found = survey_of(in);
   if (!found)
     return tl::unexpected<failure>{found.error()};
@@ -35,7 +35,8 @@ namespace understudy::storage {
   return in.sync();
 }
 
-/// Marks the files as those of a retired incarnation. They stay until the next `finish_aside`.
+/// Marks the files as those of a retired incarnation. They stay until the next
+/// `archive_retired_files`.
 [[nodiscard]] inline expected<void> mark_retired(directory& in) {
   const auto found = survey_of(in);
   if (!found)
@@ -52,10 +53,10 @@ namespace understudy::storage {
 }
 
 /// Moves the node's ballots, log and snapshots to a new `aside-N/`. The store is empty afterwards.
-[[nodiscard]] inline expected<void> set_aside(directory& in) {
+[[nodiscard]] inline expected<void> archive_files(directory& in) {
   if (auto done = mark_retired(in); !done)
     return done;
-  return finish_aside(in);
+  return archive_retired_files(in);
 }
 
 } // namespace understudy::storage

@@ -74,7 +74,7 @@ struct open_segment {
 }
 
 /// Copies the segment to a new file of the same name. The copy is durable when this returns.
-[[nodiscard]] inline expected<void> make_anew(directory& in, open_segment& segment) {
+[[nodiscard]] inline expected<void> recreate(directory& in, open_segment& segment) {
   auto made = make_file(in, to_string(segment.header.name()), [&](file& f) -> expected<void> {
     std::vector<std::byte> piece(std::size_t{1} << 20);
     for (std::uint64_t at = 0;; at += piece.size()) {

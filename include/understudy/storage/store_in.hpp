@@ -45,7 +45,7 @@ store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.s
     if (auto good = storage::check_service(**held, wish.service); !good)
       return tl::unexpected<failure>{std::move(good.error())};
     if (wish.anew)
-      if (auto done = storage::set_aside(**held); !done)
+      if (auto done = storage::archive_files(**held); !done)
         return tl::unexpected<failure>{std::move(done.error())};
     auto store = durable_store::open(
         std::move(*held), {.node = wish.newcomer.id, .start = wish.newcomer.start},

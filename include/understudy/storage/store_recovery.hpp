@@ -189,14 +189,14 @@ namespace detail {
 /// After a failed sync of the directory, a name can be lost although the next sync succeeds (D4).
 /// The synced mark names a segment only after that segment and all earlier ones have durable names.
 /// A snapshot can be newer than the mark.
-[[nodiscard]] inline expected<void> make_anew(directory& in, found_store& found) {
+[[nodiscard]] inline expected<void> recreate(directory& in, found_store& found) {
   const auto& [base, of_own_log] = found.base;
   if (needs_base(found))
     if (auto done = write_snapshot(in, *base, found.ballots.owner, of_own_log); !done)
       return done;
   if (found.marked || !found.segments.current.content)
     return {};
-  return make_anew(in, found.segments.current);
+  return recreate(in, found.segments.current);
 }
 
 [[nodiscard]] inline expected<void> remove_all(directory& in,
@@ -215,7 +215,7 @@ namespace detail {
 [[nodiscard]] inline expected<void> clean_up(directory& in, found_store& found) {
   if (auto done = remove_all(in, found.files.unfinished); !done)
     return done;
-  if (auto done = make_anew(in, found); !done)
+  if (auto done = recreate(in, found); !done)
     return done;
   return remove_all(in, replaced_files(found));
 }

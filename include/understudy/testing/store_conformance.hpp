@@ -45,7 +45,7 @@ public:
     for (std::size_t life = 0; life < options_.lives && complaint_.empty(); ++life)
       live(life);
     if (complaint_.empty())
-      end_of_a_life();
+      check_retirement();
     return complaint_;
   }
 
@@ -98,7 +98,7 @@ private:
   }
 
   /// Checks that a store opens empty and with a new identity once its old data is retired.
-  void end_of_a_life() {
+  void check_retirement() {
     if (auto store = open("the last start", {.newcomer = later()})) {
       if (!went_well(store->retire(), "retire") || !went_well(store->close(), "close"))
         return;
@@ -130,7 +130,7 @@ private:
     auto why = work_.model().complaint(*found, certain_, work_.model().told());
     if (!why.empty())
       complain(std::move(why));
-    work_.go_on_from(*found);
+    work_.resume_from(*found);
     certain_ = work_.model().told();
     return complaint_.empty();
   }

@@ -65,7 +65,7 @@ public:
   }
 
   /// Continues from the state that a restarted process has recovered.
-  void go_on_from(const recovered_state& found) {
+  void resume_from(const recovered_state& found) {
     now_ = {};
     const auto done
         = now_.write({.base = found.base, .entries = found.entries, .vote = found.vote});

@@ -50,8 +50,8 @@ public:
   void also(const store_write& what) { model_.write(what); }
 
   /// Continues from the state that a restarted process has recovered.
-  void go_on_from(const recovered_state& found) {
-    model_.go_on_from(found);
+  void resume_from(const recovered_state& found) {
+    model_.resume_from(found);
     committed_ = std::clamp(committed_, found.base ? found.base->at.index : log_index{},
                             model_.now().last().index);
   }

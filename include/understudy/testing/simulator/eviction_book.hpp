@@ -27,7 +27,7 @@ public:
     decided_.erase(whom);
   }
 
-  [[nodiscard]] bool needs_heir(member_id whom) const { return decided_.contains(whom); }
+  [[nodiscard]] bool needs_successor(member_id whom) const { return decided_.contains(whom); }
 
 private:
   std::set<member_id> decided_;

@@ -149,10 +149,10 @@ template <class Predicate>
   if (!detail::contains(in.voters, whom)
       || static_cast<std::size_t>(sit) > detail::seat_count(order, in))
     return std::nullopt;
-  const bool heir = std::ranges::any_of(order, [&](member_id id) {
+  const bool has_successor = std::ranges::any_of(order, [&](member_id id) {
     return id != whom && !detail::contains(in.voters, id) && holds_data(id);
   });
-  return heir ? std::nullopt : complaint{"a voter is evicted without a successor"};
+  return has_successor ? std::nullopt : complaint{"a voter is evicted without a successor"};
 }
 
 /// I12: checks the members that a leader marks as evicted from one configuration entry to the next.
@@ -163,7 +163,7 @@ template <class Predicate>
     const auto* before = detail::look_up(from, m.id);
     const bool marked
         = before && before->status != standing::evicted && m.status == standing::evicted;
-    if (marked && why.needs_heir(m.id))
+    if (marked && why.needs_successor(m.id))
       if (auto wrong = wrong_eviction(from, m.id, holds_data))
         return wrong;
   }

@@ -16,12 +16,12 @@
 namespace understudy::testing {
 
 /// A peer's replication progress, as recorded by its leader.
-struct believed_place {
+struct recorded_progress {
   generation stream = {}; ///< a new stream resets the progress
   log_index match = {};
   log_index next = {};
 
-  friend bool operator==(const believed_place&, const believed_place&) = default;
+  friend bool operator==(const recorded_progress&, const recorded_progress&) = default;
 };
 
 /// The checker's record of one node.
@@ -37,7 +37,7 @@ struct node_record {
   log_index reached = {};         ///< highest index in its earlier processes, synced or not
   term_number led = {};           ///< the newest term in which it led
   log_index led_from = {};        ///< the first entry of term `led`
-  std::map<member_id, believed_place> peers = {}; ///< the peers' progress in term `led`
+  std::map<member_id, recorded_progress> peers = {}; ///< the peers' progress in term `led`
   std::uint64_t looks = 0;
 
   /// Returns the last stored index, even if the current process reports less.

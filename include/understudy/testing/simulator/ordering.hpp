@@ -53,7 +53,7 @@ struct order_counters {
 };
 
 /// Sends the admin requests of a run. `Run` must have `tell(member_id, sibling_message)`, and
-/// counts the results. Its `sends_away(member_id)` is called for each requested eviction.
+/// counts the results. Its `eviction_requested(member_id)` is called for each requested eviction.
 template <class Run> class ordering {
 public:
   /// Makes a node leave. Its process ends once it has left.
@@ -71,7 +71,7 @@ public:
   void give_order(member_id at, order what) {
     given_.count(what);
     if (const auto* mark = std::get_if<mark_member>(&what); mark && is_eviction(*mark))
-      static_cast<Run*>(this)->sends_away(mark->who);
+      static_cast<Run*>(this)->eviction_requested(mark->who);
     tell(at, local_order{.id = next(), .what = std::move(what)});
   }
 

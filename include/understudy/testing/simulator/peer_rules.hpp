@@ -30,8 +30,8 @@ namespace understudy::testing {
 }
 
 /// Checks that a leader's record of a peer is consistent and only grows (I13).
-inline void check_progress(const observation& o, const believed_place& before,
-                           const believed_place& now) {
+inline void check_progress(const observation& o, const recorded_progress& before,
+                           const recorded_progress& now) {
   const bool fell = now.stream == before.stream && now.match < before.match;
   if (fell || now.match >= now.next || now.match > o.log.last().index)
     throw invariant_violated{"I13", o.id,
@@ -58,7 +58,7 @@ inline void check_peers(node_record& n, const observation& o,
                         const std::map<member_id, node_record>& nodes, seen_counters& counters) {
   for (const auto& [id, peer] : *o.peers) {
     auto& known = n.peers[id];
-    const believed_place now{peer.stream(), peer.match(), peer.next()};
+    const recorded_progress now{peer.stream(), peer.match(), peer.next()};
     if (now == known)
       continue;
     const auto other = nodes.find(id);

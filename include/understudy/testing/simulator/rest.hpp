@@ -82,11 +82,12 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   const bool one_too_many = sit > detail::seat_count(order, in);
   std::erase_if(order, [&](member_id id) { return !run.runs(id); });
   order.resize(detail::seat_count(order, in));
-  const bool heirs
+  const bool has_successors
       = std::ranges::any_of(order, [&](member_id id) { return !detail::contains(in.voters, id); });
   for (const auto& m : in.members) {
     const bool votes = detail::contains(in.voters, m.id);
-    const bool needed = votes && !heirs && !(one_too_many && m.status == standing::present);
+    const bool needed
+        = votes && !has_successors && !(one_too_many && m.status == standing::present);
     if (!run.runs(m.id) && !needed)
       return run.name_of(m.id) + " has crashed, but "
              + (votes ? "still votes" : "is still in the roster");

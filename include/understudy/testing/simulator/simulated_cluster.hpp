@@ -160,7 +160,7 @@ public:
   }
 
   /// Records a requested eviction. Called by `ordering`.
-  void sends_away(member_id whom) { rules_.evictions().ordered(whom); }
+  void eviction_requested(member_id whom) { rules_.evictions().ordered(whom); }
 
   // -- the network ------------------------------------------------------------------------------
 

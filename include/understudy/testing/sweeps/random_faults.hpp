@@ -13,7 +13,7 @@
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/fault_dice.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/hand_counters.hpp>
+#include <understudy/testing/sweeps/intervention_counters.hpp>
 #include <understudy/testing/sweeps/random_founding.hpp>
 #include <understudy/testing/sweeps/random_links.hpp>
 #include <understudy/testing/sweeps/random_operator.hpp>
@@ -158,7 +158,7 @@ public:
   /// Returns the number of injected faults of each kind.
   [[nodiscard]] const fault_table& done() const { return done_; }
   [[nodiscard]] std::uint64_t voter_changes_struck() const { return voter_changes_struck_; }
-  [[nodiscard]] const hand_counters& hands() const { return hands_; }
+  [[nodiscard]] const intervention_counters& hands() const { return hands_; }
 
 private:
   void strike(fault what) { done_[what] += befall(what) ? 1 : 0; }
@@ -396,7 +396,7 @@ private:
   std::size_t started_ = 0;
   fault_table done_;
   std::uint64_t voter_changes_struck_ = 0;
-  hand_counters hands_;
+  intervention_counters hands_;
 };
 
 } // namespace understudy::testing

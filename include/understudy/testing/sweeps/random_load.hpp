@@ -144,7 +144,7 @@ private:
   void act(caller& c) {
     if (stopped_)
       return;
-    const auto at = door_of(c);
+    const auto at = target_for(c);
     if (at && random_.chance(0.3))
       share(c, at);
     else if (at && c.ledger.open() < open_max)
@@ -181,7 +181,7 @@ private:
   }
 
   /// Returns the target of a caller's requests: its client, or a node.
-  member_id door_of(const caller& c) {
+  member_id target_for(const caller& c) {
     if (c.client)
       return c.client;
     const auto nodes = run_.nodes();

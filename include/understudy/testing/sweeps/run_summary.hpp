@@ -7,7 +7,7 @@
 #include <understudy/testing/simulator/ordering.hpp>
 #include <understudy/testing/simulator/seen_counters.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/hand_counters.hpp>
+#include <understudy/testing/sweeps/intervention_counters.hpp>
 #include <understudy/testing/sweeps/trial_counters.hpp>
 
 #include <cstdint>
@@ -33,7 +33,7 @@ struct run_summary {
   std::uint64_t judged = 0;               ///< operations in histories that were found linearizable
   std::uint64_t not_judged = 0;           ///< histories that were too large to check
   trial_counters trials = {};
-  hand_counters hands = {};
+  intervention_counters hands = {};
   fault_table faults = {};
   seen_counters seen = {};
   node_counters nodes = {};

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "admin_address.hpp"
-#include "door.hpp"
+#include "admin_client.hpp"
 #include <httplib.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
@@ -26,9 +26,9 @@ struct http_options {
 };
 
 /// Opens one connection for each request.
-class http_door final : public door {
+class http_admin_client final : public admin_client {
 public:
-  explicit http_door(http_options options) : options_{std::move(options)} {}
+  explicit http_admin_client(http_options options) : options_{std::move(options)} {}
 
   reply ask(const std::string& address, const request& what) override {
     const auto to = parse_admin_address(address);

@@ -67,12 +67,13 @@ struct reply {
   return prefix + error + ": " + text_in(got.body, "detail") + fix + '\n';
 }
 
-class door {
+/// Sends requests to the admin API of nodes.
+class admin_client {
 public:
-  door() = default;
-  door(const door&) = delete;
-  door& operator=(const door&) = delete;
-  virtual ~door() = default;
+  admin_client() = default;
+  admin_client(const admin_client&) = delete;
+  admin_client& operator=(const admin_client&) = delete;
+  virtual ~admin_client() = default;
 
   /// Blocks until the response has ended. Safe from any thread.
   [[nodiscard]] virtual reply ask(const std::string& address, const request& what) = 0;

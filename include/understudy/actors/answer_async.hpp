@@ -10,7 +10,7 @@
 namespace understudy {
 
 /// Passes `result` to `slot` in one of CAF's threads.
-inline void answer_aside(caf::actor_system& system, call_slot&& slot, expected<reply>&& result) {
+inline void answer_async(caf::actor_system& system, call_slot&& slot, expected<reply>&& result) {
   using task = std::pair<call_slot, expected<reply>>;
   system.spawn([what = std::make_shared<task>(std::move(slot), std::move(result))](
                    caf::event_based_actor*) { what->first.answer(std::move(what->second)); });
