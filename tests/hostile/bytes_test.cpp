@@ -4,7 +4,7 @@
 // UNDERSTUDY_SEED selects the first seed, UNDERSTUDY_SECONDS sets the duration.
 
 #include <understudy/protocol/frame.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 //
 // UNDERSTUDY_SEED selects the first round.
 
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -3,7 +3,7 @@
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/nonce.hpp>
 #include <understudy/security/secret_file.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/protocol/frame.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/message_codec.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -5,8 +5,8 @@
 
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/store_workload.hpp>
-#include <understudy/testing/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -6,8 +6,8 @@
 /// call and its return, so the history is linearizable.
 
 #include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/history_models.hpp>
-#include <understudy/testing/random.hpp>
 
 #include <cstddef>
 #include <cstdint>

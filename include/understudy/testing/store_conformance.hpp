@@ -10,8 +10,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/any_store.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/store_workload.hpp>
-#include <understudy/testing/random.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -5,7 +5,7 @@
 /// Clients that continuously write to and read from nodes over HTTP.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include <nlohmann/json.hpp>
 

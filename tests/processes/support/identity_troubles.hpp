@@ -4,7 +4,7 @@
 /// \file
 /// Copies and moves the nodes of a group at random while clients call.
 
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 
 #include "processes/support/durable_group.hpp"
 #include "processes/support/http_clients.hpp"

@@ -7,7 +7,7 @@
 
 #include <understudy/client.hpp>
 #include <understudy/protocol/endpoint.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
 #include <doctest/doctest.h>

@@ -6,10 +6,10 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/store_model.hpp>
 #include <understudy/testing/disks/store_workload.hpp>
 #include <understudy/testing/faulty_directory.hpp>
-#include <understudy/testing/random.hpp>
 
 #include "raft/support/entries.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <understudy/protocol/dial_plan.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/timeline.hpp>
 
 #include <algorithm>

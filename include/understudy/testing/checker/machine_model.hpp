@@ -13,7 +13,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <algorithm>

@@ -9,8 +9,8 @@
 /// depends on a lost operation has no effect, such as renaming a file whose creation was lost.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/disk_operation.hpp>
-#include <understudy/testing/random.hpp>
 
 #include <cstddef>
 #include <cstdint>

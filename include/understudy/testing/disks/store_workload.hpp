@@ -10,8 +10,8 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/store_model.hpp>
-#include <understudy/testing/random.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,10 +5,10 @@
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/segmented_log.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/crash_choice.hpp>
 #include <understudy/testing/disks/faulty_disk.hpp>
 #include <understudy/testing/faulty_directory.hpp>
-#include <understudy/testing/random.hpp>
 #include <understudy/testing/simulator/history.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>
 #include <understudy/testing/simulator/observation.hpp>

@@ -6,7 +6,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/file_disk.hpp>
 #include <understudy/testing/simulator/node_counters.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>

@@ -9,7 +9,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/observation.hpp>
 
 #include <memory>

@@ -3,7 +3,7 @@
 
 #include <understudy/storage/log_store.hpp>
 #include <understudy/storage/memory_store.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>
 
 #include <algorithm>

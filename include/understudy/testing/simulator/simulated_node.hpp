@@ -17,7 +17,7 @@
 #include <understudy/replica/replica.hpp>
 #include <understudy/storage/log_writer.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/added_parts.hpp>
 #include <understudy/testing/simulator/incarnation.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>

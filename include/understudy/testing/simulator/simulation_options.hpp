@@ -7,7 +7,7 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/raft/options.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/pace.hpp>
 

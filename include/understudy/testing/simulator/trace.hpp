@@ -11,7 +11,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/message_text.hpp>
 
 #include <algorithm>

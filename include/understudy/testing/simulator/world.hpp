@@ -10,7 +10,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/core/ensemble.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/pace.hpp>
 #include <understudy/testing/simulator/timeline.hpp>

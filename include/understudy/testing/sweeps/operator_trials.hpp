@@ -8,7 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>

@@ -7,7 +7,7 @@
 
 #include <understudy/core/time.hpp>
 #include <understudy/parts/part_checks.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>

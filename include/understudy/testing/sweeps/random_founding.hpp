@@ -7,7 +7,7 @@
 /// Ids such as L1: docs/testing.md.
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 

@@ -10,8 +10,8 @@
 
 #include <understudy/testing/checker/machine_model.hpp>
 #include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/linearizability.hpp>
-#include <understudy/testing/random.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>

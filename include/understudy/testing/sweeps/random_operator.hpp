@@ -4,7 +4,7 @@
 /// \file
 /// Simulates an operator who sends admin requests at the worst times.
 
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>

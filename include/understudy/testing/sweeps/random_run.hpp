@@ -9,7 +9,7 @@
 /// Ids such as L1: docs/testing.md.
 
 #include <understudy/membership/alone.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>

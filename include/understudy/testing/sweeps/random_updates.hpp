@@ -11,7 +11,7 @@
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/replica/replica.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 

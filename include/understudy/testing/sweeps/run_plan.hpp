@@ -8,7 +8,7 @@
 /// window of one, a run hits corner cases all the time.
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/random.hpp>
+#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
