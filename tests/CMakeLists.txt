@@ -67,7 +67,7 @@ endfunction()
 set(UNDERSTUDY_ROOMS ".*" CACHE STRING "The modules whose tests are built, as a regular expression")
 
 # The tests of testing/ that have their own program, test_sweeps.
-set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
+set(understudy_sweeps "(identities|linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #
@@ -144,6 +144,13 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
     endif()
   endforeach()
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
+endif()
+
+# The linker keeps the first definition of each inline function. With the simulator's library in
+# front, the unoptimized tests of whole clusters run its optimized code.
+if(TARGET test_testing)
+  target_link_libraries(test_testing PRIVATE understudy::compiled_testing)
+  target_link_options(test_testing PRIVATE $<TARGET_OBJECTS:understudy_compiled_testing>)
 endif()
 
 # Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
