@@ -83,4 +83,10 @@ TEST_CASE("a visitor gets the value with the constness of the flat variant") {
   CHECK(std::as_const(value).visit([]<class T>(T&) { return std::is_same_v<T, const wide>; }));
 }
 
+TEST_CASE("a temporary flat variant moves its value out") {
+  const auto count = std::make_shared<int>();
+  const auto& taken = any{owner{count}}.get<owner>();
+  CHECK(taken.count.use_count() == 2);
+}
+
 } // namespace flat_variant_test

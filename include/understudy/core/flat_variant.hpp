@@ -105,10 +105,11 @@ public:
   }
 
   /// Returns the value, which must be a `T`.
-  template <class T> [[nodiscard]] T& get() {
+  template <class T> [[nodiscard]] T& get() & {
     return const_cast<T&>(std::as_const(*this).template get<T>());
   }
-  template <class T> [[nodiscard]] const T& get() const {
+  template <class T> [[nodiscard]] T get() && { return std::move(get<T>()); }
+  template <class T> [[nodiscard]] const T& get() const& {
     UNDERSTUDY_ASSERT(is<T>(), "a variant holds the expected type");
     return *detail::object_at<T>(place());
   }

@@ -90,8 +90,8 @@ private:
   static constexpr int unused_format = 1;  ///< adds no field; only old releases write it
   static constexpr int version_format = 3; ///< adds the version of the state machine
 
-  /// Returns the oldest format that has every value which differs from its default. So a release
-  /// can read the settings exactly if it can obey them.
+  /// Returns the oldest format that has every value which differs from its default. So only a
+  /// release that supports these values can read them.
   [[nodiscard]] std::uint8_t oldest_format(std::uint32_t machine_version) const {
     int oldest = machine_version == 1 ? 0 : version_format;
     for_each_row([&](int format, auto, auto field, auto...) {

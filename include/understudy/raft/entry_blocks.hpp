@@ -15,6 +15,7 @@ namespace understudy {
 /// A sequence of entries that grows at its end and shrinks at both ends.
 ///
 /// The `std::deque` of libstdc++ would allocate for every twelfth entry, and divide at each access.
+/// After a move, the source can only be assigned or destroyed.
 class entry_blocks {
 public:
   static constexpr std::size_t block_size = 128;
@@ -41,7 +42,7 @@ public:
       blocks_.pop_back();
   }
 
-  /// Drops the first `count` entries, at most `size()`, and releases their payloads.
+  /// Drops the first `count` entries, and releases their payloads. There must be that many.
   void drop_front(std::size_t count) {
     const auto whole = (begin_ + count) / block_size;
     blocks_.erase(blocks_.begin(), blocks_.begin() + static_cast<std::ptrdiff_t>(whole));

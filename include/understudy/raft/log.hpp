@@ -131,7 +131,7 @@ public:
     const auto most = std::min<std::size_t>(std::min(through, last_.index) - from + 1, entries_max);
     const auto offset = from - first();
     std::vector<entry> part;
-    part.reserve(most);
+    part.reserve(std::min(most, bytes_max / entries_[offset].weight_bytes()));
     for (std::size_t i = 0, bytes = 0; i < most; ++i) {
       const auto& next = entries_[offset + i];
       bytes += next.weight_bytes();

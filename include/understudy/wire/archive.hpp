@@ -217,7 +217,7 @@ public:
 private:
   static constexpr std::size_t small_bytes = 512;
 
-  /// Returns false if the next `size` bytes are to be dropped.
+  /// Enlarges the buffer unless data is discarded. Returns true if `size` more bytes fit.
   bool make_space(std::size_t size) {
     if (size <= capacity_ - size_) [[likely]]
       return true;
@@ -226,7 +226,7 @@ private:
     return !discards_;
   }
 
-  /// This rare case would keep the writing functions from being inlined.
+  /// Enlarges the buffer. It stays out of line, so that the compiler inlines the writing functions.
   [[gnu::noinline]] void grow(std::size_t more) {
     auto capacity = capacity_ * 2;
     if (capacity - size_ < more)
