@@ -51,6 +51,18 @@ function(understudy_with_threads list)
   set(${list} "${kept}" PARENT_SCOPE)
 endfunction()
 
+# understudy_with_scaled_cases(<list>) keeps the tests that run fewer cases under sanitizers.
+function(understudy_with_scaled_cases list)
+  set(kept "")
+  foreach(test IN LISTS ${list})
+    file(READ "${test}" text)
+    if(text MATCHES "(walks|cases|sweep_stride)\\(|UNDERSTUDY_(SEEDS|STRIDE|THIN)")
+      list(APPEND kept "${test}")
+    endif()
+  endforeach()
+  set(${list} "${kept}" PARENT_SCOPE)
+endfunction()
+
 # understudy_test_files(<program> <source>...) registers each file as one test, <module>.<header>.
 # So a failure names the header, and CMake can list the tests without running the program.
 function(understudy_test_files program)
@@ -64,10 +76,10 @@ function(understudy_test_files program)
   endforeach()
 endfunction()
 
-set(UNDERSTUDY_ROOMS ".*" CACHE STRING "The modules whose tests are built, as a regular expression")
+option(UNDERSTUDY_BESIDE_ASAN "Leave out the tests that the preset asan runs with all cases" OFF)
 
 # The tests of testing/ that have their own program, test_sweeps.
-set(understudy_sweeps "(identities|linearizability|seeds|sweep|time_and_watch)")
+set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #
@@ -82,8 +94,10 @@ function(understudy_room room)
   list(FILTER sources EXCLUDE REGEX "/testing/${understudy_sweeps}_test\\.cpp$")
   if(UNDERSTUDY_SANITIZE STREQUAL "thread")
     understudy_with_threads(sources)
+  elseif(UNDERSTUDY_BESIDE_ASAN AND NOT room STREQUAL "hostile") # asan lacks the node program
+    understudy_with_scaled_cases(sources)
   endif()
-  if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF) OR NOT room MATCHES "^(${UNDERSTUDY_ROOMS})$")
+  if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF))
     return()
   endif()
   add_executable(test_${room} ${sources})
@@ -144,6 +158,14 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
     endif()
   endforeach()
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
+endif()
+
+# These modules have long random tests. Under ASan, -Oz takes 1.4 times as long to compile as -O0,
+# and runs ten times as fast.
+if("address" IN_LIST UNDERSTUDY_SANITIZE)
+  foreach(room IN ITEMS forwarding membership protocol)
+    target_compile_options(test_${room} PRIVATE -Oz)
+  endforeach()
 endif()
 
 # The linker keeps the first definition of each inline function. With the simulator's library in

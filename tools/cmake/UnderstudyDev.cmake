@@ -21,6 +21,11 @@ if(UNDERSTUDY_SANITIZE)
     # A header of CAF 0.17 spawns function actors through a null reference.
     target_compile_options(understudy_dev INTERFACE -fno-sanitize=null)
   endif()
+  if("address" IN_LIST UNDERSTUDY_SANITIZE)
+    # Makes the same checks in function calls, which compile faster than inline code.
+    target_compile_options(understudy_dev INTERFACE
+      $<$<CXX_COMPILER_ID:Clang>:-fsanitize-address-outline-instrumentation>)
+  endif()
 endif()
 
 # understudy_program(<target> <library>) configures an example or a benchmark. The release preset
