@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace log_test {
+namespace examples_log_test {
 
 using node_program::event_log;
 using node_program::level;
@@ -38,4 +38,4 @@ TEST_CASE("no value can end its line, forge a field, or fill the disk") {
   CHECK(log_value(std::string(5'000, 'x')).size() < 1'010);
 }
 
-} // namespace log_test
+} // namespace examples_log_test

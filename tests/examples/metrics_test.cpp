@@ -11,7 +11,7 @@
 #include <sstream>
 #include <string>
 
-namespace metrics_test {
+namespace examples_metrics_test {
 
 using namespace understudy;
 using namespace node_program;
@@ -114,4 +114,4 @@ TEST_CASE("released metrics keep their names and labels") {
     CHECK_MESSAGE(std::ranges::count(all, name, &metric::name) == 1, name);
 }
 
-} // namespace metrics_test
+} // namespace examples_metrics_test

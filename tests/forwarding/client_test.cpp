@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace client_test {
+namespace forwarding_client_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -557,4 +557,4 @@ TEST_CASE("a name is called at its places, and what waited for it is sent there 
   CHECK(s.it.node() == c);
 }
 
-} // namespace client_test
+} // namespace forwarding_client_test

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace options_test {
+namespace forwarding_options_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -31,4 +31,4 @@ TEST_CASE("a client needs a window and time for an attempt") {
   CHECK(!validate(client_options{.calls = {.deadline_default = 20min}}));
 }
 
-} // namespace options_test
+} // namespace forwarding_options_test

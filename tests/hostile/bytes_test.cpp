@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-namespace bytes_test {
+namespace hostile_bytes_test {
 
 using namespace hostile;
 using namespace std::chrono_literals;
@@ -228,4 +228,4 @@ TEST_CASE("SEC5: a stalled frame times out no later than a silent connection") {
   node.must_end_well();
 }
 
-} // namespace bytes_test
+} // namespace hostile_bytes_test

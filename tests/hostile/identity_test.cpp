@@ -23,7 +23,7 @@
 #include <variant>
 #include <vector>
 
-namespace identity_test {
+namespace hostile_identity_test {
 
 using namespace hostile;
 using namespace understudy;
@@ -171,4 +171,4 @@ TEST_CASE("T8: a hundred with certificates that are not theirs get nothing, and 
   node.must_end_well();
 }
 
-} // namespace identity_test
+} // namespace hostile_identity_test

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace options_test {
+namespace listener_options_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -28,4 +28,4 @@ TEST_CASE("a source is given longer than it may hold a question") {
   CHECK(validate(puller_options{.wait = 400ms, .source_timeout = 500ms}));
 }
 
-} // namespace options_test
+} // namespace listener_options_test

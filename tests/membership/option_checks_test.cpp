@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace options_test {
+namespace option_checks_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
@@ -91,4 +91,4 @@ TEST_CASE("all complaints come in one answer") {
         == "seat_retry must be positive, and is 0 ns; entering_max must be positive, and is 0");
 }
 
-} // namespace options_test
+} // namespace option_checks_test

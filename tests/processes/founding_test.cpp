@@ -29,7 +29,7 @@
 #include <string>
 #include <vector>
 
-namespace founding_test {
+namespace processes_founding_test {
 
 using namespace std::chrono_literals;
 using test_support::http_caller;
@@ -173,4 +173,4 @@ TEST_CASE("nodes that are killed while they found their cluster found only one")
   }
 }
 
-} // namespace founding_test
+} // namespace processes_founding_test

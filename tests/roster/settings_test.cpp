@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace settings_test {
+namespace roster_settings_test {
 
 using namespace understudy;
 
@@ -82,4 +82,4 @@ TEST_CASE("every field that differs is named with both values") {
     CHECK_MESSAGE(text.find(name) != std::string::npos, name);
 }
 
-} // namespace settings_test
+} // namespace roster_settings_test

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <vector>
 
-namespace random_test {
+namespace testing_random_test {
 
 using namespace understudy::testing;
 
@@ -74,4 +74,4 @@ TEST_CASE("every element of a range can be picked") {
     CHECK(times > 50);
 }
 
-} // namespace random_test
+} // namespace testing_random_test
