@@ -177,4 +177,25 @@ TEST_CASE("cereal's class versions are written and read") {
   CHECK(old->b == 0);
 }
 
+TEST_CASE("numbers written together have the same bytes as single numbers, as the buffer grows") {
+  wire::output_archive together;
+  wire::output_archive single;
+  for (std::int64_t i = 0; i < 300; ++i) {
+    together.write_numbers(-i, std::uint8_t{7}, std::uint16_t{0x102});
+    single(-i, std::uint8_t{7}, std::uint16_t{0x102});
+  }
+  CHECK(together.take() == single.take());
+}
+
+TEST_CASE("numbers read together are little-endian, and a missing byte is refused") {
+  const bytes data{std::string_view{"\x07\x02\x01\x07\x02"}};
+  wire::input_archive archive{data.view()};
+  std::uint8_t first = 0;
+  std::uint16_t second = 0;
+  archive.read_numbers(first, second);
+  CHECK(first == 7);
+  CHECK(second == 0x102);
+  CHECK_THROWS_AS(archive.read_numbers(first, second), wire::malformed);
+}
+
 } // namespace archive_test
