@@ -13,6 +13,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -215,6 +216,15 @@ TEST_CASE_FIXTURE(recorder, "a caller that asks first is told to send its body, 
   CHECK(caller.hear_all().starts_with("HTTP/1.1 200 "));
   CHECK(served() == list{"PUT /a abcde"});
   check_refused(head + "Content-Length: 1001\r\n\r\n", "413");
+}
+
+TEST_CASE_FIXTURE(recorder, "a caller that waits for the close still reads the response") {
+  auto caller = connect();
+  caller.say(next);
+  const auto until = std::chrono::steady_clock::now() + hostile::patience;
+  while (!caller.is_over() && std::chrono::steady_clock::now() < until)
+    std::this_thread::yield();
+  CHECK(caller.hear_all().starts_with("HTTP/1.1 200 "));
 }
 
 } // namespace http_framing_test

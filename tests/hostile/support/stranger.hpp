@@ -62,20 +62,16 @@ public:
   /// Waits up to `limit` for data, and returns it. Returns nothing on a timeout or if the peer has
   /// closed. `is_over` distinguishes the two.
   std::vector<std::byte> hear(std::chrono::milliseconds limit = patience) {
-    std::vector<std::byte> some(std::size_t{64} << 10);
-    if (over_ || !is_ready(POLLIN, limit))
-      return {};
-    const auto got = ::recv(socket_.get(), some.data(), some.size(), MSG_DONTWAIT);
-    over_ = got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
-    some.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
-    return some;
+    if (unread_.empty())
+      receive(limit);
+    return std::exchange(unread_, {});
   }
 
   /// Returns all data until the connection closes or `limit` passes.
   std::string hear_all(std::chrono::milliseconds limit = patience) {
     std::string all;
     const auto until = clock::now() + limit;
-    while (!over_ && clock::now() < until)
+    while (!unread_.empty() || (!over_ && clock::now() < until))
       for (const auto byte : hear(left(until)))
         all += static_cast<char>(byte);
     return all;
@@ -87,14 +83,26 @@ public:
     return over_;
   }
 
-  /// Returns true if the connection is closed. Discards received data.
+  /// Returns true if the connection is closed. Keeps received data for `hear`.
   [[nodiscard]] bool is_over() {
-    while (!over_ && is_ready(POLLIN, std::chrono::milliseconds{0}) && !hear({}).empty())
+    while (receive({}))
       ;
     return over_;
   }
 
 private:
+  /// Waits up to `limit` for data. Returns true if some has arrived.
+  bool receive(std::chrono::milliseconds limit) {
+    if (over_ || !is_ready(POLLIN, limit))
+      return false;
+    std::vector<std::byte> some(std::size_t{64} << 10);
+    const auto got = ::recv(socket_.get(), some.data(), some.size(), MSG_DONTWAIT);
+    over_ = got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
+    if (got > 0)
+      unread_.insert(unread_.end(), some.begin(), some.begin() + got);
+    return got > 0;
+  }
+
   [[nodiscard]] static std::chrono::milliseconds left(clock::time_point until) {
     return std::max(std::chrono::milliseconds{0},
                     std::chrono::ceil<std::chrono::milliseconds>(until - clock::now()));
@@ -106,6 +114,7 @@ private:
   }
 
   understudy::descriptor socket_;
+  std::vector<std::byte> unread_;
   bool over_ = false;
 };
 
