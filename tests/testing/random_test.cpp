@@ -55,7 +55,7 @@ TEST_CASE("a range has both its ends, and nothing beyond") {
     const auto drawn = random.between(-2, 2);
     REQUIRE(drawn >= -2);
     REQUIRE(drawn <= 2);
-    ++seen[static_cast<std::size_t>(drawn + 2)];
+    ++seen[static_cast<std::size_t>(drawn + 2L)];
     const auto time = random.between(std::chrono::microseconds{1}, std::chrono::microseconds{3});
     REQUIRE(time >= std::chrono::microseconds{1});
     REQUIRE(time <= std::chrono::microseconds{3});
