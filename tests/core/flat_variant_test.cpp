@@ -87,6 +87,9 @@ TEST_CASE("a temporary flat variant moves its value out") {
   const auto count = std::make_shared<int>();
   const auto& taken = any{owner{count}}.get<owner>();
   CHECK(taken.count.use_count() == 2);
+  any source = owner{count};
+  const auto moved = std::move(source).get<owner>();
+  CHECK(moved.count.use_count() == 3); // a copy would leave a fourth in `source`
 }
 
 } // namespace flat_variant_test
