@@ -108,7 +108,8 @@ struct toy_filler {
 
 /// A node of toy components. Its core and its writer have an actor each, or share one actor.
 struct toy_node {
-  toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false)
+  toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false,
+           const std::function<void(const any_actor& core)>& before_start = {})
       : stage{std::make_shared<node_context>(member_id{id}, local_links::new_address(id * 4),
                                              std::make_unique<local_links>(system))} {
     node_actors all{system,
@@ -129,6 +130,8 @@ struct toy_node {
     all.add_actor<toy_filler>(other);
     local_links::publish(system, stage->address, {first, other, other, other});
     body_ = std::make_unique<node_body>(stage, all, system, entry_points{.front = other});
+    if (before_start)
+      before_start(first);
     all.connect_and_start({});
   }
 
@@ -171,6 +174,22 @@ TEST_CASE_FIXTURE(fixture, "messages that arrive together are settled together")
   CHECK(count(notes, "settled") == 2);
   end(node);
   end(asker);
+}
+
+TEST_CASE_FIXTURE(fixture, "components receive nothing before their node has started them") {
+  const auto early = [&](const any_actor& core) {
+    post_from_outside(core, from_peer{{2}, vote_reply{.term = {5}}});
+    post_from_outside(core, from_sibling{propose{.batch = generation{3}}});
+    post_from_outside(core, node_control{begin_work{}}); // as from a part's `nudge`
+    run();
+    CHECK(notes->empty());
+  };
+  toy_node node{system, 1, {notes}, false, early};
+  run();
+  CHECK(notes->front() == "woke");
+  CHECK(count(notes, "written 3") == 1);
+  CHECK(count(notes, "vote of 2 in 5") == 0);
+  end(node);
 }
 
 TEST_CASE_FIXTURE(fixture, "C3: a batch that a pause interrupts ends at the time after the pause") {

@@ -11,6 +11,10 @@
 /// `batch_over`, which arrives after all messages that were waiting. Then the components settle, so
 /// that a thousand requests make one proposal, one disk write and one message per peer. A message
 /// that arrives alone needs no `batch_over`.
+///
+/// Peers can reach an actor before its node has started it. The actor does not know its siblings
+/// then, and would lose its notices, such as a write to the disk. So until `begin_work` it drops
+/// letters, which may always be lost, and keeps notices for later.
 
 #include <understudy/actors/batch_output.hpp>
 #include <understudy/actors/control.hpp>
@@ -56,6 +60,7 @@ public:
     derived().ending();
     parts_.reset();
     output_ = {};
+    early_notices_.clear();
     table_.reset();
     shared_->exits.leave();
   }
@@ -80,6 +85,8 @@ protected:
 
   /// Hands a notice to the components.
   void tell(sibling_message&& what) {
+    if (!has_begun_)
+      return early_notices_.push_back(std::move(what));
     work([&] {
       if (!derived().overhear(what) && !parts_->tell(std::move(what), now(), output_))
         report_unexpected();
@@ -129,6 +136,8 @@ private:
   // -- incoming messages --------------------------------------------------------------------------
 
   void receive(member_id from, peer_message& what) {
+    if (!has_begun_)
+      return;
     work([&] {
       meet(from, what);
       derived().screen(from, what);
@@ -149,7 +158,7 @@ private:
     else if (auto* to = what.as<connect_siblings>())
       connect(std::move(to->table));
     else if (what.as<begin_work>())
-      work([&] { parts_->start(now(), output_); });
+      begin();
     else if (what.as<close_front>())
       derived().closing();
     else if (what.as<finish_work>())
@@ -183,6 +192,18 @@ private:
       for (const auto& who : table_->notices[i])
         taken_outside[i] = taken_outside[i] || who != self;
     output_.taken_outside = taken_outside;
+  }
+
+  /// Wakes all components. A part's `nudge` can come too early, but then `begin_work` follows.
+  void begin() {
+    if (!table_)
+      return;
+    has_begun_ = true;
+    work([&] {
+      parts_->start(now(), output_);
+      for (auto& notice : std::exchange(early_notices_, {}))
+        tell(std::move(notice));
+    });
   }
 
   /// The timer wakes the components as part of a batch, like everything else.
@@ -283,8 +304,10 @@ private:
   batch_output<Components...> output_;
   std::optional<ensemble<Components...>> parts_; ///< until the actor ends
   std::vector<instant> timers_;                  ///< set and not yet received, the earliest last
-  bool in_batch_ = false;                        ///< a `batch_over` is in the mailbox
-  bool working_ = false;                         ///< a step is running
+  std::vector<sibling_message> early_notices_;   ///< received before `begin_work`
+  bool has_begun_ = false;
+  bool in_batch_ = false; ///< a `batch_over` is in the mailbox
+  bool working_ = false;  ///< a step is running
 };
 
 /// The base of `shell`, and of shells that handle more messages than their components. `Derived`
