@@ -166,6 +166,9 @@ inline void add_link_options(CLI::App& app, program_options& o) {
       ->type_name("FILE")
       ->group(group);
   app.add_flag("--insecure", o.insecure, "admit all peers")->group(group);
+  app.add_flag("--no-polling", o.no_polling,
+               "save processor time under load, and accept more latency")
+      ->group(group);
 }
 
 /// Adds the options of a port, whose names begin with `prefix`.

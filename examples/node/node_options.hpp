@@ -51,6 +51,19 @@ struct trust {
   return made;
 }
 
+[[nodiscard]] inline understudy::tcp_options make_tcp_options(const program_options& from,
+                                                              const trust& trusted) {
+  understudy::tcp_options made{.listen = from.listen,
+                               .advertise = from.advertise,
+                               .certificates = trusted.certificates,
+                               .cluster_name = from.cluster_name,
+                               .key = trusted.key,
+                               .insecure = from.insecure};
+  if (from.no_polling)
+    made.poll_limit = {};
+  return made;
+}
+
 /// Returns the node's options. `from` must be valid, as checked by `complaints`.
 [[nodiscard]] inline understudy::expected<understudy::node_options>
 make_node_options(const program_options& from, const trust& trusted) {
@@ -78,12 +91,7 @@ make_node_options(const program_options& from, const trust& trusted) {
       return tl::unexpected<understudy::failure>{std::move(seed.error())};
     made.seeds.push_back(std::move(*seed));
   }
-  made.network = understudy::over_tcp({.listen = from.listen,
-                                       .advertise = from.advertise,
-                                       .certificates = trusted.certificates,
-                                       .cluster_name = from.cluster_name,
-                                       .key = trusted.key,
-                                       .insecure = from.insecure});
+  made.network = understudy::over_tcp(make_tcp_options(from, trusted));
   return made;
 }
 

@@ -46,6 +46,7 @@ struct program_options {
   std::string cluster_name = {};
   std::string cluster_key = {};
   bool insecure = false;
+  bool no_polling = false;
 
   std::string data = {};
 

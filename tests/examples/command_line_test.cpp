@@ -201,6 +201,11 @@ TEST_CASE("a complaint stays on its line, and within reason") {
   CHECK(says(refused({"--found", "k\u00e4se\u009b\x9b\x7f"}), "argument 'k\u00e4se?\?\?'"));
 }
 
+TEST_CASE("polling is on unless a flag turns it off") {
+  CHECK_FALSE(read({"--found"}).options.no_polling);
+  CHECK(read({"--found", "--no-polling"}).options.no_polling);
+}
+
 TEST_CASE("the help names every option, and teaches with examples") {
   const auto got = read({"--help"});
   CHECK(got.over);

@@ -224,4 +224,9 @@ TEST_CASE_FIXTURE(fixture, "a listener streams the end of a ttl and of a lock's 
   CHECK(writer.Get("/kv/brief")->status == 404);
 }
 
+TEST_CASE("the node program polls unless it is started with --no-polling") {
+  CHECK(make_tcp_options({}, {}).poll_limit == understudy::tcp_options{}.poll_limit);
+  CHECK(make_tcp_options({.no_polling = true}, {}).poll_limit == understudy::interval{0});
+}
+
 } // namespace node_service_test

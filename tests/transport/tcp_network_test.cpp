@@ -387,6 +387,8 @@ TEST_CASE_FIXTURE(fixture, "SEC1: beyond this machine a node listens only if tha
   CHECK(names({.listen = "nonsense"}, "nonsense"));
   CHECK(names({.advertise = "x"}, "advertise"));
   CHECK(names({.connect_limit = interval{0}}, "connect_limit"));
+  CHECK(names({.poll_limit = -1us}, "poll_limit"));
+  CHECK(names({.poll_limit = 2ms}, "poll_limit"));
   CHECK(names({.protocol_max = protocol::version_max + 1}, "protocol_max"));
   CHECK(names({.protocol_max = protocol::version_min - 1}, "protocol_max"));
   auto open = options("a");

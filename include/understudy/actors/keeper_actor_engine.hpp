@@ -4,9 +4,11 @@
 #include <understudy/actors/keeper_actor.hpp>
 #include <understudy/actors/keeper_task.hpp>
 #include <understudy/actors/shell.hpp>
+#include <understudy/core/polling_rule.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>
+#include <thread>
 #include <utility>
 
 namespace understudy {
@@ -15,7 +17,8 @@ namespace understudy {
 class keeper_work final : public shell_work<keeper_work, replica> {
 public:
   keeper_work(keeper_actor& self, keeper_task task)
-      : shell_work{self, std::move(task.stage), std::move(task.state)}, keeper_{self} {}
+      : shell_work{self, std::move(task.stage), std::move(task.state)}, keeper_{self},
+        polling_{task.poll_limit} {}
 
   [[nodiscard]] const machine_port& machine() const { return part<replica>().machine(); }
 
@@ -30,10 +33,23 @@ private:
     return false;
   }
 
+  bool overhear(const sibling_message&) {
+    polling_.found_work(now());
+    return false;
+  }
+
+  void settled() {
+    while (!has_mail(keeper_) && polling_.polls(now()))
+      std::this_thread::yield();
+    if (has_mail(keeper_)) // it may be for a handler of the application
+      polling_.found_work(now());
+  }
+
   void closing() { keeper_.node_closes(); }
   void ending() { keeper_.actor_ends(); }
 
   keeper_actor& keeper_;
+  polling_rule polling_;
 };
 
 UNDERSTUDY_SEAM keeper_actor::keeper_actor(caf::actor_config& config,

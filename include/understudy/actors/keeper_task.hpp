@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/actors/node_context.hpp>
+#include <understudy/core/time.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>
@@ -12,6 +13,7 @@ namespace understudy {
 struct keeper_task {
   std::shared_ptr<node_context> stage = nullptr;
   replica state;
+  interval poll_limit{0}; ///< see core/polling_rule.hpp; only for an actor with its own thread
 };
 
 } // namespace understudy

@@ -100,12 +100,13 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
   const bool detached = places.detaches_writers();
   const bool freezes = what.machine->kind().can_freeze;
   auto keeper = join<replica>(
-      all, what.spawn_keeper(
-               system,
-               std::make_shared<keeper_task>(keeper_task{
-                   stage,
-                   replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes}}),
-               places.detaches_replica()));
+      all,
+      what.spawn_keeper(
+          system,
+          std::make_shared<keeper_task>(keeper_task{
+              stage, replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes},
+              places.detaches_replica() ? start.network.poll_limit : interval{0}}),
+          places.detaches_replica()));
   if (start.store || freezes)
     static_cast<void>(join<snapshot_writer>(
         all, spawn_actor<snapshot_writer_actor>(

@@ -21,6 +21,8 @@
 ///
 /// The event loop belongs to the network layer of an actor system. Nodes of one actor system share
 /// it. A node without a network has none, and its raft core has a thread of its own instead.
+///
+/// The event loop and the replica's own thread poll before they sleep: see core/polling_rule.hpp.
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/contact.hpp>

@@ -31,6 +31,7 @@
 #include <understudy/transport/errands.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
+#include <understudy/transport/loop_poller.hpp>
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/seed_name.hpp>
 #include <understudy/transport/socket_table.hpp>
@@ -58,6 +59,7 @@ struct exchange_parts {
   caf::io::doorman_ptr doorman = nullptr; ///< none: this process accepts no connections
   interval dial_limit{0};
   interval stall_max{0};      ///< see `connection_options`
+  interval poll_limit{0};     ///< see `tcp_options`
   bool knows_by_seed = false; ///< identifies nodes by their `seed_name`, as clients do
   log_sink log = {};
   std::function<void(const bytes&)> store_records = {}; ///< see `network_wish`, also for `voters`
@@ -121,6 +123,8 @@ private:
     shared_ = std::move(to.stage);
     shared_->exits.enter();
     receivers_ = std::move(to.receivers);
+    if (parts_.poll_limit > interval{0})
+      poller_ = loop_poller::of(self_->system().middleman().backend(), parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
         notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
@@ -136,6 +140,8 @@ private:
   template <class Step> void use(Step step) {
     if (is_deaf())
       return;
+    if (poller_)
+      poller_->worked();
     outbox out;
     const auto [confirmed, led_from] = shared_->board.confirmed();
     parts_.board.records().confirm_own(confirmed, led_from);
@@ -346,6 +352,7 @@ private:
   caf::io::broker* self_;
   exchange_parts parts_;
   socket_table sockets_;
+  std::shared_ptr<loop_poller> poller_;
   detail::record_writer records_{parts_.store_records};
   std::shared_ptr<node_context> shared_;
   std::vector<any_actor> receivers_; ///< the handlers of messages, indexed by `actor_kind`

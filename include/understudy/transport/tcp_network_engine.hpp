@@ -71,6 +71,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
       .doorman = std::move(doorman),
       .dial_limit = o.connect_limit,
       .stall_max = stall_max,
+      .poll_limit = o.poll_limit,
       .knows_by_seed = wish.is_client,
       .log = wish.log,
       .store_records = std::move(wish.store_records),
@@ -82,7 +83,8 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                         .links = std::make_unique<tcp_links>(system, exchange),
                         .exchange = exchange,
                         .protocol_version = o.protocol_max,
-                        .loop = &system.middleman().backend()};
+                        .loop = &system.middleman().backend(),
+                        .poll_limit = o.poll_limit};
 }
 
 } // namespace detail

@@ -15,6 +15,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <limits>
 #include <string>
@@ -79,6 +80,9 @@ struct tcp_places {
     wrong += "; " + text;
   if (o.connect_limit <= interval{0})
     wrong += "; connect_limit must be positive";
+  if (o.poll_limit < interval{0} || o.poll_limit > std::chrono::milliseconds{1})
+    wrong += "; poll_limit must be from 0 to 1 ms, and is " + std::to_string(o.poll_limit.count())
+             + " ns";
   if (o.protocol_max < protocol::version_min || o.protocol_max > protocol::version_max)
     wrong += "; protocol_max must be from " + std::to_string(protocol::version_min) + " to "
              + std::to_string(protocol::version_max) + ", and is " + std::to_string(o.protocol_max);
