@@ -253,9 +253,10 @@ concept query_of = detail::queries_traits<M>::template count<Q> == 1;
 // -- encoding ------------------------------------------------------------------------------------
 
 /// Encodes a command for the log, as its position in the list and its bytes.
-template <state_machine M, command_of<M> C> [[nodiscard]] bytes encode_command(const C& what) {
+template <state_machine M, command_of<M> C>
+[[nodiscard]] bytes encode_command(const C& what, bytes_pool* pool = nullptr) {
   constexpr std::size_t tag = detail::commands_traits<M>::template place<C>;
-  return wire::encode_request(tag, what, version_of<M>);
+  return wire::encode_request(tag, what, version_of<M>, pool);
 }
 
 /// Encodes a query, as its position in the list and its bytes.
@@ -380,10 +381,12 @@ template <state_machine M> [[nodiscard]] std::string command_name(const bytes& e
 /// Sessions store the reply, so it has only the fields of `version`, which the cluster uses.
 template <state_machine M>
 [[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded, const applied_at& at,
-                                            std::uint32_t version = version_of<M>) {
+                                            std::uint32_t version = version_of<M>,
+                                            bytes_pool* pool = nullptr) {
   const auto apply = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(detail::apply_to(machine, what, at), {version, version_of<M>});
+      return wire::encode_layered(detail::apply_to(machine, what, at), {version, version_of<M>},
+                                  pool);
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }

@@ -102,8 +102,9 @@ public:
     return twin;
   }
 
-  [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at) override {
-    return apply_command(machine_, command, at, versions_.used);
+  [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
+                                      bytes_pool* pool) override {
+    return apply_command(machine_, command, at, versions_.used, pool);
   }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {

@@ -33,7 +33,7 @@ TEST_CASE_FIXTURE(fixture, "waiting watchers share one reply at the next change"
   ask(1s);
   feed.settle({5}, out);
   CHECK(out.notices.empty());
-  feed.history().add({.index = {6}});
+  feed.history().add({.index = {6}}, {});
   feed.settle({6}, out);
   CHECK(reader.read(result(0).value()).value().size() == 1);
   CHECK(result(0)->view().data() == result(1)->view().data());
@@ -70,7 +70,7 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture, "a stopped state machine is reported after its last change") {
-  feed.history().add({.index = {4}});
+  feed.history().add({.index = {4}}, {});
   ask(1s);
   feed.end({errc::machine_stopped}, {4}, out);
   ask(1s);

@@ -17,7 +17,7 @@ namespace {
 change_history filled(std::size_t bytes_max, std::uint64_t last) {
   change_history all{bytes_max};
   for (std::uint64_t i = 2; i <= last; i += 2)
-    all.add({.index = {i}, .body = bytes{std::to_string(i)}});
+    all.add({.index = {i}}, bytes{std::to_string(i)});
   return all;
 }
 
@@ -72,8 +72,17 @@ TEST_CASE("a full history either has all changes from an index on, or reports th
 
 TEST_CASE("a change that is larger than the history can still be read") {
   change_history all{1};
-  all.add({.index = {7}, .body = bytes{std::string(100'000, 'x')}});
+  all.add({.index = {7}}, bytes{std::string(100'000, 'x')});
   CHECK(read(all, {1}, 10).value().changes.at(0).body.size() == 100'000);
+}
+
+TEST_CASE("a watcher reads every field of a change") {
+  change_history all{1 << 20};
+  applied_command change{{1}, {2s}, {3}, {4}, {}, bytes{"reply"}, change_cause::session_end};
+  const bytes body{"body"};
+  all.add(change, body);
+  change.body = body;
+  CHECK(wire::encode(read(all, {1}).value().changes.at(0)) == wire::encode(change));
 }
 
 TEST_CASE("a snapshot ends the history before it") {
@@ -91,8 +100,8 @@ TEST_CASE("a reply never moves a watcher back") {
 TEST_CASE("a large change travels in parts, which are never mixed with those of other bytes") {
   auto first = filled(1 << 20, 2);
   auto second = filled(1 << 20, 2);
-  first.add({.index = {5}, .reply = bytes{std::string(30'000, 'a')}});
-  second.add({.index = {5}, .reply = bytes{std::string(30'000, 'b')}});
+  first.add({.index = {5}, .reply = bytes{std::string(30'000, 'a')}}, {});
+  second.add({.index = {5}, .reply = bytes{std::string(30'000, 'b')}}, {});
   wire::watch_reader reader{{1}};
   CHECK(step(first, reader, 20'000).value().size() == 1);
   CHECK(step(first, reader, 20'000).value().empty());

@@ -51,7 +51,7 @@ struct driver {
     if (what.answer)
       return table.conclude(std::move(what), c, at_ms(ms));
     ++applied;
-    return table.record(what, c, at_ms(ms), text(reply));
+    return table.record(what, c, at_ms(ms), text(reply)).result();
   }
 };
 

@@ -160,7 +160,7 @@ TEST_CASE("an old build never drops a field of a command") {
   CHECK(since_in<shop<2>>(sale(1, 1)) == 2);
   CHECK(check_command<shop<1>>(sale(1, 1)).error().code == errc::version_not_in_use);
   CHECK_FALSE(decode_command<shop<1>>(sale(1, 1)));
-  CHECK_FALSE(make_port<shop<1>>()->apply(sale(1, 1), {}));
+  CHECK_FALSE(make_port<shop<1>>()->apply(sale(1, 1), {}, nullptr));
 }
 
 TEST_CASE("a query can set an added field once its version is in use") {

@@ -8,6 +8,7 @@
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/public_messages.hpp>
+#include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/machine.hpp>
@@ -46,8 +47,9 @@ template <class Encode> [[nodiscard]] expected<bytes> encode_safely(Encode encod
 }
 
 /// Returns a command as a request, if it passes the state machine's `check`.
-template <class M, class C> [[nodiscard]] expected<request_body> command_request(const C& what) {
-  auto body = encode_safely([&] { return encode_command<M>(what); });
+template <class M, class C>
+[[nodiscard]] expected<request_body> command_request(const C& what, bytes_pool* pool = nullptr) {
+  auto body = encode_safely([&] { return encode_command<M>(what, pool); });
   if (!body)
     return tl::unexpected<failure>{std::move(body.error())};
   if (auto good = check_command<M>(*body); !good)
@@ -60,8 +62,9 @@ template <class M, class Commands>
   std::vector<expected<request_body>> all;
   if constexpr (requires { what.size(); })
     all.reserve(what.size());
+  bytes_pool pool;
   for (const auto& one : what)
-    all.push_back(command_request<M>(one));
+    all.push_back(command_request<M>(one, &pool));
   return all;
 }
 

@@ -34,13 +34,13 @@ public:
 
   explicit bytes(std::string_view from) : bytes(std::as_bytes(std::span{from})) {}
 
-  /// Takes over the first `size` bytes of `storage` without a copy. They must not change
-  /// afterwards.
-  [[nodiscard]] static bytes adopt(const std::shared_ptr<std::byte[]>& storage, std::size_t size) {
+  /// Takes over `size` bytes of `storage` without a copy. They must not change afterwards.
+  [[nodiscard]] static bytes adopt(const std::shared_ptr<std::byte[]>& storage, std::size_t size,
+                                   std::size_t offset = 0) {
     bytes result;
     if (size == 0)
       return result;
-    result.data_ = std::shared_ptr<const std::byte>{storage, storage.get()};
+    result.data_ = std::shared_ptr<const std::byte>{storage, storage.get() + offset};
     result.size_ = size;
     return result;
   }

@@ -21,6 +21,8 @@
 
 namespace understudy {
 
+class bytes_pool;
+
 namespace wire {
 class input_archive;
 class output_archive;
@@ -71,8 +73,10 @@ public:
   [[nodiscard]] virtual std::unique_ptr<machine_port> copy() const = 0;
 
   /// Applies an encoded command and returns the encoded reply, or `rejected` if the state machine
-  /// refuses it. A command that cannot be read leaves the state unchanged.
-  [[nodiscard]] virtual expected<bytes> apply(const bytes& command, const applied_at& at) = 0;
+  /// refuses it. A command that cannot be read leaves the state unchanged. `pool` may be null.
+  [[nodiscard]] virtual expected<bytes> apply(const bytes& command, const applied_at& at,
+                                              bytes_pool* pool)
+      = 0;
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
 
   /// Returns the earliest deadline, if there is one.

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -29,13 +30,19 @@ public:
   /// Keeps about `bytes_max`, and at least one block. With 0 it keeps nothing.
   explicit change_history(std::size_t bytes_max) : bytes_max_{bytes_max} {}
 
-  void add(const applied_command& change) {
+  /// Adds `change`, with `body` in place of its own. So the caller need not copy the body into it.
+  void add(const applied_command& change, const bytes& body) {
     if (bytes_max_ == 0)
       return;
-    const bool is_large = change.body.size() + change.reply.size() > block_bytes;
+    const bool is_large = body.size() + change.reply.size() > block_bytes;
     if (is_large)
       close_block();
-    (*open_)(change);
+    // The bytes of `applied_command::serialize`, with fewer checks for space.
+    open_->write_numbers(change.index.value, std::int64_t{change.stamp.since_founding.count()},
+                         change.session.value, change.number.value);
+    wire::save(*open_, body);
+    wire::save(*open_, change.reply);
+    open_->write_numbers(static_cast<std::uint8_t>(change.cause));
     newest_ = change.index;
     if (open_->size() >= block_bytes)
       close_block(is_large);

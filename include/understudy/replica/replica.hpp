@@ -12,6 +12,7 @@
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
+#include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/machine_port.hpp>
@@ -69,6 +70,7 @@ public:
     if (m.copies != copies_)
       tell_outcomes(out);
     copies_ = m.copies;
+    answers_ = m.answer;
     if (m.answer && outcomes_.empty())
       outcomes_.reserve(m.entries.size());
     for (std::size_t i = 0; i < m.entries.size() && !failed_; ++i) {
@@ -80,8 +82,9 @@ public:
       UNDERSTUDY_ASSERT(next.index == at_.index.next(), "entries are applied without a gap");
       UNDERSTUDY_ASSERT(next.term >= at_.term && next.stamp >= stamp_,
                         "terms and log time never decrease");
-      apply(next, m.answer, out);
+      apply(next, out);
     }
+    replies_ = {};
     answer_ready(out);
   }
 
@@ -210,7 +213,13 @@ private:
     lost, ///< the state machine threw halfway, and the rebuild failed
   };
 
-  void apply(const entry& e, bool answer, outbox& out) {
+  /// The memory of one session's consecutive replies in a batch, which are dropped together.
+  struct reply_run {
+    session_id of = {};
+    bytes_pool pool = {};
+  };
+
+  void apply(const entry& e, outbox& out) {
     UNDERSTUDY_ASSERT(e.what, "an entry has a payload");
     auto result = std::visit([&](const auto& what) { return carry_out(what, e, out); }, *e.what);
     if (const auto ended = sessions_.take_ended(); !ended.empty())
@@ -219,7 +228,7 @@ private:
       return;
     at_ = e.position();
     stamp_ = e.stamp;
-    if (answer)
+    if (answers_)
       outcomes_.push_back({.index = e.index, .result = std::move(result)});
   }
 
@@ -234,9 +243,10 @@ private:
       stop(e.index, reply.error().detail, reply.error().code == errc::machine_stopped, out);
       return reply;
     }
-    applied_command change{e.index, e.stamp, c.session, c.number, c.body, std::move(*reply)};
-    publish(change);
-    return sessions_.record(what, c, e.stamp, std::move(change.reply));
+    applied_command change{e.index, e.stamp, c.session, c.number, {}, std::move(*reply)};
+    publish(change, c.body);
+    const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply));
+    return answers_ ? stored.result() : bytes{};
   }
 
   expected<bytes> carry_out(const configuration_ptr& c, const entry& e, outbox& out) {
@@ -289,15 +299,17 @@ private:
     change.index = e.index;
     change.stamp = e.stamp;
     change.reply = std::move(*results);
-    publish(change);
+    publish(change, change.body);
   }
 
-  void publish(applied_command& change) {
-    feed_.history().add(change);
+  void publish(applied_command& change, const bytes& body) {
+    feed_.history().add(change, body);
     if (!on_applied_)
       return;
-    // The application may keep the command, which would keep its whole frame without a copy.
-    change.body = bytes{change.body.view()};
+    // The application may keep the change, which would keep whole frames and blocks without copies.
+    change.body = bytes{body.view()};
+    if (change.reply.size() <= bytes_pool::run_bytes_max)
+      change.reply = bytes{change.reply.view()};
     on_applied_(change);
   }
 
@@ -319,9 +331,12 @@ private:
   /// Applies a command. Returns the encoded reply, or an error if the state machine fails or
   /// throws.
   expected<bytes> run(const command& c, const entry& e) {
+    if (replies_.of != c.session)
+      replies_ = {.of = c.session};
     try {
       return machine_->apply(
-          c.body, {.index = e.index, .term = e.term, .stamp = e.stamp, .session = c.session});
+          c.body, {.index = e.index, .term = e.term, .stamp = e.stamp, .session = c.session},
+          &replies_.pool);
     } catch (...) {
       return fail(errc::machine_stopped, "apply(" + machine_->kind().name_of(c.body)
                                              + ") threw: " + *thrown_by([] { throw; }));
@@ -463,6 +478,8 @@ private:
   log_index told_; ///< index of the last `applied_through` notice
   std::vector<outcome> outcomes_;
   std::uint32_t copies_ = 1;
+  bool answers_ = false; ///< callers wait here for the outcomes of the current batch
+  reply_run replies_;
   std::optional<machine_failed> failed_;
   trust state_ = trust::sound;
   waiting_queries waiting_;

@@ -10,6 +10,7 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -17,6 +18,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -37,6 +39,16 @@ struct stored_reply {
   /// Returns true if the state machine refused the command. Releases without refusals correctly
   /// read the number as used up.
   [[nodiscard]] bool refused() const { return what == kind::burnt && command != 0; }
+
+  /// Returns the result for the caller.
+  [[nodiscard]] expected<bytes> result() const {
+    UNDERSTUDY_ASSERT(what != kind::none, "a stored reply has a kind");
+    if (what == kind::applied)
+      return reply;
+    if (refused())
+      return fail(errc::rejected, std::string{reply.text()});
+    return fail(what == kind::too_large ? errc::reply_too_large : errc::not_applied);
+  }
 
   friend bool operator==(const stored_reply&, const stored_reply&) = default;
 
@@ -69,14 +81,14 @@ public:
   }
 
   /// Stores the result of `number`, which must fit and have no result yet.
-  void store(request_number number, stored_reply what) {
+  const stored_reply& store(request_number number, stored_reply what) {
     UNDERSTUDY_ASSERT(fits(number) && !find(number), "a request number is answered once");
     UNDERSTUDY_ASSERT(what.what != stored_reply::kind::none, "a stored reply has a kind");
     if (number - below_ >= ring_.size())
       widen(number - below_ + 1);
     end_ = std::max(end_, number.next());
     stored_bytes_ += what.reply.size();
-    ring_[place(number)] = std::move(what);
+    return ring_[place(number)] = std::move(what);
   }
 
   /// Drops every reply below `number`. `below()` never decreases.

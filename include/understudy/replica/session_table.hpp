@@ -79,7 +79,7 @@ public:
     if ((stored->what != stored_reply::kind::burnt || stored->refused())
         && stored->command != digest)
       return {.of = &s, .answer = fail(errc::sequence_reused)};
-    return {.of = &s, .answer = answer_of(*stored)};
+    return {.of = &s, .answer = stored->result()};
   }
 
   /// Completes a command that is not applied, and returns its result.
@@ -90,9 +90,8 @@ public:
     return std::move(*d.answer);
   }
 
-  /// Completes an applied command: stores its reply, and returns the result for the caller.
-  [[nodiscard]] expected<bytes> record(const decision& d, const command& c, log_time stamp,
-                                       bytes reply) {
+  /// Completes an applied command: stores its reply. The result is valid until the next change.
+  const stored_reply& record(const decision& d, const command& c, log_time stamp, bytes&& reply) {
     return store(d, c, stamp, std::move(reply), stored_reply::kind::applied,
                  stored_reply::kind::too_large);
   }
@@ -101,7 +100,8 @@ public:
   /// Stores the reason if the session has space for it.
   [[nodiscard]] expected<bytes> record_refusal(const decision& d, const command& c, log_time stamp,
                                                std::string_view reason) {
-    return store(d, c, stamp, bytes{reason}, stored_reply::kind::burnt, stored_reply::kind::burnt);
+    return store(d, c, stamp, bytes{reason}, stored_reply::kind::burnt, stored_reply::kind::burnt)
+        .result();
   }
 
   /// Returns the result of a request. Without a result, it uses up the number, so the request is
@@ -117,7 +117,7 @@ public:
     if (asked.number < s.replies.below())
       return fail(errc::already_answered);
     if (const auto* stored = s.replies.find(asked.number))
-      return stored->refused() ? fail(errc::not_applied) : answer_of(*stored);
+      return stored->refused() ? fail(errc::not_applied) : stored->result();
     if (!s.open)
       return fail(errc::not_applied);
     if (!in_window(asked.number, s.replies.below()))
@@ -234,26 +234,9 @@ public:
   }
 
 private:
-  static expected<bytes> answer_of(const stored_reply& stored) {
-    switch (stored.what) {
-    case stored_reply::kind::applied:
-      return stored.reply;
-    case stored_reply::kind::too_large:
-      return fail(errc::reply_too_large);
-    case stored_reply::kind::burnt:
-      if (stored.refused())
-        return fail(errc::rejected, std::string{stored.reply.text()});
-      return fail(errc::not_applied);
-    case stored_reply::kind::none:
-      break;
-    }
-    UNDERSTUDY_ASSERT(false, "a stored reply has a known kind");
-    return fail(errc::node_broken);
-  }
-
   /// Stores a result of kind `what`, or of kind `without` if the session has no space for `reply`.
-  expected<bytes> store(const decision& d, const command& c, log_time stamp, bytes reply,
-                        stored_reply::kind what, stored_reply::kind without) {
+  const stored_reply& store(const decision& d, const command& c, log_time stamp, bytes&& reply,
+                            stored_reply::kind what, stored_reply::kind without) {
     UNDERSTUDY_ASSERT(d.of && !d.answer, "only a new command has a result to store");
     touch(*d.of, c, stamp);
     auto& replies = d.of->replies;
@@ -262,9 +245,7 @@ private:
       stored.what = without;
     else
       stored.reply = std::move(reply);
-    auto answer = answer_of(stored);
-    replies.store(c.number, std::move(stored));
-    return answer;
+    return replies.store(c.number, std::move(stored));
   }
 
   static void touch(session_record& s, const command& c, log_time stamp) {

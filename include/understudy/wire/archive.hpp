@@ -15,6 +15,7 @@
 /// Ids such as SEC5: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/bytes_pool.hpp>
 
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>
@@ -204,11 +205,12 @@ public:
   /// Returns the written bytes, which are valid until the next write. That write reuses the buffer.
   [[nodiscard]] std::span<const std::byte> flush() { return {data_, std::exchange(size_, 0)}; }
 
-  /// Returns the written bytes. Do not use the archive afterwards.
-  [[nodiscard]] bytes take() {
+  /// Returns the written bytes, in `pool` if it is given. Do not use the archive afterwards.
+  [[nodiscard]] bytes take(bytes_pool* pool = nullptr) {
     if (large_)
       return bytes::adopt(large_, size_);
-    return bytes{std::span<const std::byte>{data_, size_}};
+    const std::span<const std::byte> written{data_, size_};
+    return pool ? pool->copy(written) : bytes{written};
   }
 
   void enter() { depth_.enter(); }

@@ -136,14 +136,14 @@ template <codable T> [[nodiscard]] std::uint32_t oldest_version_for(const T& val
 
 /// Returns the layered bytes of `value`, with the fields up to `versions.used`.
 template <codable T>
-[[nodiscard]] bytes encode_layered(const T& value, field_versions versions = {}) {
+[[nodiscard]] bytes encode_layered(const T& value, field_versions versions = {},
+                                   bytes_pool* pool = nullptr) {
   output_archive archive;
   archive.select({1, versions.known});
   archive(value);
   if (archive.skipped_fields() && versions.used > 1)
-    if (const auto added = detail::layers_of(value, versions); !added.empty())
-      archive(added);
-  return archive.take();
+    detail::write_layers(archive, detail::value_writer{std::addressof(value)}, versions);
+  return archive.take(pool);
 }
 
 /// Reads layered bytes. Skips the layers for which `T` has no fields.

@@ -158,7 +158,7 @@ private:
     at_.stamp = at_.stamp + std::chrono::seconds{1};
     const auto reply = line.key.starts_with("sample query ")
                            ? machine_->answer(request, {at_.index, at_.stamp})
-                           : machine_->apply(request, at_);
+                           : machine_->apply(request, at_, nullptr);
     if (reply)
       return to_hex(*reply);
     return std::string{to_string(reply.error().code)} + ":" + to_hex(bytes{reply.error().detail});
