@@ -5,6 +5,7 @@
 /// The one include for applications.
 
 #include <understudy/client.hpp>
+#include <understudy/core/descriptor.hpp> // programs of the first release may rely on its includes
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/node.hpp>

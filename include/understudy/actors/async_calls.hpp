@@ -14,7 +14,6 @@
 #include <concepts>
 #include <cstddef>
 #include <memory>
-#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -49,10 +48,9 @@ public:
   }
 
   /// See `caller::submit_all`.
-  template <std::ranges::input_range Commands>
-    requires command_of<std::ranges::range_value_t<Commands>, M>
+  template <command_range_of<M> Commands>
   auto submit_all(const Commands& what, interval deadline = {}) const {
-    using asked = std::ranges::range_value_t<Commands>;
+    using asked = detail::item_of<Commands>;
     using results = std::vector<expected<typename asked::reply>>;
     return defer<results>([requests = detail::command_requests<M>(what),
                            deadline](const node_body& body, auto then) mutable {

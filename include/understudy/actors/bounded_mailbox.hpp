@@ -15,6 +15,13 @@
 
 namespace understudy {
 
+/// Replies to a request with an error, before any actor has received the request.
+inline void refuse_request(const caf::mailbox_element& request, caf::error why) {
+  if (request.sender)
+    request.sender->enqueue(detail::envelope(request.mid.response_id(), nullptr, std::move(why)),
+                            nullptr);
+}
+
 struct mailbox_limit {
   std::string part_name = {};
   std::size_t messages_max = 0;

@@ -225,13 +225,6 @@ template <class Self, class Handle, class Timeout, class... Ts>
 #endif
 }
 
-/// Replies to a request with an error, before any actor has received the request.
-inline void refuse_request(const caf::mailbox_element& request, caf::error why) {
-  if (request.sender)
-    request.sender->enqueue(detail::envelope(request.mid.response_id(), nullptr, std::move(why)),
-                            nullptr);
-}
-
 /// Returns true if messages wait for `self`, which calls this in a handler.
 [[nodiscard]] inline bool has_mail(caf::scheduled_actor& self) {
   return !self.mailbox().empty();

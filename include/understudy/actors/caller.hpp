@@ -15,7 +15,6 @@
 
 #include <future>
 #include <memory>
-#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -56,10 +55,9 @@ public:
   /// Replicates many commands together, which costs less than one by one. The results are in the
   /// order of the commands, and each command succeeds or fails by itself. A node refuses
   /// the commands beyond `session_window` with `overloaded`.
-  template <std::ranges::input_range Commands>
-    requires command_of<std::ranges::range_value_t<Commands>, M>
+  template <command_range_of<M> Commands>
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
-    using asked = std::ranges::range_value_t<Commands>;
+    using asked = detail::item_of<Commands>;
     std::future<std::vector<expected<typename asked::reply>>> results;
     auto calls = detail::calls_for<asked>(*body_, detail::command_requests<M>(what),
                                           detail::fulfiller_of(results));

@@ -14,6 +14,7 @@
 #include <understudy/machine.hpp>
 
 #include <exception>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -34,6 +35,10 @@ protected:
 };
 
 namespace detail {
+
+/// The type of the items of a range. `<ranges>` has it too, but takes long to compile.
+template <class Range>
+using item_of = std::iter_value_t<decltype(std::ranges::begin(std::declval<const Range&>()))>;
 
 /// Encodes a command or query. The application's own `serialize` may throw.
 template <class Encode> [[nodiscard]] expected<bytes> encode_safely(Encode encode) {
@@ -116,6 +121,10 @@ auto machine_signatures(commands<Cs...>, queries<Qs...>)
                   handles<typename Qs::reply, Qs, read_options>..., handles<void, subscribe>>;
 
 } // namespace detail
+
+/// `Range` is a range of commands of the state machine `M`.
+template <class Range, class M>
+concept command_range_of = command_of<detail::item_of<Range>, M>;
 
 /// The actor of a node or of a client, as an application sees it.
 ///

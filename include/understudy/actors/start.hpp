@@ -33,7 +33,7 @@ struct hosted_machine {
 
 /// See `spawn_node`.
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
-start_node(caf::actor_system& system, node_options options, hosted_machine what);
+start_node(caf::actor_system& system, node_options&& options, hosted_machine what);
 
 /// See `spawn_client`.
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>

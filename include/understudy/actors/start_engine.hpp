@@ -122,7 +122,7 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
-start_node(caf::actor_system& system, node_options options, hosted_machine what) {
+start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
   const auto& kind = what.machine->kind();
   random_source random{detail::draw_seed(options.random_seed)};
   auto start = options.recover

@@ -9,9 +9,9 @@
 #include <understudy/core/connection_counters.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
+#include <understudy/core/seam.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
@@ -19,7 +19,6 @@
 #include <understudy/replica/counters.hpp>
 #include <understudy/storage/counters.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -127,8 +126,10 @@ struct node_status {
   page_urls pages = {};
 
   [[nodiscard]] const member_status* member(member_id who) const {
-    const auto found = std::ranges::find(members, who, &member_status::id);
-    return found == members.end() ? nullptr : &*found;
+    for (const auto& one : members)
+      if (one.id == who)
+        return &one;
+    return nullptr;
   }
 };
 
@@ -146,23 +147,10 @@ struct cluster_survey {
 };
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`
-inline std::ostream& operator<<(std::ostream& out, const node_status& s) {
-  const auto name_of = [&](member_id id) { return name_among(s.members, id); };
-  out << name_among(s.members, s.id, s.name) << ' ' << s.role << ", rank " << s.rank << " of "
-      << s.members.size() << ", term " << s.term << ", leader "
-      << (s.leader ? name_of(s.leader) : "none") << ", log " << s.last << '/' << s.commit << '/'
-      << s.applied << ", lag " << s.lag << ", voters";
-  for (const auto v : s.voters)
-    out << ' ' << name_of(v);
-  if (s.copies != 0)
-    out << ", copies " << s.copies;
-  if (!s.why_not_voter.empty())
-    out << ", not a voter: " << s.why_not_voter;
-  if (s.stopped)
-    out << ", stopped";
-  if (s.trouble.code != errc::none)
-    out << ", trouble: " << s.trouble;
-  return out;
-}
+UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s);
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/actors/status_engine.hpp>
+#endif

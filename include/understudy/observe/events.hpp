@@ -5,9 +5,8 @@
 /// Formats a node's events as text, and selects the warnings among them.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/observe/stderr_lines.hpp>
+#include <understudy/core/seam.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -70,16 +69,7 @@ inline std::ostream& operator<<(std::ostream& out, node_event::kind what) {
 }
 
 /// Writes an event as `leader_changed alpha at 4: ...`, omitting unset fields.
-inline std::ostream& operator<<(std::ostream& out, const node_event& e) {
-  out << e.what;
-  if (e.who)
-    out << ' ' << display_name(e.who, e.who_name);
-  if (e.index != log_index{})
-    out << " at " << e.index;
-  if (e.code != errc::none)
-    out << ' ' << e.code;
-  return e.detail.empty() ? out : out << ": " << e.detail;
-}
+UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e);
 
 /// Returns true if an operator may have to act on the event.
 [[nodiscard]] constexpr bool is_warning(node_event::kind what) {
@@ -99,11 +89,10 @@ using log_sink = std::function<void(std::string_view line)>;
 
 /// Writes a warning to the standard error stream. Drops and counts warnings while the stream is
 /// full, so that a node never waits for the reader of its log.
-inline void log_to_stderr(std::string_view line) {
-  stderr_lines().write(std::string{line} += '\n', [](std::uint64_t count) {
-    return "understudy: dropped " + std::to_string(count)
-           + " log lines, because standard error was not being read\n";
-  });
-}
+UNDERSTUDY_SEAM void log_to_stderr(std::string_view line);
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/observe/events_engine.hpp>
+#endif

@@ -13,15 +13,15 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
+#include <memory>
 #include <span>
-#include <string>
 #include <string_view>
 #include <utility>
 
@@ -29,76 +29,51 @@ namespace understudy::wire {
 
 namespace detail {
 
-/// The bytes of added fields, by version.
-using layer_map = std::map<std::uint32_t, bytes>;
+// Few values have layers. So the engine handles them, through these references to values of any
+// type.
 
-class layer_writer final : public layers<output_archive> {
+class value_writer {
 public:
-  explicit layer_writer(field_versions versions) : versions_{versions} {}
+  template <codable T>
+  explicit value_writer(const T* value)
+      : value_{value},
+        write_{[](output_archive& to, const void* what) { to(*static_cast<const T*>(what)); }} {}
 
-  output_archive* archive_for(std::uint32_t version) override {
-    if (version > versions_.used)
-      return nullptr;
-    auto& layer = archives_[version];
-    layer.select({version, versions_.known}, this);
-    return &layer;
-  }
-
-  [[nodiscard]] layer_map take() {
-    layer_map all;
-    for (auto& [version, layer] : archives_)
-      all.emplace(version, layer.take());
-    return all;
-  }
+  void operator()(output_archive& to) const { write_(to, value_); }
 
 private:
-  field_versions versions_;
-  std::map<std::uint32_t, output_archive> archives_;
+  const void* value_;
+  void (*write_)(output_archive&, const void*);
 };
 
-class layer_reader final : public layers<input_archive> {
+class value_reader {
 public:
-  explicit layer_reader(const layer_map& all) : all_{all} {}
+  template <codable T>
+  explicit value_reader(T* value)
+      : value_{value},
+        read_{[](input_archive& from, void* what) { from(*static_cast<T*>(what)); }} {}
 
-  input_archive* archive_for(std::uint32_t version) override {
-    const auto found = all_.find(version);
-    if (found == all_.end())
-      return nullptr;
-    auto& layer = archives_.try_emplace(version, found->second.view()).first->second;
-    layer.select({.used = version}, this);
-    return &layer;
-  }
-
-  /// Throws if a layer was read only in part.
-  void finish() const {
-    for (const auto& [version, layer] : archives_)
-      if (layer.left() != 0)
-        throw malformed{"extra bytes after the fields of version " + std::to_string(version)};
-  }
+  void operator()(input_archive& from) const { read_(from, value_); }
 
 private:
-  const layer_map& all_;
-  std::map<std::uint32_t, input_archive> archives_;
+  void* value_;
+  void (*read_)(input_archive&, void*);
 };
 
-template <class T> [[nodiscard]] layer_map layers_of(const T& value, field_versions versions) {
-  layer_writer added{versions};
-  output_archive first;
-  first.select({1, versions.known}, &added);
-  first(value);
-  return added.take();
-}
+/// Decodes a value from `data` of `version`, and writes it to `to`. Writes nothing if it is
+/// undecodable.
+using value_copier
+    = void (*)(std::span<const std::byte> data, std::uint32_t version, output_archive& to);
 
-/// Reads the layers that follow the fields of version 1.
-[[nodiscard]] inline layer_map read_layers(input_archive& archive) {
-  const auto rest = archive.take(archive.left());
-  if (rest.empty())
-    return {};
-  auto all = decode<layer_map>(rest);
-  if (!all || all->empty() || all->begin()->first < 2)
-    throw malformed{"extra bytes at the end: " + std::to_string(rest.size())};
-  return std::move(*all);
-}
+/// Writes the map of the added fields of `value`, unless it has none.
+UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions);
+
+/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`.
+UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
+                                      value_reader value);
+
+/// See `oldest_version_for`.
+[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy);
 
 } // namespace detail
 
@@ -124,14 +99,12 @@ template <codable T>
 /// Returns the oldest version in which `value` loses nothing: all later fields have their initial
 /// values. Only a reader can construct those values, so this function decodes what it encodes.
 template <codable T> [[nodiscard]] std::uint32_t oldest_version_for(const T& value) {
-  std::uint32_t needed = 1;
-  for (const auto& [version, fields] : detail::layers_of(value, {})) {
-    T copy{};
-    if (!decode_in(needed, encode_in({.used = needed}, value).view(), "value", copy)
-        || detail::layers_of(copy, {.used = version})[version] != fields)
-      needed = version;
-  }
-  return needed;
+  return detail::oldest_version(
+      detail::value_writer{std::addressof(value)},
+      [](std::span<const std::byte> data, std::uint32_t version, output_archive& to) {
+        if (T copy{}; decode_in(version, data, "value", copy))
+          to(std::as_const(copy));
+      });
 }
 
 /// Returns the layered bytes of `value`, with the fields up to `versions.used`.
@@ -158,13 +131,9 @@ template <codable T>
     if (archive.left() == 0 && !duplicates)
       return;
     // The first pass has found where the layers begin. The second pass reads them too.
-    const auto all = detail::read_layers(archive);
-    detail::layer_reader added{all};
-    input_archive again{data};
-    again.select({.used = 1}, &added);
     result.emplace();
-    again(*result);
-    added.finish();
+    detail::read_with_layers(data, archive.take(archive.left()).size(),
+                             detail::value_reader{std::addressof(*result)});
   });
   if (!done)
     return tl::unexpected<failure>{std::move(done.error())};
@@ -172,3 +141,7 @@ template <codable T>
 }
 
 } // namespace understudy::wire
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/wire/versioned_engine.hpp>
+#endif

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/observe/stderr_lines.hpp>
+
+#include <cstdint>
+#include <ostream>
+#include <string>
+#include <string_view>
+
+namespace understudy {
+
+UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e) {
+  out << e.what;
+  if (e.who)
+    out << ' ' << display_name(e.who, e.who_name);
+  if (e.index != log_index{})
+    out << " at " << e.index;
+  if (e.code != errc::none)
+    out << ' ' << e.code;
+  return e.detail.empty() ? out : out << ": " << e.detail;
+}
+
+UNDERSTUDY_SEAM void log_to_stderr(std::string_view line) {
+  stderr_lines().write(std::string{line} += '\n', [](std::uint64_t count) {
+    return "understudy: dropped " + std::to_string(count)
+           + " log lines, because standard error was not being read\n";
+  });
+}
+
+} // namespace understudy

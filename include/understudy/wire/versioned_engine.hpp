@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/wire/archive.hpp>
+#include <understudy/wire/codec.hpp>
+#include <understudy/wire/versioned.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+
+namespace understudy::wire::detail {
+
+/// The bytes of added fields, by version.
+using layer_map = std::map<std::uint32_t, bytes>;
+
+class layer_writer final : public layers<output_archive> {
+public:
+  explicit layer_writer(field_versions versions) : versions_{versions} {}
+
+  output_archive* archive_for(std::uint32_t version) override {
+    if (version > versions_.used)
+      return nullptr;
+    auto& layer = archives_[version];
+    layer.select({version, versions_.known}, this);
+    return &layer;
+  }
+
+  [[nodiscard]] layer_map take() {
+    layer_map all;
+    for (auto& [version, layer] : archives_)
+      all.emplace(version, layer.take());
+    return all;
+  }
+
+private:
+  field_versions versions_;
+  std::map<std::uint32_t, output_archive> archives_;
+};
+
+class layer_reader final : public layers<input_archive> {
+public:
+  explicit layer_reader(const layer_map& all) : all_{all} {}
+
+  input_archive* archive_for(std::uint32_t version) override {
+    const auto found = all_.find(version);
+    if (found == all_.end())
+      return nullptr;
+    auto& layer = archives_.try_emplace(version, found->second.view()).first->second;
+    layer.select({.used = version}, this);
+    return &layer;
+  }
+
+  /// Throws if a layer was read only in part.
+  void finish() const {
+    for (const auto& [version, layer] : archives_)
+      if (layer.left() != 0)
+        throw malformed{"extra bytes after the fields of version " + std::to_string(version)};
+  }
+
+private:
+  const layer_map& all_;
+  std::map<std::uint32_t, input_archive> archives_;
+};
+
+/// Returns the added fields of the value that `write(output_archive&)` writes.
+template <class Write> [[nodiscard]] layer_map layers_of(field_versions versions, Write write) {
+  layer_writer added{versions};
+  output_archive first;
+  first.select({1, versions.known}, &added);
+  write(first);
+  return added.take();
+}
+
+UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions) {
+  if (const auto added = layers_of(versions, value); !added.empty())
+    to(added);
+}
+
+UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
+                                      value_reader value) {
+  layer_map all;
+  if (layers_bytes > 0
+      && (!decode_into(data.last(layers_bytes), "layers", all) || all.empty()
+          || all.begin()->first < 2))
+    throw malformed{"extra bytes at the end: " + std::to_string(layers_bytes)};
+  layer_reader added{all};
+  input_archive first{data};
+  first.select({.used = 1}, &added);
+  value(first);
+  added.finish();
+}
+
+UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy) {
+  std::uint32_t needed = 1;
+  for (const auto& [version, fields] : layers_of({}, value)) {
+    output_archive older;
+    older.select({.used = needed});
+    value(older);
+    auto kept = layers_of({.used = version},
+                          [&](output_archive& to) { copy(older.flush(), needed, to); });
+    if (const auto found = kept.find(version); found == kept.end() || found->second != fields)
+      needed = version;
+  }
+  return needed;
+}
+
+} // namespace understudy::wire::detail
