@@ -5,21 +5,26 @@
 #   understudy::compiled_pure     the part of it that needs no CAF
 #   understudy::compiled_testing  the simulator, for tests of state machines
 #
-# The *_engine.hpp headers of each module form one source file.
+# The *_engine.hpp headers of a library form one source file, because common headers take much of
+# the compile time. Only transport/ is separate, so that programs without TCP do not link it.
 
-function(understudy_compile target headers library)
-  set(rooms "")
+function(understudy_compile target name headers library)
+  set(units "")
   foreach(header IN LISTS headers)
     if(header MATCHES "/(understudy/([a-z]+)/[a-z_/]+_engine\\.hpp)$")
-      list(APPEND rooms ${CMAKE_MATCH_2})
-      string(APPEND engine_of_${CMAKE_MATCH_2} "#include <${CMAKE_MATCH_1}>\n")
+      set(unit ${name})
+      if(CMAKE_MATCH_2 STREQUAL "transport")
+        set(unit transport)
+      endif()
+      list(APPEND units ${unit})
+      string(APPEND engine_of_${unit} "#include <${CMAKE_MATCH_1}>\n")
     endif()
   endforeach()
-  list(REMOVE_DUPLICATES rooms)
+  list(REMOVE_DUPLICATES units)
   set(sources "")
-  foreach(room IN LISTS rooms)
-    set(source "${PROJECT_BINARY_DIR}/engine/${room}.cpp")
-    file(CONFIGURE OUTPUT "${source}" CONTENT "${engine_of_${room}}" @ONLY)
+  foreach(unit IN LISTS units)
+    set(source "${PROJECT_BINARY_DIR}/engine/${unit}.cpp")
+    file(CONFIGURE OUTPUT "${source}" CONTENT "${engine_of_${unit}}" @ONLY)
     list(APPEND sources "${source}")
   endforeach()
   add_library(${target} STATIC ${sources})
@@ -35,16 +40,17 @@ set(_testing_headers ${understudy_pure_headers})
 set(_pure_headers ${understudy_pure_headers})
 list(FILTER _testing_headers INCLUDE REGEX "/testing/")
 list(FILTER _pure_headers EXCLUDE REGEX "/testing/")
-understudy_compile(understudy_compiled_pure "${_pure_headers}" understudy_pure)
+understudy_compile(understudy_compiled_pure pure "${_pure_headers}" understudy_pure)
 add_library(understudy::compiled_pure ALIAS understudy_compiled_pure)
 set_target_properties(understudy_compiled_pure PROPERTIES
   EXPORT_NAME compiled_pure OUTPUT_NAME understudy_pure)
-understudy_compile(understudy_compiled_testing "${_testing_headers}" understudy_compiled_pure)
+understudy_compile(understudy_compiled_testing testing "${_testing_headers}"
+  understudy_compiled_pure)
 add_library(understudy::compiled_testing ALIAS understudy_compiled_testing)
 set_target_properties(understudy_compiled_testing PROPERTIES
   EXPORT_NAME compiled_testing OUTPUT_NAME understudy_testing)
 if(UNDERSTUDY_CAF)
-  understudy_compile(understudy_compiled "${understudy_caf_headers}" understudy)
+  understudy_compile(understudy_compiled actors "${understudy_caf_headers}" understudy)
   add_library(understudy::compiled ALIAS understudy_compiled)
   set_target_properties(understudy_compiled PROPERTIES
     EXPORT_NAME compiled OUTPUT_NAME understudy)

@@ -20,6 +20,9 @@ if(UNDERSTUDY_SANITIZE)
   if("undefined" IN_LIST UNDERSTUDY_SANITIZE)
     # A header of CAF 0.17 spawns function actors through a null reference.
     target_compile_options(understudy_dev INTERFACE -fno-sanitize=null)
+    set(_unchecked "${CMAKE_CURRENT_LIST_DIR}/system_headers.ignorelist")
+    target_compile_options(understudy_dev INTERFACE
+      $<$<CXX_COMPILER_ID:Clang>:-fsanitize-ignorelist=${_unchecked}>)
   endif()
   if("address" IN_LIST UNDERSTUDY_SANITIZE)
     # Makes the same checks in function calls, which compile faster than inline code.
