@@ -49,10 +49,11 @@ TEST_CASE_FIXTURE(manual_loop, "the loop sleeps after single events, and polls i
 }
 
 TEST_CASE_FIXTURE(manual_loop, "an event that takes long does not end the polling") {
-  for (int i = 0; i < 20; ++i) {
-    run();
+  for (int i = 0; i < 16; ++i) {
     poller->worked();
+    run();
   }
+  poller->worked();
   for (int i = 0; i < 3; ++i)
     CHECK(loop.try_run_once());
   poller->worked();
