@@ -40,6 +40,13 @@ TEST_CASE("a thread polls through the waits of a dense stream") {
   CHECK(thread.serve({50us}, 1'000) == 1);
 }
 
+TEST_CASE("the time that other threads use during a yield does not count towards the limit") {
+  worker thread;
+  thread.serve({50us}, 20);
+  thread.yield_time = 100us;
+  CHECK(thread.serve({600us}, 1'000) == 1);
+}
+
 TEST_CASE("a thread with the limit 0 never polls") {
   worker thread{.rule = polling_rule{}};
   CHECK(thread.serve({0us, 0us, 0us, 1us}, 1'000) == 0);
@@ -62,7 +69,7 @@ TEST_CASE("a thread rarely polls if its waits are beyond the limit") {
     CAPTURE(wait.count());
     worker thread;
     thread.serve({50us}, 100);
-    CHECK(thread.serve({wait}, 10'000) < 0.12);
+    CHECK(thread.serve({wait}, 10'000) < 0.25);
   }
 }
 
@@ -72,7 +79,7 @@ TEST_CASE("a thread stops polling for a while if a yield has lost the processor"
   thread.yield_time = 3ms;
   thread.serve({50us}, 1);
   thread.yield_time = 1us;
-  CHECK(thread.serve({50us}, 900) == 0);
+  CHECK(thread.serve({50us}, 400) == 0);
   thread.serve({50us}, 100);
   CHECK(thread.serve({50us}, 100) == 1);
 }

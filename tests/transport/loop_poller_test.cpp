@@ -16,14 +16,14 @@ using namespace std::chrono_literals;
 
 instant virtual_time;
 
-/// An event loop in this thread. Each round takes 10 µs of virtual time.
+/// An event loop in this thread. Each round takes 5 µs of virtual time.
 struct manual_loop {
   manual_loop() { loop.thread_id(std::this_thread::get_id()); }
 
   /// Returns the number of rounds until the loop would sleep.
   int run() {
     int rounds = 0;
-    for (; rounds < 1'000 && loop.try_run_once(); virtual_time += 10us)
+    for (; rounds < 1'000 && loop.try_run_once(); virtual_time += 5us)
       ++rounds;
     return rounds;
   }
@@ -45,7 +45,7 @@ TEST_CASE_FIXTURE(manual_loop, "the loop sleeps after single events, and polls i
     CHECK(run() == 2);
   }
   poller->worked();
-  CHECK(run() == 12);
+  CHECK(run() == 22);
 }
 
 TEST_CASE_FIXTURE(manual_loop, "an event that takes long does not end the polling") {
@@ -58,7 +58,7 @@ TEST_CASE_FIXTURE(manual_loop, "an event that takes long does not end the pollin
     CHECK(loop.try_run_once());
   poller->worked();
   virtual_time += 5ms;
-  CHECK(run() == 12);
+  CHECK(run() == 22);
 }
 
 TEST_CASE_FIXTURE(manual_loop, "the work of an actor keeps the loop from yielding or sleeping") {

@@ -17,56 +17,77 @@
 #include <understudy/core/time.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
+#include <utility>
 
 namespace understudy {
 
 class polling_rule {
 public:
-  /// `limit` is the maximum time of polling without work; 0: the thread never polls.
+  /// `limit` is the maximum processor time for the polls of one wait; 0: the thread never polls.
   explicit polling_rule(interval limit = {}) : limit_{limit} {}
 
   /// Call this while the thread has no work. Returns true if it should yield and look again.
   [[nodiscard]] bool polls(instant now) {
-    if (!idle_since_) {
-      idle_since_ = now;
-      is_polling_ = limit_ > interval{0} && credit_ >= credit_needed;
-    } else if (is_polling_ && now - *idle_since_ >= limit_) {
-      credit_ -= is_pause(now) ? cost_of_long_yield : cost_of_miss;
-      is_polling_ = false;
+    if (!wait_) {
+      wait_
+          = {.since = now, .looked = now, .left = credit_ >= credit_needed ? limit_ : interval{0}};
+    } else if (is_polling() && !has_lost_processor(now)) {
+      // The rest of a longer yield was the time of other threads.
+      wait_->left -= std::min(now - std::exchange(wait_->looked, now), poll_time_max);
+      credit_ -= is_polling() ? 0 : cost_of_miss;
     }
-    return is_polling_;
+    return is_polling();
   }
 
   /// Call this when the thread has work.
   void found_work(instant now) {
-    if (!idle_since_)
+    if (!wait_)
       return;
-    if (is_pause(now))
-      credit_ = is_polling_ ? credit_ - cost_of_long_yield : std::min(credit_ + 1, 0);
-    else if (now - *idle_since_ <= short_wait * limit_)
+    const auto waited = now - wait_->since;
+    if (is_polling() ? !has_lost_processor(now) : waited <= short_wait * limit_)
       credit_ = std::min(credit_ + 1, credit_max);
-    idle_since_.reset();
+    else if (waited > pause)
+      credit_ = std::min(credit_ + 1, 0);
+    wait_.reset();
   }
 
 private:
-  // Multiples of the limit. A short wait may exceed the limit, because it includes wake-ups that
-  // polling would save.
+  struct wait {
+    instant since;
+    instant looked; ///< time of the last poll
+    interval left;  ///< processor time for further polls
+  };
+
+  /// Processor time that one poll counts at most.
+  static constexpr interval poll_time_max = std::chrono::microseconds{5};
+  /// Time without work that ends a stream. A busy thread keeps a processor for longer than this.
+  static constexpr interval pause = std::chrono::milliseconds{1};
+  /// A wait counts as short up to this multiple of the limit, because it includes wake-ups that
+  /// polling would save.
   static constexpr int short_wait = 3;
-  static constexpr int pause = 10;
 
   // Numbers of short waits.
   static constexpr int credit_needed = 16;
   static constexpr int credit_max = 64;
-  static constexpr int cost_of_miss = 8;
-  static constexpr int cost_of_long_yield = 1'024;
+  static constexpr int cost_of_miss = 4;
+  static constexpr int cost_of_long_yield = 512;
 
-  [[nodiscard]] bool is_pause(instant now) const { return now - *idle_since_ > pause * limit_; }
+  [[nodiscard]] bool is_polling() const { return wait_->left > interval{0}; }
+
+  /// Returns true and ends the polling if the last yield took as long as a pause.
+  bool has_lost_processor(instant now) {
+    if (now - wait_->looked <= pause)
+      return false;
+    credit_ -= cost_of_long_yield;
+    wait_->left = {};
+    return true;
+  }
 
   interval limit_;
-  std::optional<instant> idle_since_;
+  std::optional<wait> wait_; ///< set while the thread has no work
   int credit_ = 0;
-  bool is_polling_ = false; ///< in the wait that began at `idle_since_`
 };
 
 } // namespace understudy

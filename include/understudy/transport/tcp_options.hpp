@@ -39,9 +39,8 @@ struct tcp_options {
   /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
   /// other options. Connections use at most half of the files that the process may open.
   protocol::switchboard_options limits = {};
-  /// In a dense stream of requests, the event loop and the state machine's thread poll for this
-  /// long before they sleep. That lowers the latency, and costs processor time. At most 1 ms; 0:
-  /// off.
+  /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
+  /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};
 };
 
