@@ -9,7 +9,7 @@
 ///
 /// Short waits earn credit, and polling needs credit. So a thread stops polling in three cases:
 ///
-/// - Its work pauses. So an idle node never polls.
+/// - Its work pauses. A few heartbeats and their replies earn too little credit.
 /// - Its polls often end without work.
 /// - Another thread keeps the processor for long after a yield. A sleeping thread would have been
 ///   woken sooner.
