@@ -61,6 +61,16 @@ TEST_CASE("a flat variant destroys each copy of a value once") {
   CHECK(count.use_count() == 1);
 }
 
+TEST_CASE("a flat variant that takes a value destroys its previous value") {
+  const auto count = std::make_shared<int>();
+  any value = owner{count};
+  value.take(wide{7});
+  CHECK(count.use_count() == 1);
+  CHECK(any{value}.get<wide>().value == 7);
+  value.take(owner{count});
+  CHECK(count.use_count() == 2);
+}
+
 TEST_CASE("a flat variant can be assigned its own value") {
   const std::string text(100, 'x');
   any value = text;

@@ -8,6 +8,7 @@
 #include "protocol/support/samples.hpp"
 #include "support/same_content.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -93,9 +94,7 @@ TEST_CASE("every message has a kind of its own, and survives a round trip") {
 TEST_CASE("the fields of a message survive a round trip") {
   const auto m = protocol_samples::all()[2].get<append_entries>();
   const auto back = there_and_back(m);
-  REQUIRE(back.entries.size() == m.entries.size());
-  for (std::size_t i = 0; i < m.entries.size(); ++i)
-    CHECK(same_content(back.entries[i], m.entries[i]));
+  CHECK(std::ranges::equal(back.entries, m.entries, same_content));
   CHECK(back.read_round == m.read_round);
 
   const auto calls = protocol_samples::all()[17].get<requests>();

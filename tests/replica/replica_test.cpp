@@ -135,8 +135,8 @@ public:
   /// The entries from `first` to `last`, both included.
   [[nodiscard]] apply_entries part(std::size_t first, std::size_t last, bool answer = false,
                                    std::uint32_t copies = 1) const {
-    return {.entries = {entries_.begin() + static_cast<std::ptrdiff_t>(first) - 1,
-                        entries_.begin() + static_cast<std::ptrdiff_t>(last)},
+    return {.entries = std::vector<entry>{entries_.begin() + static_cast<std::ptrdiff_t>(first) - 1,
+                                          entries_.begin() + static_cast<std::ptrdiff_t>(last)},
             .answer = answer,
             .copies = copies};
   }

@@ -173,7 +173,7 @@ TEST_CASE("I15: an answer to a puller has its limits, and so has a piece of a sn
   SUBCASE("entries") {
     pull_reply answer{.entries = {x.na.log.at({1})}, .commit = {2}};
     x.look(x.na, {{d, answer}});
-    answer.entries.push_back(x.na.log.at({2}));
+    answer.entries = {x.na.log.at({1}), x.na.log.at({2})};
     CHECK(x.broken_by(x.na, {{d, answer}}) == "I15");
   }
   SUBCASE("a piece for a puller") {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 
 #include <array>

@@ -5,7 +5,7 @@
 /// The options and results of calls to a node or client.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/machine.hpp>
 

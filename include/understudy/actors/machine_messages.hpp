@@ -10,7 +10,7 @@
 #include <understudy/actors/public_messages.hpp>
 #include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/machine.hpp>
 
 #include <exception>

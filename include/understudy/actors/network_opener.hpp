@@ -5,7 +5,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/member_place.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/observe/events.hpp>
 

@@ -13,7 +13,7 @@
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>

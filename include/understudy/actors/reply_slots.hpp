@@ -8,7 +8,7 @@
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/node_body.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/messages.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/machine.hpp>
 
 #include <atomic>

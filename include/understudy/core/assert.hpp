@@ -21,8 +21,8 @@ public:
 
 namespace detail {
 
-[[noreturn]] inline void invariant_failed(const char* what, const char* file, int line,
-                                          const char* why) {
+[[noreturn, gnu::noinline]] inline void invariant_failed(const char* what, const char* file,
+                                                         int line, const char* why) {
   throw invariant_broken{std::string{file} + ":" + std::to_string(line) + ": " + why + " (" + what
                          + ")"};
 }

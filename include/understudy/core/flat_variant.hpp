@@ -5,8 +5,8 @@
 /// A variant for the long lists of messages.
 ///
 /// `std::variant` nests one union for each alternative. Its code grows with the square of their
-/// number, and each symbol spells out the whole list. This class has one buffer, and three small
-/// functions for each alternative. Short lists use `std::variant`.
+/// number, and each symbol spells out the whole list. This class has one buffer, and at most three
+/// small functions for each alternative. Short lists use `std::variant`.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/type_list.hpp>
@@ -15,6 +15,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <new>
 #include <type_traits>
 #include <utility>
@@ -27,11 +28,11 @@ template <class T> T* object_at(void* place) noexcept {
   return std::launder(static_cast<T*>(place));
 }
 
-/// Copies, moves and destroys objects of one type.
+/// Copies, moves and destroys objects of one type. All are null for a trivially copyable type.
 struct lifetime_functions {
-  void (*copy)(void* to, void* from);
-  void (*move)(void* to, void* from) noexcept;
-  void (*destroy)(void* place) noexcept;
+  void (*copy)(void* to, void* from) = nullptr;
+  void (*move)(void* to, void* from) noexcept = nullptr;
+  void (*destroy)(void* place) noexcept = nullptr;
 };
 
 template <class T> struct lifetime_of {
@@ -42,9 +43,15 @@ template <class T> struct lifetime_of {
   static void destroy(void* place) noexcept { object_at<T>(place)->~T(); }
 };
 
+template <class T> consteval lifetime_functions functions_for() {
+  if constexpr (std::is_trivially_copyable_v<T>)
+    return {};
+  else
+    return {lifetime_of<T>::copy, lifetime_of<T>::move, lifetime_of<T>::destroy};
+}
+
 template <class... Ts> consteval auto lifetimes_of(type_list<Ts...>) {
-  return std::array{lifetime_functions{lifetime_of<Ts>::copy, lifetime_of<Ts>::move,
-                                       lifetime_of<Ts>::destroy}...};
+  return std::array{functions_for<Ts>()...};
 }
 
 template <class... Ts> struct buffer_for {
@@ -71,22 +78,29 @@ public:
     ::new (place()) T(std::forward<Value>(value));
   }
 
-  flat_variant(const flat_variant& other) : index_{other.index_} {
-    lifetime().copy(place(), other.place());
-  }
+  flat_variant(const flat_variant& other) : index_{other.index_} { fill(lifetime().copy, other); }
 
   flat_variant(flat_variant&& other) noexcept : index_{other.index_} {
-    lifetime().move(place(), other.place());
+    fill(lifetime().move, other);
   }
 
   flat_variant& operator=(flat_variant other) noexcept {
-    lifetime().destroy(place());
+    destroy();
     index_ = other.index_;
-    lifetime().move(place(), other.place());
+    fill(lifetime().move, other);
     return *this;
   }
 
-  ~flat_variant() { lifetime().destroy(place()); }
+  ~flat_variant() { destroy(); }
+
+  /// Replaces the value with one move. An assignment would also move a temporary variant.
+  template <class T>
+    requires is_listed<T, List>
+  void take(T&& value) noexcept {
+    destroy();
+    index_ = index_in<T, List>;
+    ::new (place()) T(std::forward<T>(value));
+  }
 
   /// Returns the position of the value's type in `List`.
   [[nodiscard]] std::size_t index() const noexcept { return index_; }
@@ -132,6 +146,18 @@ private:
   [[nodiscard]] const detail::lifetime_functions& lifetime() const noexcept {
     static constexpr auto table = detail::lifetimes_of(List{});
     return table[index_];
+  }
+
+  void fill(void (*construct)(void* to, void* from), const flat_variant& from) {
+    if (construct)
+      construct(place(), from.place());
+    else
+      std::memcpy(place(), from.place(), sizeof buffer_);
+  }
+
+  void destroy() noexcept {
+    if (const auto end = lifetime().destroy)
+      end(place());
   }
 
   template <class T, class Visitor> static decltype(auto) call(Visitor& visitor, void* value) {

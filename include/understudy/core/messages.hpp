@@ -15,9 +15,12 @@
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/flat_variant.hpp>
+#include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
 
@@ -73,7 +76,7 @@ struct vote_reply {
 struct append_entries {
   term_number term;
   log_position previous = {};
-  std::vector<entry> entries = {};
+  entry_run entries = {};
   log_index commit = {};
   generation stream = {};     ///< echoed: identifies the leader's progress record of the peer (R4)
   generation attempt = {};    ///< echoed: numbers the attempts to find where the logs agree
@@ -156,7 +159,7 @@ struct pull_reply {
   generation ask = {};
   pull_verdict verdict = pull_verdict::entries;
   log_position previous = {};
-  std::vector<entry> entries = {};
+  entry_run entries = {};
   log_index commit = {};
   std::optional<snapshot_chunk> chunk = {};
   term_number term = {};     ///< the source's term; a hint, with no authority
@@ -271,26 +274,6 @@ struct survey_reply {
 
 // -- clients and request forwarders --------------------------------------------------------------
 
-/// The required freshness of a query's reply.
-enum class consistency : std::uint8_t {
-  linearizable = 0, ///< reflects every write that was acknowledged before the query began
-  local = 1,        ///< the state that the queried node has applied, with its age
-  session = 2,      ///< at least everything up to the given commit index (read your writes)
-};
-
-/// A read-only request to the state machine.
-struct query {
-  bytes body = {};
-  enum consistency consistency = consistency::linearizable;
-  log_index at_least = {}; ///< for `session`: the commit token of the caller's newest write
-  interval age_max{0};     ///< for `local`: refuse older data with `stale`; 0: no limit
-
-  friend bool operator==(const query&, const query&) = default;
-};
-
-/// The kinds of request that a node takes.
-using request_body = std::variant<command, query, open_session, close_session, settle>;
-
 /// One request in transit. The sender chooses `id`, and the reply echoes it.
 struct request {
   ticket id = {};
@@ -304,16 +287,6 @@ struct requests {
   std::vector<request> batch = {};
 
   void fields(auto visit) { visit(forwarded, batch); }
-};
-
-/// The result of a successful request.
-struct reply {
-  bytes body = {};
-  log_index index = {};     ///< commit token: the applied entry, or the last that the query saw
-  std::uint32_t copies = 0; ///< number of nodes that had stored a write when it was acknowledged
-  interval age{0};          ///< of a local query's data
-
-  friend bool operator==(const reply&, const reply&) = default;
 };
 
 /// The outcome of one request.
@@ -336,14 +309,6 @@ struct members_request {
   log_index known = {};    ///< index of the newest configuration that the sender has
 
   void fields(auto visit) { visit(cluster, known); }
-};
-
-/// The address of a member.
-struct member_place {
-  member_id id = {};
-  std::string address = {};
-
-  friend bool operator==(const member_place&, const member_place&) = default;
 };
 
 /// All members of a committed configuration, in join order.

@@ -46,7 +46,7 @@ struct store_failed {
 
 /// Committed entries to apply, in order and without a gap.
 struct apply_entries {
-  std::vector<entry> entries = {};
+  entry_run entries = {};
   bool answer = false;      ///< this node leads: callers wait here for the outcomes
   std::uint32_t copies = 1; ///< number of nodes that have stored the entries
 };
@@ -84,7 +84,7 @@ struct machine_failed {
 /// The snapshot and entries that restore the state before the entry that threw.
 struct rebuild_state {
   std::shared_ptr<const snapshot> base = {};
-  std::vector<entry> entries = {};
+  entry_run entries = {};
 };
 
 // -- snapshot writer <-> replica and raft core ---------------------------------------------------
@@ -162,7 +162,7 @@ struct core_view {
 /// Committed entries from a source. They follow `previous` without a gap.
 struct pulled_entries {
   log_position previous = {};
-  std::vector<entry> entries = {};
+  entry_run entries = {};
   log_index commit = {};
   term_number term = {}; ///< the source's: they were committed in this term or before
 };

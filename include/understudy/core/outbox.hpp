@@ -35,6 +35,9 @@ public:
   /// `requests` must reach only the process that ran when they were sent, as any connection between
   /// processes ensures. That process may have reported that it did not apply them (C4).
   void send(member_id to, peer_message what) { letters.push_back({to, std::move(what)}); }
+  template <is_peer_message M> void send(member_id to, M&& what) {
+    letters.emplace_back(to).what.take(std::forward<M>(what));
+  }
 
   /// Sends a notice to the components of this node that handle its kind. It arrives once, in order.
   void tell(sibling_message what) { notices.push_back(std::move(what)); }

@@ -10,6 +10,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/payload_pool.hpp>
@@ -134,19 +135,19 @@ payload content_at(Archive& archive, std::size_t kind, std::index_sequence<I...>
 }
 
 /// The entries of a message. The commands that are read from it share the memory of the frame.
-struct entry_run {
+struct coded_entries {
   static constexpr std::size_t command_kind = 1;
   static_assert(std::is_same_v<std::variant_alternative_t<command_kind, payload>, command>);
 
-  std::vector<entry>& all;
+  entry_run& run;
 
   template <class Archive> void save(Archive& archive) const {
     std::size_t weight = 128; // for the other fields of the message
-    for (const auto& e : all)
+    for (const auto& e : run)
       weight += e.weight_bytes();
     archive.reserve(weight);
-    archive.write_size(all.size());
-    for (const auto& e : all) {
+    archive.write_size(run.size());
+    for (const auto& e : run) {
       archive.write_numbers(e.index.value, e.term.value,
                             std::int64_t{e.stamp.since_founding.count()},
                             static_cast<std::uint8_t>(e.what->index()));
@@ -162,7 +163,7 @@ struct entry_run {
   template <class Archive> void load(Archive& archive) {
     const auto count = archive.read_size();
     payload_pool pool{count};
-    all.clear();
+    std::vector<entry> all;
     wire::detail::reserve_likely(archive, all, count);
     while (all.size() < count) {
       auto& e = all.emplace_back();
@@ -180,6 +181,7 @@ struct entry_run {
       c.body = archive.take_shared(archive.read_size());
       e.what = pool.share(std::move(c));
     }
+    run = std::move(all);
   }
 };
 
@@ -254,8 +256,8 @@ template <class Archive> void message_field(Archive& archive, member& who) {
   archive(who);
   known_standing(archive, who);
 }
-template <class Archive> void message_field(Archive& archive, std::vector<entry>& entries) {
-  archive(entry_run{entries});
+template <class Archive> void message_field(Archive& archive, entry_run& entries) {
+  archive(coded_entries{entries});
 }
 template <class Archive>
 void message_field(Archive& archive, std::shared_ptr<const member_report>& report) {

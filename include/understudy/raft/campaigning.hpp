@@ -6,6 +6,7 @@
 ///
 /// Ids such as E2: tests/scenarios/README.md.
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
 
@@ -65,7 +66,7 @@ public:
   }
 
   /// Checks whether the round is decided. Call it after each change that may decide the round.
-  void count(core_state& state) {
+  UNDERSTUDY_RARE void count(core_state& state) {
     if (!silent_.empty())
       return;
     const auto& voters = *state.newest().content;

@@ -4,6 +4,7 @@
 /// \file
 /// Decides when to compact the log, and how much of it to keep (§7).
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/snapshot_orders.hpp>
@@ -78,7 +79,7 @@ private:
   }
 
   /// Stages the last snapshot again, because the disk may have space by now.
-  void stage_again(const core_state& state, outbox& out) {
+  UNDERSTUDY_RARE void stage_again(const core_state& state, outbox& out) {
     asked_ = true;
     orders_.asked();
     staging_ = state.image;

@@ -12,6 +12,7 @@
 ///
 /// Ids such as E4: tests/scenarios/README.md.
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/raft/announcer.hpp>
 #include <understudy/raft/compaction.hpp>
@@ -85,14 +86,14 @@ public:
 
   // -- replication --------------------------------------------------------------------------
 
-  void on(member_id from, append_entries& m, instant now, outbox& out) {
+  UNDERSTUDY_HOT void on(member_id from, append_entries& m, instant now, outbox& out) {
     if (m.term < state_.term())
       return out.send(from, append_reply{.term = state_.term(), .stream = m.stream});
     sight_.heard(m.commit, state_, now);
     roles_.follow(m.term, from, state_, now, out).on(from, m, state_, now, out);
   }
 
-  void on(member_id from, append_reply& m, instant now, outbox& out) {
+  UNDERSTUDY_HOT void on(member_id from, append_reply& m, instant now, outbox& out) {
     see_term(m.term, now, out);
     if (auto* leader = roles_.as<leading>())
       leader->on(from, m, state_, now);
@@ -178,7 +179,7 @@ public:
 
   // -- requests -----------------------------------------------------------------------------
 
-  void on(propose& m, instant now, outbox& out) {
+  UNDERSTUDY_HOT void on(propose& m, instant now, outbox& out) {
     if (auto* leader = roles_.as<leading>())
       return leader->on(m, state_, now, out);
     out.tell(proposed{.batch = m.batch, .why = {errc::not_leader, {}, leader_now(now)}});
@@ -250,7 +251,7 @@ public:
     take_role(now, out);
   }
 
-  void settle(instant now, outbox& out) {
+  UNDERSTUDY_HOT void settle(instant now, outbox& out) {
     if (auto* leader = roles_.as<leading>())
       leader->settle(state_, now, out);
     else if (auto* candidate = roles_.as<campaigning>())
@@ -357,13 +358,15 @@ private:
   }
 
   void announce(instant now, outbox& out) {
-    const auto summary = summarize(now);
     auto* leader = roles_.as<leading>();
     const bool ready = leader && leader->take_news();
-    if (!ready && !announcer_.is_news(summary) && now < next_view_)
-      return;
+    if (ready || announcer_.is_news(summarize(now)) || now >= next_view_)
+      publish_view(now, out);
+  }
+
+  UNDERSTUDY_RARE void publish_view(instant now, outbox& out) {
     next_view_ = now + state_.options.heartbeat;
-    announcer_.announce(state_.self, full_view(summary, now), out);
+    announcer_.announce(state_.self, full_view(summarize(now), now), out);
   }
 
   [[nodiscard]] view_summary summarize(instant now) const {

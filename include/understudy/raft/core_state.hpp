@@ -126,8 +126,7 @@ public:
     why_stopped = "the state machine stopped " + m.why;
     const auto behind = image ? image->at.index : log_index{};
     if (m.torn)
-      out.tell(
-          rebuild_state{image, log.slice(behind.next(), m.index.previous(), SIZE_MAX, SIZE_MAX)});
+      out.tell(rebuild_state{image, log.slice(behind.next(), m.index.previous())});
     out.tell(node_event{.what = node_event::kind::machine_failed,
                         .who = self,
                         .index = m.index,
@@ -255,9 +254,9 @@ public:
   /// Stores `entries` that follow `previous`, from a leader or a pull source. Keeps matching
   /// entries and drops only a conflicting tail, never a committed entry (§5.3, R2). Returns the
   /// last index at which both logs agree.
-  log_index merge(log_position previous, std::vector<entry>& entries) {
+  log_index merge(log_position previous, const entry_run& entries) {
     auto agreed = previous.index;
-    for (auto& e : entries) {
+    for (const auto& e : entries) {
       if (e.index <= log.base().index) { // covered by a snapshot, so committed and equal (R13)
         agreed = e.index;
         continue;
@@ -268,7 +267,7 @@ public:
       }
       if (log.holds(e.index))
         truncate_above(e.index.previous());
-      append(std::move(e));
+      append(entry{e});
       agreed = log.last().index;
     }
     return std::max(agreed, previous.index);
@@ -308,7 +307,7 @@ public:
     const auto limit = std::min({through, commit_, applied + options.apply_window});
     if (machine_failed || limit <= handed_)
       return;
-    auto part = log.slice(handed_.next(), limit, options.apply_window, SIZE_MAX);
+    auto part = log.slice(handed_.next(), limit, options.apply_window);
     handed_ = part.back().index;
     out.tell(apply_entries{std::move(part), answer, copies});
   }

@@ -157,8 +157,8 @@ public:
   }
 
   /// Sends now if everything so far is durable, else as soon as it is.
-  template <class Message> void send_when_durable(outbox& out, member_id to, const Message& what) {
-    send_when({covering(), false}, to, what, out);
+  template <class Message> void send_when_durable(outbox& out, member_id to, Message what) {
+    send_when({covering(), false}, to, std::move(what), out);
   }
 
   /// Sends a message that asserts only the ballot and durable entries. It waits for all changes so

@@ -6,6 +6,7 @@
 ///
 /// Ids such as M1: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/commit_timer.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -341,7 +342,7 @@ private:
   /// A leader that began the change in this term may roll it back earlier, if the new voters have
   /// lost their majority. To complete the change, another leader needs an entry of a later term on
   /// a majority of the old voters. Then the rollback could not be committed.
-  void continue_change(core_state& state, instant now) {
+  UNDERSTUDY_RARE void continue_change(core_state& state, instant now) {
     const auto newest = state.newest();
     const auto contact = [&](member_id id) { return is_reachable(id, state, now); };
     const bool new_voters_answer = majority_of(newest.content->voters, contact);
@@ -355,7 +356,8 @@ private:
   }
 
   /// Takes the next step of a replacement, once the previous step is committed.
-  void continue_replacement(replacement what, core_state& state, instant now, outbox& out) {
+  UNDERSTUDY_RARE void continue_replacement(replacement what, core_state& state, instant now,
+                                            outbox& out) {
     const auto newest = state.newest();
     if (newest.index > state.commit() || newest.content->joint() || transfer_.active())
       return;
@@ -396,7 +398,7 @@ private:
 
   /// Returns the error for proposals after the state machine has stopped. `machine_stopped` means
   /// that no other voter can lead either.
-  [[nodiscard]] failure why_halted(const core_state& state, instant now) const {
+  [[nodiscard]] UNDERSTUDY_RARE failure why_halted(const core_state& state, instant now) const {
     if (successor(state, now))
       return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
               state.self};
@@ -404,7 +406,7 @@ private:
   }
 
   /// Steps down in favour of the best successor.
-  void hand_on(core_state& state, instant now, outbox& out) {
+  UNDERSTUDY_RARE void hand_on(core_state& state, instant now, outbox& out) {
     if (const auto best = successor(state, now))
       out.send(best, timeout_now{state.term()});
     state.next = become_follower{};
@@ -432,7 +434,7 @@ private:
       on(transfer_leadership{offered_to_}, state, now);
   }
 
-  void ask_successor(member_id to, const core_state& state, outbox& out) {
+  UNDERSTUDY_RARE void ask_successor(member_id to, const core_state& state, outbox& out) {
     const auto* peer = replication_.find(to);
     if (!peer || peer->match() < state.log.last().index)
       return;

@@ -8,12 +8,15 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/entry_run.hpp>
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/raft/entry_blocks.hpp>
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -49,6 +52,8 @@ public:
 
   /// Returns true if `place` is the base, or the position of an entry in the log.
   [[nodiscard]] bool matches(log_position place) const {
+    if (place.index == last_.index)
+      return place.term == last_.term;
     return holds(place.index) ? at(place.index).term == place.term : place == base_;
   }
 
@@ -91,17 +96,17 @@ public:
   }
 
   /// Drops all entries after `keep`.
-  void truncate_above(log_index keep) {
+  UNDERSTUDY_RARE void truncate_above(log_index keep) {
     UNDERSTUDY_ASSERT(keep >= base_.index, "entries in a snapshot are never truncated");
-    while (!entries_.empty() && entries_.back().index > keep)
-      entries_.pop_back();
+    if (keep < last_.index)
+      entries_.keep_front(keep - base_.index);
     last_ = entries_.empty() ? base_ : entries_.back().position();
     while (!configurations_.empty() && configurations_.back().index > keep)
       configurations_.pop_back();
   }
 
   /// Drops all entries up to `through`, which becomes the base.
-  void compact_through(log_index through) {
+  UNDERSTUDY_RARE void compact_through(log_index through) {
     UNDERSTUDY_ASSERT(through >= base_.index && through <= last().index,
                       "a log is compacted up to one of its entries");
     if (through == base_.index)
@@ -124,24 +129,15 @@ public:
   }
 
   /// Returns the entries from `from` until a limit is reached. The first may exceed `bytes_max`.
-  [[nodiscard]] std::vector<entry> slice(log_index from, log_index through, std::size_t entries_max,
-                                         std::size_t bytes_max) const {
+  [[nodiscard]] entry_run slice(log_index from, log_index through,
+                                std::size_t entries_max = SIZE_MAX,
+                                std::size_t bytes_max = SIZE_MAX) const {
     if (!holds(from) || through < from)
       return {};
-    const auto most = std::min<std::size_t>(std::min(through, last_.index) - from + 1, entries_max);
-    const auto offset = from - first();
-    std::vector<entry> part;
-    part.reserve(std::min(most, bytes_max / entries_[offset].weight_bytes()));
-    for (std::size_t i = 0, bytes = 0; i < most; ++i) {
-      const auto& next = entries_[offset + i];
-      bytes += next.weight_bytes();
-      if (i > 0 && bytes > bytes_max) {
-        part.shrink_to_fit();
-        break;
-      }
-      part.push_back(next);
-    }
-    return part;
+    auto count = std::min<std::size_t>(std::min(through, last_.index) - from + 1, entries_max);
+    if (count > 1 && bytes_max != SIZE_MAX)
+      count = count_within(from - first(), count, bytes_max);
+    return entries_.run(from - first(), count);
   }
 
   /// Returns the newest position up to `from` whose term is at most `limit`, but at least the base.
@@ -185,6 +181,17 @@ public:
   }
 
 private:
+  /// Returns how many of the `count` entries from `offset` on fit into `bytes_max`, at least 1.
+  [[nodiscard]] std::size_t count_within(std::size_t offset, std::size_t count,
+                                         std::size_t bytes_max) const {
+    for (std::size_t i = 0, bytes = 0; i < count; ++i) {
+      bytes += entries_[offset + i].weight_bytes();
+      if (i > 0 && bytes > bytes_max)
+        return i;
+    }
+    return count;
+  }
+
   log_position base_;
   log_position last_;
   log_time base_stamp_;

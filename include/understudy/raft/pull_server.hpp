@@ -11,6 +11,7 @@
 ///
 /// Ids such as M19: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/roster/roster.hpp>
@@ -66,7 +67,8 @@ public:
   }
 
   /// Replies to each request that has a result or whose time is up.
-  void serve(const core_state& state, known_leader leader, instant now, outbox& out) {
+  UNDERSTUDY_RARE void serve(const core_state& state, known_leader leader, instant now,
+                             outbox& out) {
     for (auto q = questions_.begin(); q != questions_.end();) {
       auto answer = find_answer(q->first, q->second.what, state, now >= q->second.until);
       if (!answer) {

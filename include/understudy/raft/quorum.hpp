@@ -14,8 +14,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <span>
-#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -52,16 +50,15 @@ template <class Value>
   using number = decltype(value(member_id{}));
   std::array<number, 7> few; // a leader calls this for each reply, so usual groups do not allocate
   std::vector<number> many(half.size() > few.size() ? half.size() : 0);
-  const std::span<number> reached{many.empty() ? few.data() : many.data(), half.size()};
-  std::ranges::transform(half, reached.begin(), value);
-  number highest{};
-  for (const auto one : reached)
-    if (one > highest
-        && std::cmp_greater_equal(
-            std::ranges::count_if(reached, [&](number n) { return n >= one; }),
-            majority(reached.size())))
-      highest = one;
-  return highest;
+  auto* const falling = many.empty() ? few.data() : many.data();
+  for (std::size_t count = 0; const auto id : half) {
+    const auto one = value(id);
+    auto at = count++;
+    for (; at > 0 && falling[at - 1] < one; --at)
+      falling[at] = falling[at - 1];
+    falling[at] = one;
+  }
+  return half.empty() ? number{} : falling[majority(half.size()) - 1];
 }
 
 /// Returns the highest value that a quorum has reached: the lower of the two halves while joint.

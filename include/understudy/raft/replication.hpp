@@ -6,6 +6,7 @@
 ///
 /// Ids such as N6: tests/scenarios/README.md.
 
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/progress.hpp>
@@ -173,7 +174,7 @@ private:
   /// Sends `part`, or a heartbeat if it is empty. The reply to a heartbeat answers a lost probe as
   /// well. A peer that receives a snapshot also receives heartbeats, because reads and contact
   /// depend on them.
-  void send_append(member_id id, progress& peer, const core_state& state, std::vector<entry>&& part,
+  void send_append(member_id id, progress& peer, const core_state& state, entry_run&& part,
                    generation read_round, instant now, outbox& out) {
     const auto previous = previous_of(peer, state);
     std::size_t bytes = 0;
@@ -193,8 +194,8 @@ private:
                                 .read_round = read_round});
   }
 
-  static void send_chunk(member_id id, progress& peer, const core_state& state, instant now,
-                         outbox& out) {
+  UNDERSTUDY_RARE static void send_chunk(member_id id, progress& peer, const core_state& state,
+                                         instant now, outbox& out) {
     if (!peer.chunk_due(now, state.options.suspect_after, state.options.heartbeat))
       return;
     out.send(id, install_snapshot{.term = state.term(),

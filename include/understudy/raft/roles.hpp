@@ -5,6 +5,7 @@
 /// Holds a node's role and performs role changes (§5.1).
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/hot_path.hpp>
 #include <understudy/raft/campaigning.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/following.hpp>
@@ -29,8 +30,8 @@ public:
   /// Takes the role that a handler requested. The new role may immediately request another.
   void take_next(core_state& state, instant now, outbox& out) {
     state.silence.pass(now);
-    while (state.next)
-      take(*std::exchange(state.next, std::nullopt), state, now, out);
+    if (state.next)
+      take_all(state, now, out);
   }
 
   /// A node that resumes as the only voter may have been replaced by a cluster that it does not
@@ -92,6 +93,11 @@ public:
   }
 
 private:
+  UNDERSTUDY_RARE void take_all(core_state& state, instant now, outbox& out) {
+    while (state.next)
+      take(*std::exchange(state.next, std::nullopt), state, now, out);
+  }
+
   void take(const next_role& next, core_state& state, instant now, outbox& out) {
     if (auto* leader = as<leading>())
       leader->step_down(out);

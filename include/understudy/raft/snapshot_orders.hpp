@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/hot_path.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
@@ -32,7 +33,7 @@ public:
   void nothing_new(log_index covers, const durability& store) { leave(given_, covers, store); }
 
   /// Refuses all requests.
-  void refuse(errc why, outbox& out) {
+  UNDERSTUDY_RARE void refuse(errc why, outbox& out) {
     for (auto* all : {&asked_, &given_})
       for (const auto id : std::exchange(*all, {}))
         out.tell(order_done{id, fail(why)});
@@ -57,7 +58,7 @@ private:
     generation by; ///< the write that stores it
   };
 
-  void leave(std::vector<ticket>& from, log_index covers, const durability& store) {
+  UNDERSTUDY_RARE void leave(std::vector<ticket>& from, log_index covers, const durability& store) {
     for (const auto id : std::exchange(from, {}))
       in_store_.push_back({id, covers, store.covering()});
   }

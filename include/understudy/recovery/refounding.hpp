@@ -86,10 +86,10 @@ namespace detail {
   auto at = begin_of_history(from.last().index, cluster);
   if (!state.stopped())
     state.skip_to({at, from.last().term});
-  apply_entries end;
+  std::vector<entry> last;
   const auto add = [&](auto what) {
     at = at.next();
-    end.entries.push_back({at, term, stamp, share(std::move(what))});
+    last.push_back({at, term, stamp, share(std::move(what))});
   };
   for (const auto id : state.sessions().open_portable())
     add(close_session{id});
@@ -102,6 +102,7 @@ namespace detail {
                     .voters = {founder.id},
                     .machine_version = old->machine_version});
   add(configuration_ptr{first});
+  apply_entries end{std::move(last)};
   outbox out;
   state.on(end, {}, out);
 

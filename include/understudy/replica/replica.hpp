@@ -73,10 +73,12 @@ public:
     answers_ = m.answer;
     if (m.answer && outcomes_.empty())
       outcomes_.reserve(m.entries.size());
-    for (std::size_t i = 0; i < m.entries.size() && !failed_; ++i) {
-      const auto& next = m.entries[i];
-      UNDERSTUDY_ASSERT(i == 0 || next.index == m.entries[i - 1].index.next(),
-                        "entries are handed over without a gap");
+    auto due = m.entries.empty() ? log_index{} : m.entries.front().index;
+    for (const auto& next : m.entries) {
+      if (failed_)
+        break;
+      UNDERSTUDY_ASSERT(next.index == due, "entries are handed over without a gap");
+      due = due.next();
       if (next.index <= at_.index)
         continue;
       UNDERSTUDY_ASSERT(next.index == at_.index.next(), "entries are applied without a gap");

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/switchboard_options.hpp>
-#include <understudy/protocol/versions.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/credentials.hpp>
 
@@ -13,6 +13,9 @@
 #include <string>
 
 namespace understudy {
+
+/// Returns `protocol::version_max`, whose header takes long to compile.
+[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t newest_protocol();
 
 /// Options for the TCP connections of a node or client.
 struct tcp_options {
@@ -33,9 +36,8 @@ struct tcp_options {
   /// then act as a member.
   bool insecure = false;
   interval connect_limit = std::chrono::seconds{1}; ///< timeout for connecting; > 0
-  /// Maximum protocol version, to behave like an older release. From `protocol::version_min` to
-  /// `protocol::version_max`.
-  std::uint32_t protocol_max = protocol::version_max;
+  /// Maximum protocol version, to behave like an older release. From 1 to `newest_protocol()`.
+  std::uint32_t protocol_max = newest_protocol();
   /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
   /// other options. Connections use at most half of the files that the process may open.
   protocol::switchboard_options limits = {};
@@ -45,3 +47,7 @@ struct tcp_options {
 };
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/transport/tcp_options_engine.hpp>
+#endif

@@ -10,6 +10,7 @@
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/switchboard_options.hpp>
+#include <understudy/protocol/versions.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
 #include <sys/resource.h>

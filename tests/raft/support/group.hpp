@@ -82,7 +82,7 @@ public:
   }
 
   /// Pulls by hand: `entries` from the beginning, of which `commit` is committed.
-  void know(std::uint64_t id, std::vector<entry> entries, std::uint64_t commit) {
+  void know(std::uint64_t id, entry_run entries, std::uint64_t commit) {
     tell(id, pulled_entries{{}, std::move(entries), {commit}});
   }
 

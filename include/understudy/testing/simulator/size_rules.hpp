@@ -37,7 +37,7 @@ inline void require_room(member_id who, std::string_view what, std::uint64_t now
 }
 
 /// Checks the entries of one message. A single entry may have any size.
-inline void check_batch(member_id who, std::string_view what, const std::vector<entry>& batch,
+inline void check_batch(member_id who, std::string_view what, const entry_run& batch,
                         std::size_t entries_max, std::size_t bytes_max) {
   require_room(who, what, batch.size(), entries_max);
   std::size_t bytes = 0;
