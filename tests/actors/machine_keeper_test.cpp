@@ -70,7 +70,7 @@ struct shop {
   /// Sends the keeper the next entries. Entry 1 opens a session, and each later entry adds an
   /// apple.
   void stock_up(int count) {
-    apply_entries what;
+    std::vector<entry> all;
     for (; count > 0; --count) {
       ++last_.value;
       auto content
@@ -80,9 +80,9 @@ struct shop {
                                 .number = {last_.value},
                                 .answered_below = {1},
                                 .body = encode_command<inventory>(inventory::restock{"apple", 1})});
-      what.entries.push_back({.index = last_, .term = {1}, .what = std::move(content)});
+      all.push_back({.index = last_, .term = {1}, .what = std::move(content)});
     }
-    post_from_outside(keeper, from_sibling{std::move(what)});
+    post_from_outside(keeper, from_sibling{apply_entries{std::move(all)}});
   }
 
   /// Returns the keeper's reply to `question` as a text.

@@ -18,7 +18,8 @@ namespace understudy {
 /// An immutable sequence of entries, which may share their memory with a log. Safe to copy and read
 /// from any thread.
 ///
-/// A run from a log also keeps the other entries of its first and last block alive.
+/// A run from a log also keeps the other entries of its first and last block alive, at most 127
+/// at each end. No byte limit counts those entries, so keep a run only while you need it.
 class entry_run {
   /// Adjacent entries. The pointer keeps all entries of their allocation alive.
   struct piece {
@@ -27,7 +28,7 @@ class entry_run {
   };
 
 public:
-  /// Stays valid until the run is moved or destroyed.
+  /// Stays valid until the run is changed, moved or destroyed.
   class iterator {
   public:
     using iterator_category = std::forward_iterator_tag;

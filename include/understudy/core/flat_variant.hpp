@@ -94,6 +94,7 @@ public:
   ~flat_variant() { destroy(); }
 
   /// Replaces the value with one move. An assignment would also move a temporary variant.
+  /// `value` must not be a part of this variant.
   template <class T>
     requires is_listed<T, List>
   void take(T&& value) noexcept {

@@ -17,8 +17,9 @@ namespace understudy {
 
 /// A sequence of entries that grows at its end and shrinks at both ends.
 ///
-/// Runs share its blocks, and other threads read them. So a stored entry never moves or changes. To
-/// drop a part of a block, the sequence replaces the block with a copy.
+/// Runs share its blocks, and other threads read them. So a block only grows. To drop a part
+/// of a block, the sequence replaces the block with a copy. That invalidates references from
+/// `operator[]` to all entries of the block.
 ///
 /// After a move, the source can only be assigned or destroyed.
 class entry_blocks {
@@ -70,7 +71,7 @@ public:
       blocks_.back() = copy_of(*blocks_.back(), 0, end_ % block_size);
   }
 
-  /// Drops the first `count` entries, and releases their payloads. There must be that many.
+  /// Drops the first `count` entries, which must exist. Only runs then keep their payloads.
   void drop_front(std::size_t count) {
     const auto whole = (begin_ + count) / block_size;
     blocks_.erase(blocks_.begin(), blocks_.begin() + static_cast<std::ptrdiff_t>(whole));

@@ -36,7 +36,8 @@ struct tcp_options {
   /// then act as a member.
   bool insecure = false;
   interval connect_limit = std::chrono::seconds{1}; ///< timeout for connecting; > 0
-  /// Maximum protocol version, to behave like an older release. From 1 to `newest_protocol()`.
+  /// Maximum protocol version, to behave like an older release. From `protocol::version_min` to
+  /// `newest_protocol()`.
   std::uint32_t protocol_max = newest_protocol();
   /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
   /// other options. Connections use at most half of the files that the process may open.
