@@ -11,14 +11,17 @@
 //   of_tcp                   the median wait for a command, in ping-pongs
 //   limit_per_s              records of bare_pipeline.hpp, with as many outstanding
 //   of_limit                 the rate of commands, as a share of limit_per_s
+//   allocations              for each command in this process, from the call to its result
 //
 // call_styles.hpp has the callers. `durable:1` keeps the logs in UNDERSTUDY_BENCH_DIR, or in the
-// system's directory for temporary files.
+// system's directory for temporary files. Beyond 1,024 outstanding, the cluster has a larger
+// `session_window` than the default.
 
 #include <understudy/understudy.hpp>
 
 #include <benchmark/benchmark.h>
 
+#include "allocation_count.hpp"
 #include "bare_pipeline.hpp"
 #include "call_styles.hpp"
 #include "checked.hpp"
@@ -30,6 +33,7 @@
 #include "scratch_directory.hpp"
 #include "write_load.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -52,14 +56,21 @@ void measure(benchmark::State& state, call_style call) {
   if (state.range(0) != 0)
     disk.emplace(disk_to_measure());
   const auto directory = [&](const char* name) { return disk ? disk->make(name) : std::string{}; };
+  const auto outstanding = static_cast<std::size_t>(state.range(1));
+  const auto options_of = [&](const char* name) {
+    auto options = tcp_node(name, directory(name));
+    auto& window = options.rules.session_window;
+    window = std::max(window, static_cast<std::uint32_t>(outstanding));
+    return options;
+  };
   const echo_process echo;
   bare_pipeline pipeline{{directory("a"), directory("b"), directory("c")}};
-  remote_follower second{"second", directory("second")};
-  remote_follower third{"third", directory("third")};
+  remote_follower second{options_of("second")};
+  remote_follower third{options_of("third")};
 
   understudy::networked_config config;
   caf::actor_system system{config};
-  auto options = tcp_node("first", directory("first"));
+  auto options = options_of("first");
   options.found = true;
   const auto leader = checked(understudy::spawn_node<parcel_counter>(system, std::move(options)));
   second.enter(leader);
@@ -69,18 +80,21 @@ void measure(benchmark::State& state, call_style call) {
   };
   static_cast<void>(checked(leader.wait_until(is_settled, 30s)));
 
-  const auto outstanding = static_cast<std::size_t>(state.range(1));
   static_cast<void>(call(leader, outstanding, 300ms)); // warms up memory and caches
   series commands;
   std::vector<double> ping_pongs;
   std::vector<double> ratios;
   std::vector<double> limits;
   std::vector<double> shares;
+  std::vector<double> allocated;
   for (auto round : state) {
     const auto bare = write_for(
         1, [&](std::size_t) { return echo.caller(); }, 100ms);
     limits.push_back(pipeline.per_second(outstanding, 100ms));
+    const auto allocated_before = allocations.load();
     auto seen = call(leader, outstanding, 300ms);
+    allocated.push_back(static_cast<double>(allocations - allocated_before)
+                        / static_cast<double>(seen.waits.size()));
     if (seen.failed != 0)
       throw std::runtime_error{std::to_string(seen.failed) + " commands failed: " + seen.why};
     shares.push_back(seen.per_second() / limits.back());
@@ -98,6 +112,7 @@ void measure(benchmark::State& state, call_style call) {
   state.counters["of_tcp"] = median(ratios);
   state.counters["limit_per_s"] = median(limits);
   state.counters["of_limit"] = median(shares);
+  state.counters["allocations"] = median(allocated);
 }
 
 void commands(benchmark::State& state, call_style call) {
@@ -111,6 +126,6 @@ template <std::int64_t... Outstanding> void loads(benchmark::internal::Benchmark
 
 BENCHMARK_CAPTURE(commands, futures, with_futures)->Apply(loads<1, 64, 256, 1'024>);
 BENCHMARK_CAPTURE(commands, callbacks, with_callbacks)->Apply(loads<64, 1'024>);
-BENCHMARK_CAPTURE(commands, batches, with_batches)->Apply(loads<64, 1'024>);
+BENCHMARK_CAPTURE(commands, batches, with_batches)->Apply(loads<64, 1'024, 4'096>);
 
 } // namespace embedded_bench

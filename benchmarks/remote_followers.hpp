@@ -40,7 +40,7 @@ namespace benchmarks {
 /// has threads, because it is forked.
 class remote_follower {
 public:
-  remote_follower(std::string name, std::string directory) {
+  explicit remote_follower(understudy::node_options options) {
     std::array<int, 2> ends{};
     if (::pipe(ends.data()) != 0)
       throw std::runtime_error{"no pipe for a follower"};
@@ -51,7 +51,7 @@ public:
       throw std::runtime_error{"a follower cannot be forked"};
     if (process_ == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-      run(seed.get(), std::move(name), std::move(directory));
+      run(seed.get(), std::move(options));
     }
   }
   remote_follower(const remote_follower&) = delete;
@@ -69,7 +69,7 @@ public:
   }
 
 private:
-  [[noreturn]] static void run(int from, std::string name, std::string directory) noexcept {
+  [[noreturn]] static void run(int from, understudy::node_options options) noexcept {
     try {
       std::array<char, 1'024> text{};
       if (::read(from, text.data(), text.size() - 1) <= 0)
@@ -78,7 +78,6 @@ private:
       const understudy::member_id id{std::stoull(text.data(), &end)};
       understudy::networked_config config;
       caf::actor_system system{config};
-      auto options = tcp_node(std::move(name), std::move(directory));
       options.seeds = {{id, text.data() + end + 1}};
       const auto node = checked(understudy::spawn_node<parcel_counter>(system, std::move(options)));
       while (true)
