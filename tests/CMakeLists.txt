@@ -71,19 +71,50 @@ function(understudy_test_files program)
     string(REGEX REPLACE "_test$" "" header "${header}")
     cmake_path(GET source PARENT_PATH label)
     cmake_path(GET label FILENAME label)
-    add_test(NAME ${label}.${header} COMMAND ${program} "--source-file=*/${header}_test.cpp")
+    add_test(NAME ${label}.${header} COMMAND ${program}
+      "--source-file=*/${label}/${header}_test.cpp")
     set_tests_properties(${label}.${header} PROPERTIES LABELS ${label} TIMEOUT 1200)
   endforeach()
 endfunction()
 
 option(UNDERSTUDY_BESIDE_ASAN "Leave out the tests that the preset asan runs with all cases" OFF)
+option(UNDERSTUDY_MERGE_TESTS
+  "Build the tests of all modules as three programs: faster at first, slower after an edit" OFF)
+
+# These modules have long random tests. Under ASan, -Oz takes 1.4 times as long to compile as -O0,
+# and runs ten times as fast.
+if("address" IN_LIST UNDERSTUDY_SANITIZE)
+  set(understudy_optimized forwarding membership protocol storage)
+  set(understudy_optimization -Oz)
+elseif(NOT UNDERSTUDY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+  set(understudy_optimized storage)
+  set(understudy_optimization -O1)
+endif()
+
+# understudy_test_program(<program> <with CAF>) adds a program without sources. It is one
+# translation unit, because the common headers take most of the compile time. So each test file
+# needs its own namespace.
+function(understudy_test_program program with_caf)
+  add_executable(${program})
+  set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+  target_link_libraries(${program} PRIVATE understudy_test_main)
+  if(with_caf)
+    target_link_libraries(${program} PRIVATE understudy::compiled)
+    target_precompile_headers(${program} REUSE_FROM understudy_caf_precompiled)
+    set_target_properties(${program} PROPERTIES CXX_COMPILER_LAUNCHER "")
+  else()
+    # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
+    target_compile_definitions(${program} PRIVATE _GLIBCXX_ASSERTIONS)
+  endif()
+endfunction()
 
 # The tests of testing/ that have their own program, test_sweeps.
 set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #
-# Builds the tests of a module, if it has any, as the program test_<room>.
+# Builds the tests of a module, if it has any, as the program test_<room> or as a part of a merged
+# program. The variable test_<room> then names the program.
 # tests/<room>/<header>_test.cpp tests include/understudy/<room>/<header>.hpp. Without CAF, the
 # tests link only understudy::pure. Modules after WITH share the program, so that their common code
 # is compiled once.
@@ -100,20 +131,23 @@ function(understudy_room room)
   if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF))
     return()
   endif()
-  add_executable(test_${room} ${sources})
-  # Each module is one translation unit, because the common headers take most of the compile time.
-  # So each file needs its own namespace.
-  set_target_properties(test_${room} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-  target_link_libraries(test_${room} PRIVATE understudy_test_main)
-  if(arg_CAF)
-    target_link_libraries(test_${room} PRIVATE understudy::compiled)
-    target_precompile_headers(test_${room} REUSE_FROM understudy_caf_precompiled)
-    set_target_properties(test_${room} PROPERTIES CXX_COMPILER_LAUNCHER "")
-  else()
-    # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
-    target_compile_definitions(test_${room} PRIVATE _GLIBCXX_ASSERTIONS)
+  set(program test_${room})
+  if(UNDERSTUDY_MERGE_TESTS AND arg_CAF)
+    set(program test_with_caf)
+  elseif(UNDERSTUDY_MERGE_TESTS AND room IN_LIST understudy_optimized)
+    set(program test_optimized)
+  elseif(UNDERSTUDY_MERGE_TESTS)
+    set(program test_pure)
   endif()
-  understudy_test_files(test_${room} ${sources})
+  if(NOT TARGET ${program})
+    understudy_test_program(${program} ${arg_CAF})
+  endif()
+  target_sources(${program} PRIVATE ${sources})
+  if(room IN_LIST understudy_optimized)
+    target_compile_options(${program} PRIVATE ${understudy_optimization})
+  endif()
+  understudy_test_files(${program} ${sources})
+  set(test_${room} ${program} PARENT_SCOPE)
 endfunction()
 
 foreach(row IN LISTS understudy_rooms)
@@ -137,7 +171,7 @@ if(TEST wire.codec)
 endif()
 
 # These tests run whole clusters in one thread, in real time. They need a processor of their own.
-if(TARGET test_transport)
+if(test_transport)
   set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES PROCESSORS 2)
 endif()
 
@@ -146,33 +180,28 @@ endif()
 file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
 list(FILTER sweeps INCLUDE REGEX "/${understudy_sweeps}_test\\.cpp$")
 if(UNDERSTUDY_SANITIZE STREQUAL "thread")
-  understudy_with_threads(sweeps)
+  list(FILTER sweeps INCLUDE REGEX "/sweep_test\\.cpp$")
 endif()
 add_executable(test_sweeps ${sweeps})
 target_link_libraries(test_sweeps PRIVATE understudy_test_main understudy::compiled_testing)
-understudy_test_files(test_sweeps ${sweeps})
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-  foreach(target IN ITEMS test_sweeps test_storage understudy_compiled_testing)
-    if(TARGET ${target})
-      target_compile_options(${target} PRIVATE -O1)
-    endif()
-  endforeach()
-  target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
+if(UNDERSTUDY_SANITIZE STREQUAL "thread") # one short test needs no optimized simulator
+  add_test(NAME testing.sweep COMMAND test_sweeps "--test-case=a sweep of two threads*")
+  set_tests_properties(testing.sweep PROPERTIES LABELS testing TIMEOUT 1200
+    FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+else()
+  understudy_test_files(test_sweeps ${sweeps})
 endif()
-
-# These modules have long random tests. Under ASan, -Oz takes 1.4 times as long to compile as -O0,
-# and runs ten times as fast.
-if("address" IN_LIST UNDERSTUDY_SANITIZE)
-  foreach(room IN ITEMS forwarding membership protocol)
-    target_compile_options(test_${room} PRIVATE -Oz)
-  endforeach()
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT UNDERSTUDY_SANITIZE STREQUAL "thread")
+  target_compile_options(test_sweeps PRIVATE -O1)
+  target_compile_options(understudy_compiled_testing PRIVATE -O1)
+  target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
 
 # The linker keeps the first definition of each inline function. With the simulator's library in
 # front, the unoptimized tests of whole clusters run its optimized code.
-if(TARGET test_testing)
-  target_link_libraries(test_testing PRIVATE understudy::compiled_testing)
-  target_link_options(test_testing PRIVATE $<TARGET_OBJECTS:understudy_compiled_testing>)
+if(test_testing)
+  target_link_libraries(${test_testing} PRIVATE understudy::compiled_testing)
+  target_link_options(${test_testing} PRIVATE $<TARGET_OBJECTS:understudy_compiled_testing>)
 endif()
 
 # Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
@@ -181,17 +210,17 @@ find_package(CLI11 REQUIRED)
 include("${PROJECT_SOURCE_DIR}/examples/node/admin_table.cmake")
 include("${PROJECT_SOURCE_DIR}/examples/node/http_server.cmake")
 understudy_room(examples)
-if(TARGET test_examples)
-  target_include_directories(test_examples PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-  target_link_libraries(test_examples PRIVATE node_admin_table node_http_server CLI11::CLI11)
-  target_compile_definitions(test_examples PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
+if(test_examples)
+  target_include_directories(${test_examples} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+  target_link_libraries(${test_examples} PRIVATE node_admin_table node_http_server CLI11::CLI11)
+  target_compile_definitions(${test_examples} PRIVATE UNDERSTUDY_DOCS="${PROJECT_SOURCE_DIR}/docs")
 endif()
 
 # Tests the parts of the node program that need running nodes.
 understudy_room(node_program CAF)
-if(TARGET test_node_program)
-  target_include_directories(test_node_program PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-  target_link_libraries(test_node_program PRIVATE node_http_server)
+if(test_node_program)
+  target_include_directories(${test_node_program} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+  target_link_libraries(${test_node_program} PRIVATE node_http_server)
 endif()
 
 # Tests the node program as real processes.
@@ -228,9 +257,9 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
 
   # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
   understudy_room(hostile)
-  if(TARGET test_hostile)
-    add_dependencies(test_hostile node)
-    target_compile_definitions(test_hostile PRIVATE
+  if(test_hostile)
+    add_dependencies(${test_hostile} node)
+    target_compile_definitions(${test_hostile} PRIVATE
       "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
   endif()
 

@@ -16,9 +16,11 @@ using namespace understudy::testing;
 TEST_CASE("a sweep of two threads runs every seed once, to the same sum as one thread") {
   std::vector<std::uint64_t> seeds;
   std::uint64_t events = 0;
+  const plan_cuts brief{.trouble = std::chrono::seconds{1}};
   const auto pair = sweep({.first = 11,
                            .seeds = 4,
                            .threads = 2,
+                           .cuts = brief,
                            .done = [&](const run_plan& plan, random_run&, const run_summary& one) {
                              seeds.push_back(plan.seed);
                              events += one.events;
@@ -27,7 +29,7 @@ TEST_CASE("a sweep of two threads runs every seed once, to the same sum as one t
   CHECK(seeds == std::vector<std::uint64_t>{11, 12, 13, 14});
   CHECK(pair.runs == 4);
   CHECK(pair.total.events == events);
-  const auto alone = sweep({.first = 11, .seeds = 4, .threads = 1});
+  const auto alone = sweep({.first = 11, .seeds = 4, .threads = 1, .cuts = brief});
   CHECK(alone.total.events == events);
   CHECK(alone.total.acknowledged == pair.total.acknowledged);
 }
