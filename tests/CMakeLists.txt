@@ -9,6 +9,7 @@ target_include_directories(understudy_test_support INTERFACE "${CMAKE_CURRENT_SO
 target_link_libraries(understudy_test_support INTERFACE
   understudy_dev doctest::doctest rapidcheck nlohmann_json::nlohmann_json)
 target_compile_definitions(understudy_test_support INTERFACE
+  DOCTEST_CONFIG_SUPER_FAST_ASSERTS # compiles faster; an exception in a CHECK ends its test case
   UNDERSTUDY_DATA_DEFAULT="${PROJECT_SOURCE_DIR}/../shared/data")
 
 add_library(understudy_test_main OBJECT support/main.cpp)
@@ -98,7 +99,13 @@ function(understudy_test_program program with_caf)
   add_executable(${program})
   set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   target_link_libraries(${program} PRIVATE understudy_test_main)
-  if(with_caf)
+  if(with_caf AND UNDERSTUDY_MERGE_TESTS AND UNDERSTUDY_SANITIZE)
+    # No other program uses this engine, and the tests instantiate most of its templates again.
+    get_target_property(engine understudy_compiled SOURCES)
+    target_sources(${program} PRIVATE ${engine})
+    target_link_libraries(${program} PRIVATE understudy::understudy understudy::compiled_pure)
+    set_target_properties(understudy_compiled PROPERTIES EXCLUDE_FROM_ALL ON)
+  elseif(with_caf)
     target_link_libraries(${program} PRIVATE understudy::compiled)
     target_precompile_headers(${program} REUSE_FROM understudy_caf_precompiled)
     set_target_properties(${program} PROPERTIES CXX_COMPILER_LAUNCHER "")
@@ -183,6 +190,7 @@ if(UNDERSTUDY_SANITIZE STREQUAL "thread")
   list(FILTER sweeps INCLUDE REGEX "/sweep_test\\.cpp$")
 endif()
 add_executable(test_sweeps ${sweeps})
+set_target_properties(test_sweeps PROPERTIES UNITY_BUILD ON)
 target_link_libraries(test_sweeps PRIVATE understudy_test_main understudy::compiled_testing)
 if(UNDERSTUDY_SANITIZE STREQUAL "thread") # one short test needs no optimized simulator
   add_test(NAME testing.sweep COMMAND test_sweeps "--test-case=a sweep of two threads*")

@@ -16,7 +16,7 @@ using namespace understudy::testing;
 TEST_CASE("a sweep of two threads runs every seed once, to the same sum as one thread") {
   std::vector<std::uint64_t> seeds;
   std::uint64_t events = 0;
-  const plan_cuts brief{.trouble = std::chrono::seconds{1}};
+  const plan_cuts brief{.nodes = 3, .callers = 2, .trouble = std::chrono::seconds{1}};
   const auto pair = sweep({.first = 11,
                            .seeds = 4,
                            .threads = 2,

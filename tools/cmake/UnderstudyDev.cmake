@@ -32,15 +32,16 @@ if(UNDERSTUDY_SANITIZE)
 endif()
 
 # understudy_program(<target> <library>) configures an example or a benchmark. The release preset
-# optimizes for run time, and the other presets for build time. They precompile the framework's
-# headers, which are a third of the work. ccache is then off, because precompiled headers defeat it.
+# optimizes for run time, and the other presets for build time. With clang they precompile the
+# framework's headers, which are a third of the work. ccache is then off, because precompiled
+# headers defeat it. The preset gcc has too few programs to gain from them.
 function(understudy_program target library)
   target_link_libraries(${target} PRIVATE understudy_dev ${library})
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
     return()
   endif()
   target_compile_options(${target} PRIVATE -g0)
-  if(NOT library STREQUAL "understudy::compiled")
+  if(NOT library STREQUAL "understudy::compiled" OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     return()
   endif()
   if(NOT TARGET understudy_programs_precompiled)
