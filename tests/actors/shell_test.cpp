@@ -192,6 +192,19 @@ TEST_CASE_FIXTURE(fixture, "components receive nothing before their node has sta
   end(node);
 }
 
+TEST_CASE_FIXTURE(fixture, "an actor that is stopped before its start takes its notices first") {
+  const auto early = [&](const any_actor& core) {
+    post_from_outside(core, node_control{connect_siblings{std::make_shared<actor_table>()}});
+    post_from_outside(core, from_sibling{peer_lost{{7}}});
+    post_from_outside(core, node_control{close_front{}});
+    post_from_outside(core, node_control{finish_work{}});
+    run();
+    CHECK(count(notes, "lost 7") == 1);
+  };
+  const toy_node node{system, 1, {notes}, false, early};
+  end(node);
+}
+
 TEST_CASE_FIXTURE(fixture, "C3: a batch that a pause interrupts ends at the time after the pause") {
   const auto settled_at = std::make_shared<instant>();
   toy_node node{

@@ -160,7 +160,7 @@ private:
     else if (what.as<begin_work>())
       begin();
     else if (what.as<close_front>())
-      derived().closing();
+      begin_to_stop();
     else if (what.as<finish_work>())
       self_.quit(caf::exit_reason::normal);
     else if (!derived().obeys(what))
@@ -204,6 +204,14 @@ private:
       for (auto& notice : std::exchange(early_notices_, {}))
         tell(std::move(notice));
     });
+  }
+
+  /// A peer can stop a node that is still starting. The kept notices count even then: `sent_away`
+  /// must retire the store, or the node restarts under the id that the peer has refused.
+  void begin_to_stop() {
+    if (!early_notices_.empty())
+      begin();
+    derived().closing();
   }
 
   /// The timer wakes the components as part of a batch, like everything else.
