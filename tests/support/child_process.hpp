@@ -52,7 +52,15 @@ public:
     reader_.join();
   }
 
-  void signal(int what) const { ::kill(id_, what); }
+  /// After SIGSTOP it waits until all threads have stopped. They may run on after `kill` returns.
+  void signal(int what) const {
+    if (::kill(id_, what) != 0 || what != SIGSTOP)
+      return;
+    siginfo_t changed{};
+    while (::waitid(P_PID, static_cast<id_t>(id_), &changed, WSTOPPED | WEXITED | WNOWAIT) != 0
+           && errno == EINTR) {
+    }
+  }
 
   [[nodiscard]] pid_t id() const { return id_; }
 

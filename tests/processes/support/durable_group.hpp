@@ -40,6 +40,7 @@ struct resident {
   kept_port http = {};
   kept_port admin = {};
   std::unique_ptr<test_support::child_process> process = nullptr;
+  std::string earlier_words = {}; ///< the last output of the previous process
 
   [[nodiscard]] std::string place() const { return host + ":" + std::to_string(listen.number()); }
   [[nodiscard]] http_caller caller() const { return {http.number(), 5s}; }
@@ -129,6 +130,8 @@ public:
                                      "0"};
     for (const auto& seed : nodes)
       command.insert(command.end(), {"--seed", seed.place()});
+    if (who.process)
+      who.earlier_words = who.process->last_words();
     who.process = std::make_unique<test_support::child_process>(std::move(command));
   }
 
@@ -156,7 +159,8 @@ public:
     return await([&] { return are_whole(nodes); });
   }
 
-  /// Returns the addresses of all nodes, and the members that each of them knows.
+  /// Returns the addresses of all nodes, and the members that each of them knows. Adds the output
+  /// of nodes that are not ready.
   [[nodiscard]] std::string report() const {
     std::string all;
     for (const auto& one : nodes) {
@@ -166,6 +170,9 @@ public:
       for (const auto& m : seen.value("members", nlohmann::json::array()))
         all += " " + m.value("name", "") + "@" + place_in(m.value("address", ""))
                + (std::ranges::count(seen["voters"], m["id"]) != 0 ? "*" : "");
+      if (!seen.value("ready", false))
+        all += "\nits previous process:\n" + one.earlier_words + "its process:\n"
+               + one.process->last_words();
     }
     return all;
   }
