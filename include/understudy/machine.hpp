@@ -265,10 +265,15 @@ template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const
   return wire::encode_request(tag, what, version_of<M>);
 }
 
+/// Decodes a reply. All commands and queries with this type of reply share the function.
+template <class Reply> [[nodiscard]] expected<Reply> decode_reply_as(const bytes& encoded) {
+  return wire::decode_layered<Reply>(encoded.view(), "reply");
+}
+
 /// Decodes the reply to a command or query `R`.
 template <asked_and_answered R>
 [[nodiscard]] expected<typename R::reply> decode_reply(const bytes& encoded) {
-  return wire::decode_layered<typename R::reply>(encoded.view(), "reply");
+  return decode_reply_as<typename R::reply>(encoded);
 }
 
 namespace detail {

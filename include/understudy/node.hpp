@@ -33,6 +33,7 @@
 #include <future>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -55,6 +56,9 @@ private:
 /// notifies the cluster, whereas after `stop()` the cluster has to detect the loss. A handle must
 /// not outlive its actor system.
 template <state_machine M> class node : public caller<M>, public admin_calls<node<M>> {
+  /// `std::future<expected<T>>`. It depends on `M`, so that only its callers instantiate it.
+  template <class T> using future_of = std::conditional_t<true, std::future<expected<T>>, M>;
+
 public:
   /// Made by `spawn_node`.
   using caller<M>::caller;
@@ -79,7 +83,7 @@ public:
   [[nodiscard]] node_status status() const { return this->body().status(); }
 
   /// Completes when the raft core and the membership monitor have both replied: for a watchdog.
-  [[nodiscard]] std::future<expected<void>> ping() const { return this->body().ping(); }
+  [[nodiscard]] future_of<void> ping() const { return this->body().ping(); }
 
   /// Returns true if the node can serve: see `node_status::ready`.
   [[nodiscard]] bool ready() const { return status().ready; }
@@ -98,23 +102,19 @@ public:
 
   /// Returns a forecast of the voters if all of `what` happened now. Call it on the leader. Other
   /// nodes fail with `not_leader` and name the leader.
-  std::future<expected<forecast>> plan_if(std::vector<supposed> what = {}) const {
+  future_of<forecast> plan_if(std::vector<supposed> what = {}) const {
     return this->body().plan_if(std::move(what));
   }
 
   /// Returns true if a majority still replies and every seat is taken after `who` has left. Call it
   /// on the leader.
-  std::future<expected<bool>> safe_to_stop(member_id who) const {
-    return this->body().safe_to_stop(who);
-  }
+  future_of<bool> safe_to_stop(member_id who) const { return this->body().safe_to_stop(who); }
 
   /// Returns this node's copy of the cluster's data, for recovery after the majority is lost.
-  std::future<expected<remains>> look_at_remains() const { return this->body().look_at_remains(); }
+  future_of<remains> look_at_remains() const { return this->body().look_at_remains(); }
 
   /// Returns this node's newest decisions about seats, with their reasons, oldest first.
-  std::future<expected<std::vector<journal_line>>> journal() const {
-    return this->body().journal();
-  }
+  future_of<std::vector<journal_line>> journal() const { return this->body().journal(); }
 
   /// Returns the member of that name in this node's roster. If a node has restarted under the name,
   /// returns the newest member. Fails with `removed` if there is none.
@@ -130,7 +130,7 @@ public:
 
   /// Asks all members for their state, and waits up to half a second for them. If `without` is set,
   /// the leader's report has a forecast for the failure of that member.
-  [[nodiscard]] std::future<expected<cluster_survey>> survey(member_id without = {}) const {
+  [[nodiscard]] future_of<cluster_survey> survey(member_id without = {}) const {
     return this->body().survey(without);
   }
 

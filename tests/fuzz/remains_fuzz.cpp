@@ -3,6 +3,7 @@
 // Fuzzes the file with a node's remaining data. The checksum is corrected, so that the code after
 // the check is fuzzed too.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/recovery/survivors.hpp>
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // Fuzzes a snapshot file with an arbitrary header and arbitrary records.
+#include <understudy/core/digest.hpp>
+
 #include "fuzzed_store.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

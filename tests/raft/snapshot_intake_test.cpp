@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/raft/snapshot_intake.hpp>
 
 #include <doctest/doctest.h>

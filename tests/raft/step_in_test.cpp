@@ -5,6 +5,7 @@
 
 // Ids such as S5: docs/rows.md.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/raft/core.hpp>
 
 #include <doctest/doctest.h>

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/typed_machine.hpp>

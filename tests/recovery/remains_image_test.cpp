@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/storage/posix_directory.hpp>
 

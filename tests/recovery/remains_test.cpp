@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/recovery/core_remains.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/file_names.hpp>

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/replica.hpp>

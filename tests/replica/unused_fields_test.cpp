@@ -2,6 +2,7 @@
 
 // Replicas of an old and a new build apply one log.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/typed_machine.hpp>
 

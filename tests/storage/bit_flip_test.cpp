@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // Checks that the store detects every flipped bit in its data.
+#include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // When a disk call fails, the store must keep all confirmed data and confirm nothing more.
+#include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 

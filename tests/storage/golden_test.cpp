@@ -3,6 +3,7 @@
 // Directories that earlier releases wrote, kept in tests/storage/golden/<format version>: each
 // release reads them all. UNDERSTUDY_GOLDEN names a directory to write the newest one to.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/testing/faulty_directory.hpp>

@@ -3,6 +3,7 @@
 // Kills processes that write to a real disk, and checks that confirmed data survives. Also tests
 // full and read-only file systems, if the host allows creating them.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/testing/common/random.hpp>

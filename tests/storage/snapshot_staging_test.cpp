@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/digest.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/snapshot_staging.hpp>

@@ -8,6 +8,7 @@
 #include <understudy/actors/node_body.hpp>
 #include <understudy/core/roster_change.hpp>
 
+#include <concepts>
 #include <cstdint>
 #include <utility>
 
@@ -70,7 +71,7 @@ public:
   }
 
 private:
-  auto send_to_leader(order what) const {
+  template <std::convertible_to<order> Order> auto send_to_leader(Order what) const {
     return request<log_index>([what = std::move(what)](const node_body& body, auto then) {
       return body.give_order(what, std::move(then));
     });

@@ -41,20 +41,21 @@ public:
 
   /// See `caller::submit`.
   template <command_of<M> C> auto submit(const C& what, interval deadline = {}) const {
-    return call<C, typename C::reply>(detail::command_request<M>(what), true, deadline);
+    return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
   }
   template <command_of<M> C> auto submit_with_receipt(const C& what, interval deadline = {}) const {
-    return call<C, answered<typename C::reply>>(detail::command_request<M>(what), true, deadline);
+    return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
+                                                                true, deadline);
   }
 
   /// See `caller::submit_all`.
   template <command_range_of<M> Commands>
   auto submit_all(const Commands& what, interval deadline = {}) const {
-    using asked = detail::item_of<Commands>;
-    using results = std::vector<expected<typename asked::reply>>;
+    using value = typename detail::item_of<Commands>::reply;
+    using results = std::vector<expected<value>>;
     return defer<results>([requests = detail::command_requests<M>(what),
                            deadline](const node_body& body, auto then) mutable {
-      auto calls = detail::calls_for<asked>(body, std::move(requests), std::move(then));
+      auto calls = detail::calls_for<value>(body, std::move(requests), std::move(then));
       body.call(calls, deadline);
     });
   }
@@ -62,13 +63,13 @@ public:
   /// See `caller::query`.
   template <query_of<M> Q>
   auto query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
-    return call<Q, typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
+    return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
   }
   template <query_of<M> Q>
   auto query_with_receipt(const Q& what, const read_options& how = {},
                           interval deadline = {}) const {
-    return call<Q, answered<typename Q::reply>>(detail::query_request<M>(what, how), false,
-                                                deadline);
+    return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
+                                                                false, deadline);
   }
 
   /// Short for `submit(what).then(callback)`.
@@ -109,12 +110,12 @@ private:
     return deferred_call<Result, decltype(bound)>{on_, std::move(bound)};
   }
 
-  template <class Asked, class Result>
+  template <class Reply, class Result = Reply>
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
     return defer<expected<Result>>(
         [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
           body.call(std::move(what), deadline,
-                    detail::slot_for<Asked, Result>(changes_data, std::move(then)));
+                    detail::slot_for<Reply, Result>(changes_data, std::move(then)));
         });
   }
 

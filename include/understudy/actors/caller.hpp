@@ -41,7 +41,7 @@ public:
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<typename C::reply>> submit(const C& what,
                                                                 interval deadline = {}) const {
-    return call<C, typename C::reply>(detail::command_request<M>(what), true, deadline);
+    return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
   }
 
   /// Replicates `what` as `submit` does. The reply includes the commit token and the number of
@@ -49,7 +49,8 @@ public:
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<answered<typename C::reply>>>
   submit_with_receipt(const C& what, interval deadline = {}) const {
-    return call<C, answered<typename C::reply>>(detail::command_request<M>(what), true, deadline);
+    return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
+                                                                true, deadline);
   }
 
   /// Replicates many commands together, which costs less than one by one. The results are in the
@@ -57,9 +58,9 @@ public:
   /// the commands beyond `session_window` with `overloaded`.
   template <command_range_of<M> Commands>
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
-    using asked = detail::item_of<Commands>;
-    std::future<std::vector<expected<typename asked::reply>>> results;
-    auto calls = detail::calls_for<asked>(*body_, detail::command_requests<M>(what),
+    using value = typename detail::item_of<Commands>::reply;
+    std::future<std::vector<expected<value>>> results;
+    auto calls = detail::calls_for<value>(*body_, detail::command_requests<M>(what),
                                           detail::fulfiller_of(results));
     body_->call(calls, deadline);
     return results;
@@ -72,15 +73,15 @@ public:
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
   query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
-    return call<Q, typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
+    return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
   }
 
   /// Queries as `query` does. The reply includes the index that it reflects and the data's age.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<answered<typename Q::reply>>>
   query_with_receipt(const Q& what, const read_options& how = {}, interval deadline = {}) const {
-    return call<Q, answered<typename Q::reply>>(detail::query_request<M>(what, how), false,
-                                                deadline);
+    return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
+                                                                false, deadline);
   }
 
   /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
@@ -98,10 +99,10 @@ public:
   [[nodiscard]] const node_body& body() const { return *body_; }
 
 private:
-  template <class Asked, class Result>
-  [[nodiscard]] std::future<expected<Result>> call(expected<request_body> what, bool changes_data,
+  template <class Reply, class Result = Reply>
+  [[nodiscard]] std::future<expected<Result>> call(expected<request_body>&& what, bool changes_data,
                                                    interval deadline) const {
-    promised_reply<Asked, Result> slot{changes_data};
+    future_slot<Reply, Result> slot{changes_data};
     auto result = slot.future();
     body_->call(std::move(what), deadline, std::move(slot));
     return result;

@@ -46,7 +46,7 @@ private:
         [this](subscribe& who) { post(origin_of(*this), this->supervisor(), std::move(who)); }));
   }
 
-  caf::response_promise take_request(expected<request_body> what, bool changes_data,
+  caf::response_promise take_request(expected<request_body>&& what, bool changes_data,
                                      deliverer deliver) override {
     auto promise = this->make_response_promise();
     call_slot slot{changes_data, [promise, deliver](expected<reply>&& result) mutable {

@@ -7,6 +7,7 @@
 #include <understudy/core/seam.hpp>
 
 #include <memory>
+#include <utility>
 
 namespace understudy {
 
@@ -40,6 +41,23 @@ private:
 
   std::unique_ptr<keeper_work> work_;
 };
+
+/// Starts a `Keeper` with the state machine of a node.
+template <class Keeper>
+[[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task,
+                                     bool detached = false) {
+  if (detached)
+    return forget_type(system.spawn<Keeper, caf::detached>(std::move(task)));
+  return forget_type(system.spawn<Keeper>(std::move(task)));
+}
+
+/// A keeper without additional handlers, for all types of state machine.
+class plain_keeper;
+
+template <>
+UNDERSTUDY_SEAM any_actor spawn_keeper<plain_keeper>(caf::actor_system& system,
+                                                     std::shared_ptr<keeper_task> task,
+                                                     bool detached);
 
 } // namespace understudy
 

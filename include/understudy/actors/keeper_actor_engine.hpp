@@ -72,4 +72,24 @@ UNDERSTUDY_SEAM const machine_port& keeper_actor::port() const {
   return work_->machine();
 }
 
+class plain_keeper final : public keeper_actor {
+public:
+  using keeper_actor::keeper_actor;
+
+private:
+  caf::message_handler own_handlers() override { return {}; }
+  void batch_applied(log_index) override {}
+  void node_closes() override {}
+  void actor_ends() override {}
+};
+
+template <>
+UNDERSTUDY_SEAM any_actor spawn_keeper<plain_keeper>(caf::actor_system& system,
+                                                     std::shared_ptr<keeper_task> task,
+                                                     bool detached) {
+  if (detached)
+    return forget_type(system.spawn<plain_keeper, caf::detached>(std::move(task)));
+  return forget_type(system.spawn<plain_keeper>(std::move(task)));
+}
+
 } // namespace understudy

@@ -21,9 +21,6 @@
 #include <understudy/machine.hpp>
 #include <understudy/typed_machine.hpp>
 
-#include <memory>
-#include <utility>
-
 namespace understudy {
 
 /// Base class for an application's own keeper: an actor that applies the log to the state machine,
@@ -64,21 +61,6 @@ private:
 };
 
 /// The default keeper, which has no additional handlers.
-template <state_machine M>
-class machine_keeper final : public basic_machine_keeper<machine_keeper<M>, M> {
-  friend basic_machine_keeper<machine_keeper<M>, M>;
-
-public:
-  using basic_machine_keeper<machine_keeper<M>, M>::basic_machine_keeper;
-};
-
-/// Starts a `Keeper` with the state machine of a node.
-template <class Keeper>
-[[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task,
-                                     bool detached = false) {
-  if (detached)
-    return forget_type(system.spawn<Keeper, caf::detached>(std::move(task)));
-  return forget_type(system.spawn<Keeper>(std::move(task)));
-}
+template <state_machine M> using machine_keeper = plain_keeper;
 
 } // namespace understudy

@@ -11,9 +11,9 @@
 #include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
+#include <understudy/core/seam.hpp>
 #include <understudy/machine.hpp>
 
-#include <exception>
 #include <iterator>
 #include <utility>
 #include <vector>
@@ -26,7 +26,7 @@ public:
   /// Decodes a reply and sends it to the caller.
   using deliverer = void (*)(caf::response_promise& to, expected<reply>&& answer);
 
-  virtual caf::response_promise take_request(expected<request_body> what, bool changes_data,
+  virtual caf::response_promise take_request(expected<request_body>&& what, bool changes_data,
                                              deliverer deliver)
       = 0;
 
@@ -40,26 +40,30 @@ namespace detail {
 template <class Range>
 using item_of = std::iter_value_t<decltype(std::ranges::begin(std::declval<const Range&>()))>;
 
-/// Encodes a command or query. The application's own `serialize` may throw.
-template <class Encode> [[nodiscard]] expected<bytes> encode_safely(Encode encode) {
-  try {
-    return encode();
-  } catch (const std::exception& e) {
-    return fail(errc::rejected, std::string{"the request cannot be encoded: "} + e.what());
-  } catch (...) {
-    return fail(errc::rejected, "the request cannot be encoded");
-  }
-}
+/// Refers to a function that encodes a command or query. The application's `serialize` may throw.
+class request_encoder {
+public:
+  template <class Encode>
+  request_encoder(const Encode& encode)
+      : encode_{&encode}, call_{[](const void* f) { return (*static_cast<const Encode*>(f))(); }} {}
+
+  [[nodiscard]] bytes operator()() const { return call_(encode_); }
+
+private:
+  const void* encode_;
+  bytes (*call_)(const void*);
+};
+
+[[nodiscard]] UNDERSTUDY_SEAM expected<request_body>
+checked_command(request_encoder encode, expected<void> (*check)(const bytes&));
+
+[[nodiscard]] UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how,
+                                                                request_encoder encode);
 
 /// Returns a command as a request, if it passes the state machine's `check`.
 template <class M, class C>
 [[nodiscard]] expected<request_body> command_request(const C& what, bytes_pool* pool = nullptr) {
-  auto body = encode_safely([&] { return encode_command<M>(what, pool); });
-  if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
-  if (auto good = check_command<M>(*body); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
-  return command{.session = {}, .number = {}, .answered_below = {}, .body = std::move(*body)};
+  return checked_command([&] { return encode_command<M>(what, pool); }, check_command<M>);
 }
 
 template <class M, class Commands>
@@ -75,19 +79,13 @@ template <class M, class Commands>
 
 template <class M, class Q>
 [[nodiscard]] expected<request_body> query_request(const Q& what, const read_options& how) {
-  auto body = encode_safely([&] { return encode_query<M>(what); });
-  if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
-  return query{.body = std::move(*body),
-               .consistency = how.consistency,
-               .at_least = how.at_least,
-               .age_max = how.age_max};
+  return query_with(how, [&] { return encode_query<M>(what); });
 }
 
-template <class Asked> void deliver_reply(caf::response_promise& to, expected<reply>&& answer) {
+template <class Reply> void deliver_reply(caf::response_promise& to, expected<reply>&& answer) {
   if (!answer)
     return to.deliver(as_caf_error(answer.error()));
-  if (auto value = decode_reply<Asked>(answer->body))
+  if (auto value = decode_reply_as<Reply>(answer->body))
     to.deliver(std::move(*value));
   else
     to.deliver(as_caf_error(value.error()));
@@ -96,18 +94,20 @@ template <class Asked> void deliver_reply(caf::response_promise& to, expected<re
 template <class M, class... Cs>
 [[nodiscard]] caf::message_handler command_handlers(request_taker& to, commands<Cs...>) {
   return chain([&to](const Cs& what) -> caf::result<typename Cs::reply> {
-    return to.take_request(command_request<M>(what), true, deliver_reply<Cs>);
+    return to.take_request(command_request<M>(what), true, deliver_reply<typename Cs::reply>);
   }...);
 }
 
 template <class M, class... Qs>
 [[nodiscard]] caf::message_handler query_handlers(request_taker& to, queries<Qs...>) {
   return chain([&to](const Qs& what) -> caf::result<typename Qs::reply> {
-           return to.take_request(query_request<M>(what, {}), false, deliver_reply<Qs>);
+           return to.take_request(query_request<M>(what, {}), false,
+                                  deliver_reply<typename Qs::reply>);
          }...)
       .or_else(
           chain([&to](const Qs& what, const read_options& how) -> caf::result<typename Qs::reply> {
-            return to.take_request(query_request<M>(what, how), false, deliver_reply<Qs>);
+            return to.take_request(query_request<M>(what, how), false,
+                                   deliver_reply<typename Qs::reply>);
           }...));
 }
 
@@ -147,3 +147,7 @@ struct machine_interface {
 };
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/actors/machine_messages_engine.hpp>
+#endif

@@ -23,13 +23,13 @@ namespace understudy {
 
 namespace detail {
 
-/// Returns the reply to `Asked`, as it is or with its receipt.
-template <class Asked, class Result>
+/// Returns the `Reply`, as it is or with its receipt.
+template <class Reply, class Result>
 [[nodiscard]] expected<Result> read_result(expected<reply>&& from) {
   if (!from)
     return tl::unexpected<failure>{std::move(from.error())};
-  auto value = decode_reply<Asked>(from->body);
-  if constexpr (std::is_same_v<Result, typename Asked::reply>)
+  auto value = decode_reply_as<Reply>(from->body);
+  if constexpr (std::is_same_v<Result, Reply>)
     return value;
   else if (!value)
     return tl::unexpected<failure>{std::move(value.error())};
@@ -38,10 +38,10 @@ template <class Asked, class Result>
 }
 
 /// Returns a slot that calls `then(expected<Result>)`.
-template <class Asked, class Result, class Then>
+template <class Reply, class Result, class Then>
 [[nodiscard]] call_slot slot_for(bool changes_data, Then then) {
   return {changes_data, [then = std::move(then)](expected<reply>&& result) mutable {
-            then(read_result<Asked, Result>(std::move(result)));
+            then(read_result<Reply, Result>(std::move(result)));
           }};
 }
 
@@ -56,16 +56,15 @@ template <class Result> [[nodiscard]] auto fulfiller_of(std::future<Result>& fut
 
 /// Returns the calls for all commands that could be encoded. `then` receives the results of all
 /// `commands` at once, in their order.
-template <class Asked, class Then>
+template <class Reply, class Then>
 [[nodiscard]] std::vector<outside_call>
 calls_for(const node_body& body, std::vector<expected<request_body>> commands, Then then) {
-  using value = typename Asked::reply;
   struct collection {
     collection(Then&& last, std::size_t size)
         : then{std::move(last)}, results(size), missing{size} {}
 
     Then then;
-    std::vector<expected<value>> results;
+    std::vector<expected<Reply>> results;
     std::atomic<std::size_t> missing; ///< large replies arrive in several threads
   };
   const auto count = commands.size();
@@ -75,7 +74,7 @@ calls_for(const node_body& body, std::vector<expected<request_body>> commands, T
   std::vector<outside_call> calls;
   calls.reserve(count);
   for (std::size_t i = 0; i < count; ++i) {
-    auto slot = slot_for<Asked, value>(true, [to = all, i](expected<value>&& result) {
+    auto slot = slot_for<Reply, Reply>(true, [to = all, i](expected<Reply>&& result) {
       to->results[i] = std::move(result);
       if (--to->missing == 0)
         to->then(std::move(to->results));
@@ -90,12 +89,12 @@ calls_for(const node_body& body, std::vector<expected<request_body>> commands, T
 
 } // namespace detail
 
-/// A slot that passes the reply to `Asked` to a future.
-template <class Asked, class Result> class promised_reply : public call_slot {
+/// A slot that passes a `Reply` to a future, as it is or with its receipt.
+template <class Reply, class Result> class future_slot : public call_slot {
 public:
-  explicit promised_reply(bool changes_data) {
+  explicit future_slot(bool changes_data) {
     call_slot::operator=(
-        detail::slot_for<Asked, Result>(changes_data, detail::fulfiller_of(future_)));
+        detail::slot_for<Reply, Result>(changes_data, detail::fulfiller_of(future_)));
     mark_future();
   }
 
@@ -104,5 +103,9 @@ public:
 private:
   std::future<expected<Result>> future_;
 };
+
+/// The `future_slot` for the reply to the command or query `Asked`.
+template <class Asked, class Result>
+using promised_reply = future_slot<typename Asked::reply, Result>;
 
 } // namespace understudy

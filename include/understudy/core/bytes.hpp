@@ -8,6 +8,8 @@
 /// followers and the state machine's inbox share that allocation. Copying a `bytes` copies a
 /// pointer.
 
+#include <understudy/core/seam.hpp>
+
 #include <cstddef>
 #include <cstring>
 #include <memory>
@@ -16,6 +18,9 @@
 #include <utility>
 
 namespace understudy {
+
+/// Returns `size` uninitialized bytes, which share one allocation with their reference count.
+[[nodiscard]] UNDERSTUDY_SEAM std::shared_ptr<std::byte[]> allocate_bytes(std::size_t size);
 
 /// An immutable, shared run of bytes. Safe to copy and read from any thread.
 class bytes {
@@ -26,7 +31,7 @@ public:
   explicit bytes(std::span<const std::byte> from) : size_{from.size()} {
     if (from.empty())
       return;
-    auto storage = std::make_shared_for_overwrite<std::byte[]>(from.size());
+    auto storage = allocate_bytes(from.size());
     std::memcpy(storage.get(), from.data(), from.size());
     const auto* first = storage.get();
     data_ = std::shared_ptr<const std::byte>{std::move(storage), first};
@@ -71,3 +76,7 @@ private:
 };
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/core/bytes_engine.hpp>
+#endif

@@ -27,7 +27,7 @@ public:
       return bytes{from};
     if (from.size() > capacity_ - used_) {
       capacity_ = std::clamp(2 * capacity_, from.size(), block_bytes_max);
-      block_ = std::make_shared_for_overwrite<std::byte[]>(capacity_);
+      block_ = allocate_bytes(capacity_);
       used_ = 0;
     }
     std::memcpy(block_.get() + used_, from.data(), from.size());

@@ -5,8 +5,8 @@
 /// Counts errors by their code.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
 
-#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstddef>
@@ -23,18 +23,8 @@ public:
     std::uint64_t count = 0;
   };
 
-  void add(errc code, std::uint64_t times = 1) {
-    if (const auto found = std::ranges::find(rows_, code, &row::code); found != rows_.end())
-      found->count += times;
-    else
-      rows_.push_back({code, times});
-  }
-
-  [[nodiscard]] std::uint64_t of(errc code) const {
-    const auto found = std::ranges::find(rows_, code, &row::code);
-    return found == rows_.end() ? 0 : found->count;
-  }
-
+  void add(errc code, std::uint64_t times = 1);
+  [[nodiscard]] std::uint64_t of(errc code) const;
   [[nodiscard]] const std::vector<row>& rows() const { return rows_; }
 
 private:
@@ -59,3 +49,7 @@ private:
 };
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/core/error_counts_engine.hpp>
+#endif

@@ -26,8 +26,10 @@ struct latency_histogram {
   /// Counts `times` events, each of which took `duration`.
   void add(interval duration, std::uint64_t times = 1) {
     const auto seconds = std::chrono::duration<double>{std::max(duration, interval{0})}.count();
-    const auto bucket = std::ranges::lower_bound(bounds, seconds) - bounds.begin();
-    buckets[static_cast<std::size_t>(bucket)] += times;
+    std::size_t bucket = 0;
+    while (bucket < bounds.size() && bounds[bucket] < seconds)
+      ++bucket;
+    buckets[bucket] += times;
     sum_seconds += seconds * static_cast<double>(times);
   }
 

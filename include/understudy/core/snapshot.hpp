@@ -8,8 +8,8 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -36,7 +36,9 @@ struct snapshot {
   std::uint64_t digest = 0; ///< of `image`
 
   [[nodiscard]] snapshot_key key() const { return {at, digest}; }
-  [[nodiscard]] bool intact() const { return digest_of(image.view()) == digest; }
+
+  /// Returns true if `digest` is that of `image`.
+  [[nodiscard]] bool intact() const;
 };
 
 /// A piece of a snapshot in transit.
@@ -63,3 +65,7 @@ struct snapshot_chunk {
 }
 
 } // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/core/snapshot_engine.hpp>
+#endif

@@ -144,7 +144,7 @@ private:
       return fail(errc::too_large, "the body of a frame has " + std::to_string(length_)
                                        + " bytes, but the limit is "
                                        + std::to_string(body_bytes_max_));
-    body_ = std::make_shared_for_overwrite<std::byte[]>(std::max<std::size_t>(length_, 1));
+    body_ = allocate_bytes(std::max<std::size_t>(length_, 1));
     body_held_ = 0;
     return {};
   }

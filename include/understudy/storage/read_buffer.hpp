@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/bytes.hpp>
+
 #include <cstddef>
 #include <cstdlib>
 #include <memory>
@@ -27,7 +29,7 @@ inline constexpr std::size_t read_window_bytes = std::size_t{2} << 20;
       return {static_cast<std::byte*>(aligned), [](std::byte* p) { std::free(p); }};
     }
 #endif
-  return std::make_shared_for_overwrite<std::byte[]>(size);
+  return allocate_bytes(size);
 }
 
 } // namespace understudy::storage

@@ -8,6 +8,7 @@
 /// contains the place of that end in the previous segment. Data after that place is not part of the
 /// log. In this way a new segment cuts off a torn write without overwriting it.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>

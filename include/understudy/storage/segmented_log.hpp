@@ -6,6 +6,7 @@
 ///
 /// Ids such as D4: tests/scenarios/README.md.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/storage/entry_record.hpp>
 #include <understudy/storage/file_names.hpp>

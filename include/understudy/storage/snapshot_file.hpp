@@ -10,6 +10,8 @@
 ///
 /// Ids such as N3: tests/scenarios/README.md.
 
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
@@ -127,7 +129,7 @@ public:
     if (size_ > file_bytes)
       return damaged("has " + std::to_string(file_bytes) + " bytes, but its image needs "
                      + std::to_string(size_));
-    image_ = std::make_shared_for_overwrite<std::byte[]>(static_cast<std::size_t>(size_));
+    image_ = allocate_bytes(static_cast<std::size_t>(size_));
     return {};
   }
 

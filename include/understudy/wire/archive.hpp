@@ -233,7 +233,7 @@ private:
     auto capacity = capacity_ * 2;
     if (capacity - size_ < more)
       capacity = size_ + more;
-    auto wider = std::make_shared_for_overwrite<std::byte[]>(capacity);
+    auto wider = allocate_bytes(capacity);
     std::memcpy(wider.get(), data_, size_);
     large_ = std::move(wider);
     data_ = large_.get();

@@ -7,6 +7,7 @@
 /// Time passes only when the test advances it, and messages travel only in `exchange`. A test can
 /// stall disks, and controls the network with `part`, `hold`, `release` and `drop`.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
 

@@ -8,6 +8,7 @@
 
 // Ids such as S5: docs/rows.md. Ids such as I5: docs/testing.md.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
