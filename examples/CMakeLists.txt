@@ -53,7 +53,9 @@ if(TARGET node)
   include(node/admin_table.cmake)
   include(node/http_server.cmake)
   target_link_libraries(node PRIVATE node_admin_table node_http_server)
-  # The node program with table version 1, so that a test can update a cluster.
+endif()
+# The node program with table version 1, so that a test can update a cluster.
+if(UNDERSTUDY_TESTS AND UNDERSTUDY_SYSTEM_TESTS AND TARGET node)
   add_executable(node_1 node.cpp)
   understudy_program(node_1 understudy::compiled)
   target_link_libraries(node_1 PRIVATE node_admin_table node_http_server ${node_needs})
@@ -160,6 +162,8 @@ if(UNDERSTUDY_TESTS AND TARGET node)
       $<TARGET_FILE:nodectl>)
     set_tests_properties(example.node.${script} PROPERTIES LABELS example TIMEOUT 120)
   endforeach()
+endif()
+if(TARGET node_1)
   add_test(NAME example.node.update COMMAND
     "${PROJECT_SOURCE_DIR}/tests/node_program/update" $<TARGET_FILE:node_1> $<TARGET_FILE:node>
     $<TARGET_FILE:nodectl>)
@@ -170,7 +174,7 @@ understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --in
 understudy_exit(other cluster_demo 2 "there is no request" --input "${histories}/good.log")
 # The first command of the README, with fewer nodes. The demo also limits how long callers wait, but
 # on a busy host they may wait longer. So only the results count here.
-if(UNDERSTUDY_TESTS AND TARGET cluster_demo)
+if(UNDERSTUDY_TESTS AND UNDERSTUDY_SYSTEM_TESTS AND TARGET cluster_demo)
   add_test(NAME example.cluster_demo
     COMMAND cluster_demo --plain --nodes 4 --max-voters 3 --rate 1000)
   set_tests_properties(example.cluster_demo PROPERTIES LABELS example TIMEOUT 300

@@ -78,53 +78,121 @@ function(understudy_test_files program)
   endforeach()
 endfunction()
 
-option(UNDERSTUDY_BESIDE_ASAN "Leave out the tests that the preset asan runs with all cases" OFF)
+option(UNDERSTUDY_BESIDE_ASAN "Leave out the tests that the presets asan and gcc run in full" OFF)
 option(UNDERSTUDY_MERGE_TESTS
-  "Build the tests of all modules as three programs: faster at first, slower after an edit" OFF)
+  "Build the tests of all modules as two programs: faster at first, slower after an edit" OFF)
+option(UNDERSTUDY_SYSTEM_TESTS "Test the programs under faults, in a browser and as deployed" ON)
 
-# These modules have long random tests. Under ASan, -Oz takes 1.4 times as long to compile as -O0,
-# and runs ten times as fast.
-if("address" IN_LIST UNDERSTUDY_SANITIZE)
-  set(understudy_optimized forwarding membership protocol storage)
+# These modules have long random tests, and the sweeps run twenty times as fast when optimized.
+# Under ASan, -Oz takes 1.4 times as long to compile as -O0, and runs ten times as fast.
+if(UNDERSTUDY_SANITIZE MATCHES "address|undefined")
+  set(understudy_optimized forwarding membership protocol storage sweeps)
   set(understudy_optimization -Oz)
 elseif(NOT UNDERSTUDY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-  set(understudy_optimized storage)
-  set(understudy_optimization -O1)
+  set(understudy_optimized storage sweeps)
+  # With less inlining, clang takes a quarter less time, and the code runs a third slower.
+  set(understudy_optimization -O1 "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=25>")
+endif()
+if(understudy_optimized)
+  target_compile_options(understudy_compiled_testing PRIVATE ${understudy_optimization})
+  target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
 
-# understudy_test_program(<program> <with CAF>) adds a program without sources. It is one
-# translation unit, because the common headers take most of the compile time. So each test file
-# needs its own namespace.
-function(understudy_test_program program with_caf)
-  add_executable(${program})
-  set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-  target_link_libraries(${program} PRIVATE understudy_test_main)
+# understudy_test_unit(<target> <with CAF>) makes the target's sources one translation unit, because
+# the common headers take most of the compile time. So each test file needs its own namespace.
+function(understudy_test_unit target with_caf)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+  target_link_libraries(${target} PRIVATE understudy_test_main)
   if(with_caf AND UNDERSTUDY_MERGE_TESTS AND UNDERSTUDY_SANITIZE)
-    # No other program uses this engine, and the tests instantiate most of its templates again.
-    get_target_property(engine understudy_compiled SOURCES)
-    target_sources(${program} PRIVATE ${engine})
-    target_link_libraries(${program} PRIVATE understudy::understudy understudy::compiled_pure)
-    set_target_properties(understudy_compiled PROPERTIES EXCLUDE_FROM_ALL ON)
+    understudy_absorb(${target} understudy_compiled)
+    target_link_libraries(${target} PRIVATE understudy::understudy)
   elseif(with_caf)
-    target_link_libraries(${program} PRIVATE understudy::compiled)
-    target_precompile_headers(${program} REUSE_FROM understudy_caf_precompiled)
-    set_target_properties(${program} PROPERTIES CXX_COMPILER_LAUNCHER "")
+    target_link_libraries(${target} PRIVATE understudy::compiled)
+    target_precompile_headers(${target} REUSE_FROM understudy_caf_precompiled)
+    set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "")
   else()
     # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
-    target_compile_definitions(${program} PRIVATE _GLIBCXX_ASSERTIONS)
+    target_compile_definitions(${target} PRIVATE _GLIBCXX_ASSERTIONS)
   endif()
 endfunction()
 
-# The tests of testing/ that have their own program, test_sweeps.
+# understudy_absorb(<target> <engine>) compiles an engine as a part of the target's unit. Under
+# sanitizers only tests use the engines, and they instantiate most of their templates again.
+function(understudy_absorb target engine)
+  get_target_property(sources ${engine} SOURCES)
+  target_sources(${target} PRIVATE ${sources})
+  target_link_libraries(${target} PUBLIC understudy::compiled_pure)
+  set_target_properties(${engine} PROPERTIES EXCLUDE_FROM_ALL ON)
+endfunction()
+
+# understudy_with_simulator(<program>) links the simulator. The linker keeps the first definition of
+# each inline function. With the simulator in front, unoptimized tests run its optimized code.
+function(understudy_with_simulator program)
+  if(UNDERSTUDY_MERGE_TESTS AND UNDERSTUDY_SANITIZE)
+    return() # it is absorbed
+  endif()
+  target_link_libraries(${program} PRIVATE understudy::compiled_testing)
+  target_link_options(${program} PRIVATE $<TARGET_OBJECTS:understudy_compiled_testing>)
+endfunction()
+
+# Merged tests without CAF form the program test_pure, which has a second unit with optimized code.
+if(UNDERSTUDY_MERGE_TESTS)
+  add_executable(test_pure)
+  understudy_test_unit(test_pure FALSE)
+  understudy_with_simulator(test_pure)
+  set(simulator_unit test_pure)
+  if(understudy_optimized)
+    add_library(test_optimized OBJECT)
+    understudy_test_unit(test_optimized FALSE)
+    target_link_libraries(test_pure PRIVATE test_optimized)
+    set(simulator_unit test_optimized)
+  endif()
+  if(UNDERSTUDY_SANITIZE)
+    understudy_absorb(${simulator_unit} understudy_compiled_testing)
+  else()
+    target_compile_definitions(${simulator_unit} PRIVATE UNDERSTUDY_COMPILED)
+  endif()
+  if(UNDERSTUDY_CAF)
+    set_target_properties(understudy_compiled PROPERTIES UNITY_BUILD ON)
+  endif()
+endif()
+
+# understudy_build_tests(<name> <with CAF> <source>...) builds tests as the program test_<name>, or
+# as a part of a merged program. The variable test_<name> then names the program.
+function(understudy_build_tests name with_caf)
+  set(program test_${name})
+  if(UNDERSTUDY_MERGE_TESTS AND with_caf)
+    set(program test_with_caf)
+  elseif(UNDERSTUDY_MERGE_TESTS)
+    set(program test_pure)
+  endif()
+  if(NOT TARGET ${program})
+    add_executable(${program})
+    understudy_test_unit(${program} ${with_caf})
+    if(name MATCHES "^(testing|sweeps)$")
+      understudy_with_simulator(${program})
+    endif()
+  endif()
+  set(unit ${program})
+  if(name IN_LIST understudy_optimized)
+    if(UNDERSTUDY_MERGE_TESTS)
+      set(unit test_optimized)
+    endif()
+    target_compile_options(${unit} PRIVATE ${understudy_optimization})
+  endif()
+  target_sources(${unit} PRIVATE ${ARGN})
+  set(test_${name} ${program} PARENT_SCOPE)
+endfunction()
+
+# The tests of testing/ that run many seeds. They are built apart from the rest of their module.
 set(understudy_sweeps "(linearizability|seeds|sweep|time_and_watch)")
 
 # understudy_room(<room> [CAF] [WITH <room>...])
 #
-# Builds the tests of a module, if it has any, as the program test_<room> or as a part of a merged
-# program. The variable test_<room> then names the program.
-# tests/<room>/<header>_test.cpp tests include/understudy/<room>/<header>.hpp. Without CAF, the
-# tests link only understudy::pure. Modules after WITH share the program, so that their common code
-# is compiled once.
+# Builds and registers the tests of a module, if it has any. The variable test_<room> then names the
+# program. tests/<room>/<header>_test.cpp tests include/understudy/<room>/<header>.hpp. Without CAF,
+# the tests link only understudy::pure. Modules after WITH share the program, so that their common
+# code is compiled once.
 function(understudy_room room)
   cmake_parse_arguments(PARSE_ARGV 1 arg "CAF" "" "WITH")
   list(TRANSFORM arg_WITH APPEND "/*_test.cpp")
@@ -138,23 +206,9 @@ function(understudy_room room)
   if(NOT sources OR (arg_CAF AND NOT UNDERSTUDY_CAF))
     return()
   endif()
-  set(program test_${room})
-  if(UNDERSTUDY_MERGE_TESTS AND arg_CAF)
-    set(program test_with_caf)
-  elseif(UNDERSTUDY_MERGE_TESTS AND room IN_LIST understudy_optimized)
-    set(program test_optimized)
-  elseif(UNDERSTUDY_MERGE_TESTS)
-    set(program test_pure)
-  endif()
-  if(NOT TARGET ${program})
-    understudy_test_program(${program} ${arg_CAF})
-  endif()
-  target_sources(${program} PRIVATE ${sources})
-  if(room IN_LIST understudy_optimized)
-    target_compile_options(${program} PRIVATE ${understudy_optimization})
-  endif()
-  understudy_test_files(${program} ${sources})
-  set(test_${room} ${program} PARENT_SCOPE)
+  understudy_build_tests(${room} ${arg_CAF} ${sources})
+  understudy_test_files(${test_${room}} ${sources})
+  set(test_${room} ${test_${room}} PARENT_SCOPE)
 endfunction()
 
 foreach(row IN LISTS understudy_rooms)
@@ -178,38 +232,21 @@ if(TEST wire.codec)
 endif()
 
 # These tests run whole clusters in one thread, in real time. They need a processor of their own.
+# Their cost makes them start first, so that other tests use the second processor meanwhile.
 if(test_transport)
-  set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES PROCESSORS 2)
+  set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES
+    PROCESSORS 2 COST 100)
 endif()
 
-# The sweeps take long, and run twenty times as fast when optimized. They link the simulator's
-# compiled library.
-file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
-list(FILTER sweeps INCLUDE REGEX "/${understudy_sweeps}_test\\.cpp$")
-if(UNDERSTUDY_SANITIZE STREQUAL "thread")
-  list(FILTER sweeps INCLUDE REGEX "/sweep_test\\.cpp$")
-endif()
-add_executable(test_sweeps ${sweeps})
-set_target_properties(test_sweeps PROPERTIES UNITY_BUILD ON)
-target_link_libraries(test_sweeps PRIVATE understudy_test_main understudy::compiled_testing)
 if(UNDERSTUDY_SANITIZE STREQUAL "thread") # one short test needs no optimized simulator
-  add_test(NAME testing.sweep COMMAND test_sweeps "--test-case=a sweep of two threads*")
-  set_tests_properties(testing.sweep PROPERTIES LABELS testing TIMEOUT 1200
-    FAIL_REGULAR_EXPRESSION "test cases: +0 ")
-else()
-  understudy_test_files(test_sweeps ${sweeps})
-endif()
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT UNDERSTUDY_SANITIZE STREQUAL "thread")
-  target_compile_options(test_sweeps PRIVATE -O1)
-  target_compile_options(understudy_compiled_testing PRIVATE -O1)
-  target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
-endif()
-
-# The linker keeps the first definition of each inline function. With the simulator's library in
-# front, the unoptimized tests of whole clusters run its optimized code.
-if(test_testing)
-  target_link_libraries(${test_testing} PRIVATE understudy::compiled_testing)
-  target_link_options(${test_testing} PRIVATE $<TARGET_OBJECTS:understudy_compiled_testing>)
+  understudy_build_tests(sweeps FALSE testing/sweep_test.cpp)
+  add_test(NAME testing.sweep COMMAND ${test_sweeps} "--test-case=a sweep of two threads*")
+  set_tests_properties(testing.sweep PROPERTIES LABELS testing TIMEOUT 1200)
+elseif(NOT UNDERSTUDY_BESIDE_ASAN)
+  file(GLOB sweeps CONFIGURE_DEPENDS testing/*_test.cpp)
+  list(FILTER sweeps INCLUDE REGEX "/${understudy_sweeps}_test\\.cpp$")
+  understudy_build_tests(sweeps FALSE ${sweeps})
+  understudy_test_files(${test_sweeps} ${sweeps})
 endif()
 
 # Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
@@ -231,8 +268,18 @@ if(test_node_program)
   target_link_libraries(${test_node_program} PRIVATE node_http_server)
 endif()
 
-# Tests the node program as real processes.
+# Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
 if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
+  understudy_room(hostile)
+  if(NOT UNDERSTUDY_MERGE_TESTS) # the largest unit would wait for it, and finish alone
+    add_dependencies(test_hostile node)
+  endif()
+  target_compile_definitions(${test_hostile} PRIVATE
+    "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+endif()
+
+# Tests the node program as real processes.
+if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND UNDERSTUDY_SYSTEM_TESTS AND NOT UNDERSTUDY_SANITIZE)
   add_executable(test_processes processes/torture_test.cpp)
   add_dependencies(test_processes node)
   target_include_directories(test_processes PRIVATE "${PROJECT_SOURCE_DIR}/examples")
@@ -263,14 +310,6 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
     $<TARGET_FILE:node> $<TARGET_FILE:cluster_demo>)
   set_tests_properties(ui.browser PROPERTIES LABELS ui TIMEOUT 400 RUN_SERIAL ON)
 
-  # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
-  understudy_room(hostile)
-  if(test_hostile)
-    add_dependencies(${test_hostile} node)
-    target_compile_definitions(${test_hostile} PRIVATE
-      "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
-  endif()
-
   # Each test runs in its own namespaces. If it cannot create them, it is skipped with the reason.
   foreach(test IN ITEMS cut_off_leader seed_names "deploy systemd" "deploy compose"
                         "deploy kubernetes")
@@ -286,8 +325,8 @@ endif()
 # --- Compatibility ----------------------------------------------------------------------------
 
 # Programs of the first release must compile and work unchanged, with the compiled engine.
-# Header-only builds take a minute each, so the preset gcc builds one program and release builds
-# all.
+# Header-only builds take a minute each, so only release builds all of them. The preset programs
+# leaves the remaining one to gcc.
 if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
   find_package(SQLite3 REQUIRED)
   include(compatibility/outputs.cmake)
@@ -308,7 +347,7 @@ if(UNDERSTUDY_CAF AND NOT UNDERSTUDY_SANITIZE)
       understudy_released(${name} released_${name} understudy::compiled)
     endif()
     if(CMAKE_BUILD_TYPE STREQUAL "Release"
-       OR (name STREQUAL "smallest_cluster" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"))
+       OR (name STREQUAL "smallest_cluster" AND NOT UNDERSTUDY_BESIDE_ASAN))
       understudy_released(${name} released_${name}_header_only understudy::understudy)
     endif()
   endforeach()
@@ -335,27 +374,32 @@ if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   understudy_program(shown_on_pages understudy::compiled)
   file(GLOB pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/*.md" "${PROJECT_SOURCE_DIR}/docs/*.md"
     "${PROJECT_SOURCE_DIR}/docs/*/*.md" */*.md)
-  add_test(NAME docs.commands COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/docs/commands"
-    $<TARGET_FILE_DIR:node> ${pages})
-  set_tests_properties(docs.commands PROPERTIES LABELS docs TIMEOUT 300)
+  if(UNDERSTUDY_SYSTEM_TESTS)
+    add_test(NAME docs.commands COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/docs/commands"
+      $<TARGET_FILE_DIR:node> ${pages})
+    set_tests_properties(docs.commands PROPERTIES LABELS docs TIMEOUT 300)
+  endif()
 endif()
 
 # --- Scenarios --------------------------------------------------------------------------------
 
 # Each script is a separate test, so that a failure names it. The example `play` runs the scripts if
 # examples are built.
-if(UNDERSTUDY_EXAMPLES)
+file(GLOB scripts CONFIGURE_DEPENDS scenarios/*.script)
+if(UNDERSTUDY_SANITIZE STREQUAL "thread") # scripts run in a single thread
+  set(scripts "")
+elseif(UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
   set(player play)
   set(on_files --segments 4096)
 else()
   set(player test_scenarios)
   set(on_files 4096)
   add_executable(test_scenarios scenarios/player.cpp)
-  target_link_libraries(test_scenarios PRIVATE understudy_dev understudy::compiled_testing)
-endif()
-file(GLOB scripts CONFIGURE_DEPENDS scenarios/*.script)
-if(UNDERSTUDY_SANITIZE STREQUAL "thread") # scripts run in a single thread
-  set(scripts "")
+  target_link_libraries(test_scenarios PRIVATE understudy_dev)
+  understudy_with_simulator(test_scenarios)
+  if(UNDERSTUDY_MERGE_TESTS AND UNDERSTUDY_SANITIZE)
+    target_link_libraries(test_scenarios PRIVATE test_optimized understudy_test_main)
+  endif()
 endif()
 # These scripts of durable nodes also pass on the real durable store. In the remaining scripts
 # another node would win, because a crash of that store draws a different count of random numbers.
@@ -469,8 +513,10 @@ function(understudy_monitoring script)
   set_tests_properties(monitoring.${script} PROPERTIES
     LABELS monitoring TIMEOUT 120 SKIP_RETURN_CODE 77)
 endfunction()
-understudy_monitoring(rules)
-if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES)
+if(UNDERSTUDY_SYSTEM_TESTS)
+  understudy_monitoring(rules)
+endif()
+if(UNDERSTUDY_CAF AND UNDERSTUDY_EXAMPLES AND UNDERSTUDY_SYSTEM_TESTS)
   understudy_monitoring(scrape $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
 endif()
 

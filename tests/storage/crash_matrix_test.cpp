@@ -142,6 +142,7 @@ TEST_CASE("a start that crashes as well loses no more, however often") {
 
 TEST_CASE("a killed process's rename is synced before the replaced files are removed (N2)") {
   recorded_run run{3, 60};
+  const auto step = 1 + test_support::sweep_stride() / 100;
   std::size_t crashes = 0;
   for (std::size_t k = 1; k <= run.disk->recording().size(); ++k) {
     if (!run.disk->recording()[k - 1].is_metadata())
@@ -153,11 +154,12 @@ TEST_CASE("a killed process's rename is synced before the replaced files are rem
     for (std::size_t j = 0; j <= disk->recording().size(); ++j) {
       const auto unsynced = disk->state_after(j).unsynced().size();
       for (std::size_t lost = 0; lost < unsynced; ++lost) {
+        if (++crashes % step != 0)
+          continue;
         CAPTURE(j);
         CAPTURE(lost);
         const auto choice = step_left(lost, remnant::nothing(), the_others::kept);
         check_disk(run, run.points[k], disk->image_after(j, choice), nullptr);
-        ++crashes;
       }
     }
   }

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "storage/support/store_workload.hpp"
+#include "support/environment.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -279,7 +280,8 @@ TEST_CASE("a full disk loses nothing, and writing resumes when there is space (D
   REQUIRE_FALSE(whole.go(60));
   random_stream random{12};
   std::size_t full = 0;
-  for (std::uint64_t room = 0; room < 40'000; room += random.between<std::uint64_t>(1, 97)) {
+  const auto step = 1 + test_support::sweep_stride() / 100;
+  for (std::uint64_t room = 0; room < 40'000; room += random.between<std::uint64_t>(1, 97 * step)) {
     CAPTURE(room);
     const auto disk = std::make_shared<faulty_disk>();
     disk->limit_room(room);
@@ -313,7 +315,7 @@ TEST_CASE("a full disk loses nothing, and writing resumes when there is space (D
     const auto lost = run.complaint_of(disk->after_crash(lose_unsynced()));
     REQUIRE_MESSAGE(lost.empty(), lost);
   }
-  CHECK(full > 100);
+  CHECK(full > 100 / step);
 }
 
 TEST_CASE("of snapshots for which a full disk has no space only the newest waits (D5)") {

@@ -25,6 +25,11 @@ std::uint64_t first_seed() {
   return given == nullptr ? 1 : std::strtoull(given, nullptr, 10);
 }
 
+/// Skips a test where UNDERSTUDY_THIN is as high as under ASan. There it would take half a minute.
+doctest::skip long_search() {
+  return doctest::skip{test_support::walks(32) == 1};
+}
+
 /// Changes a random operation, which most likely makes the history invalid.
 template <class History> void spoil(random_stream& random, History& history) {
   auto& one = random.pick(history);
@@ -109,7 +114,8 @@ std::size_t spoil_read_after(History& history, std::size_t at, Change change) {
   return 0;
 }
 
-TEST_CASE("ten thousand operations of fifty clients on one register are explained") {
+TEST_CASE("ten thousand operations of fifty clients on one register are explained"
+          * long_search()) {
   for (const double lost : {0.0, 0.1})
     for (const std::uint64_t values : {5u, 100u, 1'000'000u})
       for (const bool exchanges : {false, true}) {
@@ -150,7 +156,7 @@ TEST_CASE("one read of a value that was never written is found among ten thousan
   CHECK(judged.culprit == at);
 }
 
-TEST_CASE("one read of an old value is found among ten thousand operations") {
+TEST_CASE("one read of an old value is found among ten thousand operations" * long_search()) {
   random_stream random{first_seed()};
   auto history = made_history::registers{1'000'000}(random, {50, 10'000});
   const auto old = std::ranges::find_if(history, [](const auto& o) {

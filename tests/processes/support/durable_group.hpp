@@ -62,7 +62,7 @@ struct resident {
 template <class Condition>
 [[nodiscard]] bool await(Condition done, std::chrono::seconds limit = 60s) {
   for (const auto end = lives::clock::now() + limit; lives::clock::now() < end;
-       lives::pause({}, 20ms))
+       lives::pause({}, 50ms))
     if (done())
       return true;
   return false;
