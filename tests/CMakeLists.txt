@@ -224,13 +224,6 @@ foreach(row IN LISTS understudy_rooms)
   endif()
 endforeach()
 
-# This test throws thousands of exceptions. After each, ASan would search all its copies of stack
-# frames, which takes three quarters of the time.
-if(TEST wire.codec)
-  set_tests_properties(wire.codec PROPERTIES
-    ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
-endif()
-
 # These tests run whole clusters in one thread, in real time. They need a processor of their own.
 # Their cost makes them start first, so that other tests use the second processor meanwhile.
 if(test_transport)
@@ -248,6 +241,16 @@ elseif(NOT UNDERSTUDY_BESIDE_ASAN)
   understudy_build_tests(sweeps FALSE ${sweeps})
   understudy_test_files(${test_sweeps} ${sweeps})
 endif()
+
+# In these long tests, ASan's copies of stack frames would take half of the time or more. The other
+# tests of their modules still detect a use after return.
+foreach(test IN ITEMS forwarding.exactly_once membership.evicting storage.bit_flip
+    storage.crash_matrix storage.disk_fault testing.seeds testing.sweep wire.codec)
+  if(TEST ${test})
+    set_tests_properties(${test} PROPERTIES
+      ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
+  endif()
+endforeach()
 
 # Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
 # tests the parts of the node program that need no node.
