@@ -64,11 +64,36 @@ struct versioned {
   }
 };
 
+struct base {
+  std::uint8_t a = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(a); }
+};
+
+/// Inherits `serialize`, which would leave out `b`.
+struct ambiguous : base {
+  std::uint8_t b = 0;
+  template <class Archive> void save(Archive& archive) const { archive(a, b); }
+  template <class Archive> void load(Archive& archive) { archive(a, b); }
+};
+
+struct specialized : ambiguous {};
+
+class reserved {
+public:
+  std::uint8_t a = 0;
+
+private:
+  friend cereal::access;
+  template <class Archive> void serialize(Archive& archive) { archive(a); }
+};
+
 } // namespace
 
 } // namespace archive_test
 
 CEREAL_CLASS_VERSION(archive_test::versioned, 2)
+CEREAL_SPECIALIZE_FOR_ALL_ARCHIVES(archive_test::specialized,
+                                   cereal::specialization::member_load_save)
 
 namespace archive_test {
 
@@ -163,6 +188,26 @@ TEST_CASE("shared pointers do not compile: their input names objects by number")
   static_assert(!wire::codable<long double>);
   static_assert(wire::codable<int>);
   CHECK_FALSE(wire::codable<std::shared_ptr<std::string>>);
+}
+
+TEST_CASE("an inherited serialize does not replace the save and load of a type") {
+  CHECK_FALSE(wire::detail::serializes_itself<ambiguous, wire::output_archive,
+                                              cereal::traits::is_output_serializable>);
+  CHECK_FALSE(wire::codable<ambiguous>);
+
+  const auto encoded = wire::encode(specialized{{{1}, 2}});
+  CHECK(copy(encoded) == raw({1, 2}));
+  const auto back = wire::decode<specialized>(encoded.view());
+  REQUIRE(back);
+  CHECK(back->b == 2);
+}
+
+TEST_CASE("a private serialize is called through cereal's access") {
+  const auto encoded = wire::encode(reserved{7});
+  CHECK(copy(encoded) == raw({7}));
+  const auto back = wire::decode<reserved>(encoded.view());
+  REQUIRE(back);
+  CHECK(back->a == 7);
 }
 
 TEST_CASE("cereal's class versions are written and read") {

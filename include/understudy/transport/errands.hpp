@@ -12,7 +12,7 @@
 #include <understudy/transport/dialer.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 
-#include <caf/io/all.hpp>
+#include <caf/io/broker.hpp>
 
 #include <cstdint>
 #include <functional>

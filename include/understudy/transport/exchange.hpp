@@ -36,7 +36,8 @@
 #include <understudy/transport/seed_name.hpp>
 #include <understudy/transport/socket_table.hpp>
 
-#include <caf/io/all.hpp>
+#include <caf/io/broker.hpp>
+#include <caf/io/system_messages.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -9,7 +9,9 @@
 /// triggered and closed, its socket stays open. So each connection has at most one change in a
 /// round.
 
-#include <caf/io/all.hpp>
+#include <caf/io/broker.hpp>
+#include <caf/io/middleman.hpp>
+#include <caf/io/network/multiplexer.hpp>
 
 #include <cstdint>
 #include <map>

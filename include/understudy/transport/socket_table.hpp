@@ -13,7 +13,7 @@
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/socket_switch.hpp>
 
-#include <caf/io/all.hpp>
+#include <caf/io/broker.hpp>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

@@ -15,7 +15,10 @@
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>
 
-#include <caf/io/all.hpp>
+#include <caf/io/broker.hpp>
+#include <caf/io/doorman.hpp>
+#include <caf/io/middleman.hpp>
+#include <caf/io/network/multiplexer.hpp>
 
 #include <memory>
 #include <string>

@@ -146,6 +146,19 @@ template <std::size_t Size> void copy_number(void* to, const void* from) {
     copy_items(static_cast<std::byte*>(to), static_cast<const std::byte*>(from), Size, Size);
 }
 
+/// A number without invalid values.
+template <class T>
+concept plain_number = number<T> && !std::same_as<T, bool>;
+
+/// A type for which cereal would call the public member `serialize(archive)`.
+///
+/// cereal reaches its archive through a pointer at each level of a value. So the archives handle
+/// these types and numbers themselves. An ambiguous type goes to cereal, which reports it.
+template <class T, class Archive, template <class, class> class IsUnambiguous>
+concept serializes_itself = requires(T& value, Archive& archive) {
+  value.serialize(archive);
+} && IsUnambiguous<T, Archive>::value && !cereal::traits::is_specialized<T, Archive>::value;
+
 /// The items that a cereal::BinaryData<T> points to.
 template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::decay_t<T>>>;
 
@@ -162,6 +175,12 @@ public:
   output_archive(const output_archive&) = delete;
   output_archive& operator=(const output_archive&) = delete;
   ~output_archive() override = default;
+
+  /// Writes `values`, one after the other.
+  template <class... Ts> output_archive& operator()(const Ts&... values) {
+    (write_value(values), ...);
+    return *this;
+  }
 
   /// Makes space for `size` more bytes.
   void reserve(std::size_t size) {
@@ -219,6 +238,19 @@ public:
 private:
   static constexpr std::size_t small_bytes = 512;
 
+  template <class T> void write_value(const T& value) {
+    if constexpr (detail::plain_number<T>) {
+      write_numbers(value);
+    } else if constexpr (detail::serializes_itself<T, output_archive,
+                                                   cereal::traits::is_output_serializable>) {
+      enter();
+      const_cast<T&>(value).serialize(*this); // the member also reads, so it is not const
+      leave();
+    } else {
+      OutputArchive::operator()(value);
+    }
+  }
+
   /// Enlarges the buffer unless data is discarded. Returns true if `size` more bytes fit.
   bool make_space(std::size_t size) {
     if (size <= capacity_ - size_) [[likely]]
@@ -257,6 +289,12 @@ public:
   input_archive(const input_archive&) = delete;
   input_archive& operator=(const input_archive&) = delete;
   ~input_archive() override = default;
+
+  /// Reads `values`, one after the other. A temporary value refers to the actual target.
+  template <class... Ts> input_archive& operator()(Ts&&... values) {
+    (read_value(values), ...);
+    return *this;
+  }
 
   /// Returns the next `size` bytes, without a copy.
   [[nodiscard]] std::span<const std::byte> take(std::size_t size) {
@@ -326,6 +364,19 @@ public:
   void leave() { depth_.leave(); }
 
 private:
+  template <class T> void read_value(T& value) {
+    if constexpr (detail::plain_number<T>) {
+      read_numbers(value);
+    } else if constexpr (detail::serializes_itself<T, input_archive,
+                                                   cereal::traits::is_input_serializable>) {
+      enter();
+      value.serialize(*this);
+      leave();
+    } else {
+      InputArchive::operator()(value);
+    }
+  }
+
   [[noreturn]] static void refuse(std::size_t missing) {
     throw malformed{"missing bytes at the end: " + std::to_string(missing)};
   }
