@@ -25,9 +25,9 @@ std::uint64_t first_seed() {
   return given == nullptr ? 1 : std::strtoull(given, nullptr, 10);
 }
 
-/// Skips a test where UNDERSTUDY_THIN is as high as under ASan. There it would take half a minute.
+/// Skips a test if UNDERSTUDY_LONG_SEARCHES is 0. Under ASan the test would take half a minute.
 doctest::skip long_search() {
-  return doctest::skip{test_support::walks(32) == 1};
+  return doctest::skip{test_support::number_from("UNDERSTUDY_LONG_SEARCHES", 1) == 0};
 }
 
 /// Changes a random operation, which most likely makes the history invalid.

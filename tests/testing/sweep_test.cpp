@@ -13,10 +13,11 @@ namespace sweep_test {
 
 using namespace understudy::testing;
 
-TEST_CASE("a sweep of two threads runs every seed once, to the same sum as one thread") {
+const plan_cuts brief{.nodes = 3, .callers = 2, .trouble = std::chrono::seconds{1}};
+
+TEST_CASE("a sweep of two threads runs every seed once") {
   std::vector<std::uint64_t> seeds;
   std::uint64_t events = 0;
-  const plan_cuts brief{.nodes = 3, .callers = 2, .trouble = std::chrono::seconds{1}};
   const auto pair = sweep({.first = 11,
                            .seeds = 4,
                            .threads = 2,
@@ -29,8 +30,12 @@ TEST_CASE("a sweep of two threads runs every seed once, to the same sum as one t
   CHECK(seeds == std::vector<std::uint64_t>{11, 12, 13, 14});
   CHECK(pair.runs == 4);
   CHECK(pair.total.events == events);
+}
+
+TEST_CASE("a sweep has the same sums with one thread and with two") {
+  const auto pair = sweep({.first = 11, .seeds = 4, .threads = 2, .cuts = brief});
   const auto alone = sweep({.first = 11, .seeds = 4, .threads = 1, .cuts = brief});
-  CHECK(alone.total.events == events);
+  CHECK(alone.total.events == pair.total.events);
   CHECK(alone.total.acknowledged == pair.total.acknowledged);
 }
 

@@ -1,0 +1,53 @@
+# Tests what the compiler must accept or refuse.
+
+# The target headers_alone checks that every header compiles on its own, without the engine headers.
+# It takes minutes, so only the presets clang and release build it.
+function(understudy_headers_alone target library)
+  set(sources "")
+  foreach(header IN LISTS ARGN)
+    string(REGEX REPLACE "^.*/include/(understudy/)?" "" name "${header}")
+    set(source "${CMAKE_CURRENT_BINARY_DIR}/alone/${name}.cpp")
+    understudy_include_all("${source}" "${header}")
+    list(APPEND sources "${source}")
+  endforeach()
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${sources})
+  target_link_libraries(${target} PRIVATE understudy_warnings ${library})
+  target_compile_definitions(${target} PRIVATE UNDERSTUDY_COMPILED)
+  set_target_properties(${target} PROPERTIES
+    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
+  add_dependencies(headers_alone ${target})
+endfunction()
+add_custom_target(headers_alone)
+understudy_headers_alone(pure_headers_alone understudy::pure ${understudy_pure_headers})
+if(UNDERSTUDY_CAF)
+  understudy_headers_alone(caf_headers_alone understudy::understudy ${understudy_caf_headers})
+endif()
+
+# Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's
+# default search path, so a stub with an error hides each of its headers.
+if(UNDERSTUDY_CAF)
+  set(stubs "${CMAKE_CURRENT_BINARY_DIR}/caf_hidden")
+  foreach(dir IN LISTS UnderstudyCAF_INCLUDE_DIRS)
+    file(GLOB_RECURSE caf_headers RELATIVE "${dir}" "${dir}/caf/*.hpp")
+    foreach(header IN LISTS caf_headers)
+      file(CONFIGURE OUTPUT "${stubs}/${header}"
+        CONTENT "#error \"a module without CAF includes ${header}\"\n" @ONLY)
+    endforeach()
+  endforeach()
+  understudy_include_all("${stubs}/pure_headers.cpp" ${understudy_pure_headers})
+  add_library(understudy_caf_hidden OBJECT "${stubs}/pure_headers.cpp")
+  target_include_directories(understudy_caf_hidden BEFORE PRIVATE "${stubs}")
+  target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
+  target_compile_options(understudy_caf_hidden PRIVATE -E) # preprocessing finds these errors
+endif()
+
+# Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
+file(GLOB misuses CONFIGURE_DEPENDS compile_fail/*.cpp)
+foreach(misuse IN LISTS misuses)
+  cmake_path(GET misuse STEM name)
+  add_test(NAME compile_fail.${name} COMMAND "${CMAKE_COMMAND}"
+    "-DSOURCE=${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
+    "-DINCLUDES=${PROJECT_SOURCE_DIR}/include;${UnderstudyCAF_INCLUDE_DIRS}"
+    -P "${CMAKE_CURRENT_SOURCE_DIR}/compile_fail/check.cmake")
+  set_tests_properties(compile_fail.${name} PROPERTIES LABELS compile_fail TIMEOUT 120)
+endforeach()

@@ -1,0 +1,23 @@
+# Checks the style of code and docs, and the formal models.
+
+add_test(NAME style.rules
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/check" "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.rules_bite COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/check_bites"
+  "${CMAKE_CURRENT_BINARY_DIR}/style")
+add_test(NAME style.docs
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/docs" "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.mutants
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/mutants" "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.scenarios
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/scenarios" "${PROJECT_SOURCE_DIR}")
+find_program(UNDERSTUDY_CLANG_FORMAT clang-format-16)
+mark_as_advanced(UNDERSTUDY_CLANG_FORMAT)
+if(UNDERSTUDY_CLANG_FORMAT)
+  add_test(NAME style.format COMMAND "${PROJECT_SOURCE_DIR}/tools/format" --check)
+else()
+  message(STATUS "clang-format-16 is missing: the layout of the code is not tested")
+endif()
+
+# This test is skipped without spin.
+add_test(NAME model COMMAND "${PROJECT_SOURCE_DIR}/docs/model/check")
+set_tests_properties(model PROPERTIES LABELS model TIMEOUT 1200 SKIP_RETURN_CODE 77)
