@@ -17,6 +17,12 @@ target_compile_definitions(understudy_test_support INTERFACE
   DOCTEST_CONFIG_SUPER_FAST_ASSERTS # compiles faster; an exception in a CHECK ends its test case
   UNDERSTUDY_DATA_DEFAULT="${PROJECT_SOURCE_DIR}/../shared/data")
 
+# At -O3, g++ 12 gives these warnings for optionals, strings and temporaries in correct tests.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  target_compile_options(understudy_test_support INTERFACE
+    -Wno-maybe-uninitialized -Wno-stringop-overflow)
+endif()
+
 add_library(understudy_test_main OBJECT support/main.cpp)
 target_link_libraries(understudy_test_main PUBLIC understudy_test_support understudy::pure)
 

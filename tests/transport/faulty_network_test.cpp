@@ -311,7 +311,7 @@ struct reading_room {
 
   networked_config config;
   caf::actor_system system{config};
-  node<library> node;
+  understudy::node<library> node;
   tcp_proxy line;
   cluster_client<library> reader;
 };
