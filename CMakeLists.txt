@@ -45,8 +45,8 @@ add_library(understudy_pure INTERFACE)
 add_library(understudy::pure ALIAS understudy_pure)
 set_target_properties(understudy_pure PROPERTIES EXPORT_NAME pure)
 target_compile_features(understudy_pure INTERFACE cxx_std_20)
-target_sources(understudy_pure INTERFACE
-  FILE_SET HEADERS BASE_DIRS include FILES ${understudy_pure_headers})
+list(TRANSFORM understudy_pure_headers PREPEND include/ OUTPUT_VARIABLE files)
+target_sources(understudy_pure INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
 target_link_libraries(understudy_pure INTERFACE
   cereal::cereal tl::expected understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
@@ -54,8 +54,8 @@ target_link_libraries(understudy_pure INTERFACE
 if(UNDERSTUDY_CAF)
   add_library(understudy INTERFACE)
   add_library(understudy::understudy ALIAS understudy)
-  target_sources(understudy INTERFACE
-    FILE_SET HEADERS BASE_DIRS include FILES ${understudy_caf_headers})
+  list(TRANSFORM understudy_caf_headers PREPEND include/ OUTPUT_VARIABLE files)
+  target_sources(understudy INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
   target_link_libraries(understudy INTERFACE understudy::pure understudy::caf)
 endif()
 

@@ -38,8 +38,7 @@ endif()
 
 # understudy_include_all(<output> <header>...) writes a file that includes each header.
 function(understudy_include_all output)
-  list(TRANSFORM ARGN REPLACE "^.*/include/(understudy/.*)$" "#include <\\1>"
-    OUTPUT_VARIABLE lines)
+  list(TRANSFORM ARGN REPLACE "^.+$" "#include <\\0>" OUTPUT_VARIABLE lines)
   list(JOIN lines "\n" content)
   file(CONFIGURE OUTPUT "${output}" CONTENT "${content}\n" @ONLY)
 endfunction()

@@ -1,4 +1,5 @@
 # Lists the headers without CAF in understudy_pure_headers, and the rest in understudy_caf_headers.
+# A header is named as in an #include, so that the project's location cannot affect a pattern.
 # Reads the modules from rooms.txt into understudy_rooms and understudy_<room>_kind.
 
 set(_include "${PROJECT_SOURCE_DIR}/include/understudy")
@@ -23,8 +24,8 @@ foreach(_header IN LISTS _headers)
   string(REGEX REPLACE "/.*" "" _room "${_header}")
   # A module without a row counts as a CAF module. The style test reports the missing row.
   if(understudy_${_room}_kind STREQUAL "pure")
-    list(APPEND understudy_pure_headers "${_include}/${_header}")
+    list(APPEND understudy_pure_headers "understudy/${_header}")
   else()
-    list(APPEND understudy_caf_headers "${_include}/${_header}")
+    list(APPEND understudy_caf_headers "understudy/${_header}")
   endif()
 endforeach()
