@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The HTTP server, on cpp-httplib 0.11 as packaged in Debian. The library parses paths and queries,
-// and writes responses. It does not limit connections and accepts invalid requests, so the server
-// accepts connections and reads requests itself.
+// The HTTP server, on cpp-httplib 0.11 or later. The library parses paths and queries, and writes
+// responses. It does not limit connections and accepts invalid requests, so the server accepts
+// connections and reads requests itself.
 
 #include "http_server.hpp"
 
@@ -17,6 +17,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <ctime>
 #include <string>
 #include <system_error>
 #include <thread>
@@ -26,16 +27,25 @@ namespace node_program {
 
 namespace {
 
+/// A stream that never waits. Each version of httplib declares only some of these functions, so
+/// they cannot have `override`.
+class ready_stream : public httplib::Stream {
+public:
+  [[maybe_unused]] bool is_writable() const { return true; }
+  [[maybe_unused]] bool wait_writable() const { return true; }
+  [[maybe_unused]] bool wait_readable() const { return is_readable(); }
+  [[maybe_unused]] std::time_t duration() const { return 0; }
+};
+
 /// One request and its response, as httplib's stream.
 ///
 /// httplib reads only the head. The server reads the body, because httplib leaves some bodies on
 /// the connection, where they would be the next request.
-class exchange final : public httplib::Stream {
+class exchange final : public ready_stream {
 public:
   exchange(http_connection& over, std::string head) : connection{over}, head_{std::move(head)} {}
 
   bool is_readable() const override { return read_ < head_.size(); }
-  bool is_writable() const override { return true; }
   ssize_t read(char* to, std::size_t size) override {
     const auto count = head_.copy(to, size, read_);
     read_ += count;
@@ -116,10 +126,7 @@ public:
       current = &active;
       bool caller_closes = false;
       const bool last = urgent || draining || i == limits_.requests_max;
-      const bool good = process_request(active, last, caller_closes, [](httplib::Request& asked) {
-        asked.ranges.clear();          // the server always sends whole responses
-        asked.headers.erase("Expect"); // `read_body` replies to it
-      });
+      const bool good = process(active, last, caller_closes);
       current = nullptr;
       if (active.stream)
         return begin_stream(channel, std::move(*active.stream));
@@ -149,6 +156,20 @@ public:
   std::atomic<bool> draining = false;
 
 private:
+  /// Lets httplib parse the head, call the handler and write the response. Newer versions of
+  /// httplib also take the addresses of the connection, which no handler needs.
+  bool process(auto& active, bool last, bool& caller_closes) {
+    const auto prepare = [](httplib::Request& asked) {
+      asked.ranges.clear(); // the server always sends whole responses
+      for (const auto* name : {"Content-Length", "Expect", "Transfer-Encoding"})
+        asked.headers.erase(name); // `read_body` handles these headers
+    };
+    if constexpr (requires { this->process_request(active, last, caller_closes, prepare); })
+      return process_request(active, last, caller_closes, prepare);
+    else
+      return process_request(active, "", 0, "", 0, last, caller_closes, prepare);
+  }
+
   /// Moves a connection to the threads for streams, so that streams delay no other request.
   void begin_stream(const http_channel_ptr& channel, http_answer what) {
     auto send = [this, channel, what = std::move(what)] {

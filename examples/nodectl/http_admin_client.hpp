@@ -43,13 +43,30 @@ public:
 private:
   reply send_with_tls(const understudy::protocol::endpoint& at, const request& what) const {
     httplib::SSLClient client{at.host, at.port};
-    if (!client.is_valid() || !require_host(client.ssl_context(), at.host))
+    if (!client.is_valid() || !require_host(context_of(client), at.host))
       return {.how = contact::unreachable, .why = "TLS cannot be set up for this host"};
     client.set_ca_cert_path(options_.authority);
+    int verdict = X509_V_OK;
+    SSL_CTX_set_cert_verify_callback(context_of(client), verify, &verdict);
     auto got = send(client, what);
-    if (const auto why = client.get_openssl_verify_result(); why != X509_V_OK)
-      got.why += std::string{" ("} + X509_verify_cert_error_string(why) + ')';
+    if (verdict != X509_V_OK)
+      got.why += std::string{" ("} + X509_verify_cert_error_string(verdict) + ')';
     return got;
+  }
+
+  /// Returns OpenSSL's context of a client. The name of the function depends on httplib's version.
+  static SSL_CTX* context_of(auto& client) {
+    if constexpr (requires { client.tls_context(); })
+      return static_cast<SSL_CTX*>(client.tls_context());
+    else
+      return client.ssl_context();
+  }
+
+  /// Verifies a certificate as OpenSSL does by default, and stores the result in `verdict`.
+  static int verify(X509_STORE_CTX* chain, void* verdict) {
+    const int good = X509_verify_cert(chain);
+    *static_cast<int*>(verdict) = X509_STORE_CTX_get_error(chain);
+    return good;
   }
 
   /// Makes OpenSSL compare the host with the certificate, because httplib's comparison is lax. An

@@ -1,33 +1,33 @@
-# Finds cpp-httplib as Debian 12 ships it: a header, and a library with all optional features. Only
-# the node program and the tests use it. It is never installed.
+# Finds cpp-httplib: the single header of its authors, or Debian's header with a library. Only the
+# programs and the tests use it. It is never installed.
 #
 # Defines the target understudy::httplib.
 
 find_path(UNDERSTUDY_HTTPLIB_INCLUDE_DIR httplib.h)
-find_library(UNDERSTUDY_HTTPLIB_LIBRARY cpp-httplib)
 mark_as_advanced(UNDERSTUDY_HTTPLIB_INCLUDE_DIR UNDERSTUDY_HTTPLIB_LIBRARY)
 
-set(_good FALSE)
+set(_library "")
 if(UNDERSTUDY_HTTPLIB_INCLUDE_DIR)
-  file(STRINGS "${UNDERSTUDY_HTTPLIB_INCLUDE_DIR}/httplib.h" _line
-    REGEX "^#define CPPHTTPLIB_VERSION " LIMIT_COUNT 1)
+  set(_header "${UNDERSTUDY_HTTPLIB_INCLUDE_DIR}/httplib.h")
+  file(STRINGS "${_header}" _line REGEX "^#define CPPHTTPLIB_VERSION " LIMIT_COUNT 1)
   string(REGEX MATCH "[0-9.]+" UnderstudyHttplib_VERSION "${_line}")
-  if(UnderstudyHttplib_VERSION VERSION_LESS 0.15) # 0.15 changed the signatures
-    set(_good TRUE)
+  file(STRINGS "${_header}" _definition REGEX "^inline Server::~Server" LIMIT_COUNT 1)
+  if(NOT _definition)
+    find_library(UNDERSTUDY_HTTPLIB_LIBRARY cpp-httplib)
+    set(_library UNDERSTUDY_HTTPLIB_LIBRARY)
   endif()
 endif()
 
 include(FindPackageHandleStandardArgs)
 find_package_handle_standard_args(UnderstudyHttplib
-  REQUIRED_VARS UNDERSTUDY_HTTPLIB_LIBRARY UNDERSTUDY_HTTPLIB_INCLUDE_DIR _good
+  REQUIRED_VARS UNDERSTUDY_HTTPLIB_INCLUDE_DIR ${_library}
   VERSION_VAR UnderstudyHttplib_VERSION
-  REASON_FAILURE_MESSAGE "cpp-httplib before 0.15 is missing (Debian 12: libcpp-httplib-dev)")
+  REASON_FAILURE_MESSAGE "cpp-httplib is missing (Debian: libcpp-httplib-dev)")
 
 if(UnderstudyHttplib_FOUND AND NOT TARGET understudy::httplib)
   add_library(understudy::httplib INTERFACE IMPORTED)
   target_include_directories(understudy::httplib INTERFACE "${UNDERSTUDY_HTTPLIB_INCLUDE_DIR}")
-  target_link_libraries(understudy::httplib INTERFACE "${UNDERSTUDY_HTTPLIB_LIBRARY}")
-  # These macros change class layouts, so they must match the library's build.
-  target_compile_definitions(understudy::httplib INTERFACE
-    CPPHTTPLIB_OPENSSL_SUPPORT CPPHTTPLIB_ZLIB_SUPPORT CPPHTTPLIB_BROTLI_SUPPORT)
+  target_link_libraries(understudy::httplib INTERFACE ${${_library}} OpenSSL::SSL OpenSSL::Crypto)
+  # This macro changes class layouts, so it must match the library's build.
+  target_compile_definitions(understudy::httplib INTERFACE CPPHTTPLIB_OPENSSL_SUPPORT)
 endif()
