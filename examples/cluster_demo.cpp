@@ -106,6 +106,8 @@ int run(const demo_options& options) {
       return 2;
     }
   }
+  for (const auto& remark : report.remarks)
+    std::cout << "remark: " << remark << '\n';
   for (const auto& complaint : report.complaints)
     std::cout << "FAILED: " << complaint << '\n';
   if (report.complaints.empty())
@@ -145,6 +147,8 @@ int main(int argc, char** argv) {
                  "show the cluster in a browser at this port, with pauses between the steps")
       ->check(CLI::Range(0, 65'535).description(""));
   app.add_flag("--plain", options.plain, "print plain lines instead of a live table");
+  app.add_flag("--strict", options.strict,
+               "fail if a caller or a step waits longer than on an idle host");
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& e) {

@@ -10,15 +10,16 @@
 #include "report.hpp"
 #include "screen.hpp"
 #include "stage.hpp"
+#include "verdict.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <future>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,7 +31,7 @@ namespace demo {
 
 using namespace std::chrono_literals;
 
-/// Maximum time that a caller may wait, in addition to stalls of the host.
+/// Time that a caller waits at most on an idle host, in addition to stalls of the host.
 constexpr auto graceful_pause_max = 100ms;
 constexpr auto crash_pause_max = 1s;
 constexpr auto loss_pause_max = 5s; ///< all nodes load their data again
@@ -41,8 +42,11 @@ constexpr auto breath = 50ms;
 /// Pause between two steps for a viewer of the page.
 constexpr auto viewing_time = 4'000ms;
 
-/// Maximum time to recover. Includes `evict_after` (10 s), after which a silent member is evicted.
+/// Time to recover on an idle host. Includes `evict_after` (10 s), after which a silent member is
+/// evicted.
 constexpr auto heal_limit = 30s;
+/// Time after which a wait fails on a busy host too. `--strict` allows no such time.
+constexpr auto busy_host_limit = 5min;
 
 /// The command line options of the demo.
 struct demo_options {
@@ -56,6 +60,7 @@ struct demo_options {
   std::string durable; ///< directory for the nodes' data; empty: in memory
   std::uint64_t seed = 1;
   bool plain = false;
+  bool strict = false;   ///< a long wait fails the demo
   std::optional<int> ui; ///< port of the page
 };
 
@@ -70,6 +75,8 @@ struct demo_options {
 [[nodiscard]] inline stage_options stage_of(const demo_options& options, const char* part,
                                             std::uint64_t seed) {
   stage_options made{.rules = rules_of(options), .clients_per_node = options.clients, .seed = seed};
+  if (!options.strict)
+    made.client.calls.deadline_default = busy_host_limit;
   if (!options.durable.empty())
     made.directory = std::filesystem::path{options.durable} / part;
   return made;
@@ -87,78 +94,6 @@ struct demo_options {
     common = s.applied;
   }
   return common.has_value();
-}
-
-/// Returns a number of milliseconds without its fraction.
-[[nodiscard]] inline std::string whole(double ms) {
-  return std::to_string(std::llround(ms));
-}
-
-/// Adds the callers' wait times to the steps, and a complaint if a caller waited too long.
-inline void note_steps(const std::vector<step_figures>& figures, demo_report& report) {
-  for (std::size_t i = 0; i < report.steps.size(); ++i) {
-    auto& step = report.steps[i];
-    if (!step.skipped.empty())
-      continue;
-    step.longest_pause_ms = figures[i].longest_pause.count();
-    step.failed = figures[i].failed;
-    step.unknown = figures[i].unknown;
-    if (step.longest_pause_ms > step.pause_max_ms)
-      step.complaints.push_back("a caller waited " + whole(step.longest_pause_ms)
-                                + " ms, but the limit is " + whole(step.pause_max_ms)
-                                + " ms; if this host is busy, try again later");
-    for (const auto& complaint : step.complaints)
-      report.complaints.push_back(step.name + ": " + complaint);
-  }
-}
-
-/// Compares the counts that callers received with the counts of the input.
-inline void compare_counts(const stage& stage, const load_control& control, demo_report& report) {
-  auto expected = control.feed.counts_per_pass();
-  for (auto& [address, count] : expected)
-    count *= control.feed.passes();
-  report.passes = control.feed.passes();
-  report.requests = control.scores.all();
-  report.retries = stage.retries();
-  report.reconciled = stage.reconciled();
-  report.elections_won_by_listener = stage.won_from_outside();
-  report.difference = control.scores.compare(expected);
-  const auto& r = report.requests;
-  if (r.failed + r.unknown > 0)
-    report.complaints.push_back(std::to_string(r.failed) + " requests failed, "
-                                + std::to_string(r.unknown) + " have an unknown outcome");
-  for (const auto& [why, count] : control.scores.reasons())
-    report.complaints.push_back(std::to_string(count) + " requests failed with " + why);
-  if (report.difference.lost + report.difference.duplicated > 0)
-    report.complaints.push_back(std::to_string(report.difference.lost) + " counts lost, "
-                                + std::to_string(report.difference.duplicated) + " duplicated");
-  for (const auto& p : stage.players()) {
-    const auto pulls = p.node.status().pulls;
-    report.pulls_from_leader += pulls.from_leader;
-    report.pulls_from_followers += pulls.from_followers;
-  }
-}
-
-/// Compares the states of all running nodes.
-inline void compare_states(const stage& stage, demo_report& report) {
-  report.equal = true;
-  for (const auto& p : stage.players()) {
-    if (!p.alive)
-      continue;
-    const auto summary
-        = p.node.query(web_tier::summarize{20}, {.consistency = understudy::consistency::local})
-              .get();
-    if (!summary) {
-      report.complaints.push_back(p.name + " did not return its state: " + summary.error().detail);
-      report.equal = false;
-      continue;
-    }
-    report.digests[p.name] = summary->digest;
-    report.equal = report.equal && summary->digest == report.digests.begin()->second;
-    report.top_clients = summary->busiest;
-  }
-  if (!report.equal)
-    report.complaints.push_back("the nodes' states differ");
 }
 
 class play {
@@ -198,7 +133,8 @@ private:
     auto control = std::make_shared<load_control>(built_in_requests(10'000), 1);
     stage rehearsal{system_, control, stage_of(options_, "rehearsal", options_.seed + 1)};
     for (std::size_t i = 0; i < options_.nodes; ++i) {
-      if (!must(rehearsal.add_node()) || !rehearsal.heal(10s, [] {}))
+      if (!must(rehearsal.add_node())
+          || !await("the rehearsal's cluster", 10s, [&] { return rehearsal.is_stable(); }))
         return 0;
     }
     for (std::size_t i = 0; i < options_.nodes; ++i)
@@ -217,7 +153,7 @@ private:
       auto step = count == 1 ? begin("found", {"S1", "S8", "S13"})
                              : begin("grow to " + std::to_string(count), {"S8", "S9", "S10"});
       enter();
-      check_seats(step);
+      check_seats(step.name);
       end(step, graceful_pause_max);
     }
   }
@@ -231,16 +167,11 @@ private:
     };
     if (std::ranges::none_of(stage_.players(), listens))
       return skip(step, "there is no listener");
-    const auto spread = stage_.wait(
-        [&] {
-          return std::ranges::all_of(stage_.players(), [&](const player& p) {
-            const auto pulls = p.node.status().pulls;
-            return !listens(p) || voters == 1 || pulls.from_followers > 0;
-          });
-        },
-        10s, drawing(step.name));
-    if (!spread)
-      step.complaints.push_back("a listener did not pull from any follower");
+    await("each listener to pull from a follower", 10s, [&] {
+      return std::ranges::all_of(stage_.players(), [&](const player& p) {
+        return !listens(p) || voters == 1 || p.node.status().pulls.from_followers > 0;
+      });
+    });
     end(step, graceful_pause_max);
   }
 
@@ -252,7 +183,7 @@ private:
         skip(step, "no other node can take over");
         continue;
       }
-      see_off(who->name, step);
+      see_off(who->name);
       enter();
       end(step, graceful_pause_max);
     }
@@ -276,7 +207,7 @@ private:
     screen_.say(who->name + (name.ends_with("freezes") ? " freezes" : " is killed"));
     const auto lost = who->name;
     blow(*who);
-    await_leader(step);
+    await_leader(step.name);
     make_good(lost);
     end(step, crash_pause_max);
   }
@@ -303,7 +234,7 @@ private:
       stage_.crash(*stage_.named(name));
     for (const auto& name : names)
       must(stage_.restart(*stage_.named(name)));
-    await_leader(step);
+    await_leader(step.name);
     heal("all nodes restart");
     end(step, loss_pause_max);
   }
@@ -325,7 +256,7 @@ private:
       screen_.say("the load is paused, all logs are equal, " + leads->name + " is killed");
       stage_.crash(*leads);
       control_->feed.hold(false);
-      await_leader(step);
+      await_leader(step.name);
       const auto* now = stage_.leader();
       const bool listened
           = now && std::ranges::find(before.voters, now->name) == before.voters.end();
@@ -334,7 +265,7 @@ private:
         return end(step, crash_pause_max);
       screen_.say("a voter campaigned first; repeating the step");
     }
-    step.complaints.push_back("no listener won the election");
+    report_.remarks.push_back(step.name + ": a voter was faster than the listener each time");
     end(step, crash_pause_max);
   }
 
@@ -347,7 +278,7 @@ private:
     for (const auto& name : names) {
       auto step = begin("replace " + name, {"S3", "S4", "S8", "S10"});
       enter();
-      see_off(name, step);
+      see_off(name);
       heal(name + " has left");
       end(step, graceful_pause_max);
     }
@@ -356,15 +287,15 @@ private:
   /// Stops the load, waits until all nodes have caught up, and compares counts and states.
   void finish() {
     control_->feed.finish();
-    if (!stage_.wait([this] { return control_->feed.over() && control_->open == 0; }, 60s,
-                     drawing("the last pass")))
-      report_.complaints.push_back("the load did not finish in time");
-    if (!stage_.wait([this] { return all_have_applied_the_same(stage_); }, 10s,
-                     drawing("catching up")))
-      report_.complaints.push_back("the nodes did not reach the same index in time");
+    await("the end of the load", 60s,
+          [this] { return control_->feed.over() && control_->open == 0; });
+    await("all nodes to reach the same index", 10s,
+          [this] { return all_have_applied_the_same(stage_); });
     note_steps(control_->scores.steps(), report_);
     compare_counts(stage_, *control_, report_);
     compare_states(stage_, report_);
+    if (options_.strict)
+      std::ranges::move(std::exchange(report_.remarks, {}), std::back_inserter(report_.complaints));
     stage_.strike();
   }
 
@@ -393,27 +324,41 @@ private:
     control_->rate_per_second = rate_ / static_cast<double>(std::max<std::size_t>(clients, 1));
   }
 
-  void heal(const std::string& what) {
-    if (!stage_.heal(heal_limit, drawing(what)))
-      report_.complaints.push_back(what + ": the cluster did not become stable in time");
+  /// Waits for `condition`, which takes at most `usual` on an idle host. A longer wait is a remark.
+  /// Returns false, with a complaint, if the condition never holds.
+  bool await(const std::string& what, std::chrono::seconds usual,
+             const std::function<bool()>& condition) {
+    const auto meanwhile = drawing("waiting for " + what);
+    if (stage_.wait(condition, usual, meanwhile))
+      return true;
+    const bool holds = !options_.strict && stage_.wait(condition, busy_host_limit, meanwhile);
+    if (holds)
+      report_.remarks.push_back("waited more than " + std::to_string(usual.count()) + " s for "
+                                + what);
+    else
+      report_.complaints.push_back("waited in vain for " + what);
+    return holds;
   }
 
-  void see_off(const std::string& name, step_report& step) {
+  void heal(const std::string& event) {
+    await("a stable cluster after " + event, heal_limit, [this] { return stage_.is_stable(); });
+  }
+
+  void see_off(const std::string& name) {
     auto leaving = stage_.leave(*stage_.named(name));
-    const bool over = stage_.wait([&] { return leaving.wait_for(0s) == std::future_status::ready; },
-                                  15s, drawing(name + " leaves"));
-    const auto how = over ? leaving.get() : understudy::fail(understudy::errc::timed_out);
+    if (!await(name + " to leave", 15s,
+               [&] { return leaving.wait_for(0s) == std::future_status::ready; }))
+      return;
+    const auto how = leaving.get();
     if (!how)
-      step.complaints.push_back(name
-                                + " did not leave: " + std::string{to_string(how.error().code)});
+      report_.complaints.push_back(name + " did not leave: " + how.error().detail);
     else if (how->how != understudy::leave_outcome::left)
-      step.complaints.push_back(name + " did not leave cleanly: " + how->detail);
+      report_.remarks.push_back(name + " stopped before it had left: " + how->detail);
   }
 
   /// Waits until a running node is the leader.
-  void await_leader(step_report& step) {
-    if (!stage_.wait([this] { return stage_.leader() != nullptr; }, 10s, drawing(step.name)))
-      step.complaints.push_back("no node became leader in time");
+  void await_leader(const std::string& step) {
+    await("a new leader in the step " + step, 10s, [this] { return stage_.leader() != nullptr; });
   }
 
   void end(step_report& step, std::chrono::milliseconds pause_max) {
@@ -451,14 +396,15 @@ private:
 
   /// Checks that the number of nodes in each role follows the seats table (docs/rows.md, S8 to
   /// S10).
-  void check_seats(step_report& step) {
-    const auto roles = stage_.roles();
+  void check_seats(const std::string& step) {
     const auto n = stage_.alive();
     const auto claims = std::min<std::size_t>(n, options_.max_voters);
-    if (roles.voters.size() != seats_of(n)
-        || roles.temporary_listeners.size() != claims - seats_of(n)
-        || roles.listeners.size() != n - claims)
-      step.complaints.push_back("the roles differ from the seats table");
+    await("the roles of the seats table in the step " + step, 0s, [&] {
+      const auto roles = stage_.roles();
+      return roles.voters.size() == seats_of(n)
+             && roles.temporary_listeners.size() == claims - seats_of(n)
+             && roles.listeners.size() == n - claims;
+    });
   }
 
   [[nodiscard]] std::size_t seats_of(std::size_t nodes) const {

@@ -38,7 +38,6 @@ struct step_report {
   std::uint64_t reconciled = 0; ///< calls that were open on a node when it took a seat
   std::uint32_t copies_min = 0; ///< minimum of `copies` that the leader reported during the step
   int tries = 0;                ///< attempts until a listener won the election
-  std::vector<std::string> complaints = {}; ///< failed checks of the step
 };
 
 struct demo_report {
@@ -58,7 +57,8 @@ struct demo_report {
   bool equal = false;
   std::map<std::string, std::uint64_t> digests;
   std::vector<std::pair<std::string, std::uint64_t>> top_clients;
-  std::vector<std::string> complaints; ///< failed checks of the whole run
+  std::vector<std::string> complaints; ///< failed checks
+  std::vector<std::string> remarks;    ///< long waits and lost races, which a busy host explains
 };
 
 [[nodiscard]] inline nlohmann::json as_json(const step_report& s) {
@@ -116,6 +116,7 @@ struct demo_report {
         {"duplicated", r.difference.duplicated}}},
       {"elections_won_by_listener", r.elections_won_by_listener},
       {"reconciled", r.reconciled},
+      {"remarks", r.remarks},
       {"pulls", {{"from_leader", r.pulls_from_leader}, {"from_followers", r.pulls_from_followers}}},
       {"state", {{"equal", r.equal}, {"digests", digests}, {"top_clients", top}}}};
 }

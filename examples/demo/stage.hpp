@@ -52,6 +52,7 @@ struct names_by_role {
 /// The options of a cluster.
 struct stage_options {
   understudy::settings rules = {};
+  understudy::client_options client = {};
   std::size_t clients_per_node = 2;
   std::uint64_t seed = 1;
   std::filesystem::path directory = {}; ///< parent of the nodes' data directories; empty: in memory
@@ -99,8 +100,8 @@ public:
   understudy::expected<void> add_clients(std::size_t beside) {
     auto& host = players_[beside];
     for (std::size_t i = 0; i < options_.clients_per_node; ++i) {
-      auto client
-          = understudy::spawn_client<web_tier>(system_, contacts_from(beside), {}, seeds_.next());
+      auto client = understudy::spawn_client<web_tier>(system_, contacts_from(beside),
+                                                       options_.client, seeds_.next());
       if (!client)
         return tl::unexpected{client.error()};
       system_.spawn<load_actor>(control_, client->actor(), host.answered);
@@ -175,13 +176,28 @@ public:
     return result;
   }
 
-  /// Waits until the cluster is stable. Then the leader's plan is settled, the roster has only
-  /// running nodes, all nodes follow the leader, and no log lags behind. Calls `meanwhile` while it
-  /// waits.
-  bool heal(std::chrono::milliseconds limit, const std::function<void()>& meanwhile) {
-    return wait([this] { return is_whole(); }, limit, meanwhile);
+  /// Returns true if the leader's plan is settled, the roster has only running nodes, all nodes
+  /// follow the leader, and no log lags behind.
+  [[nodiscard]] bool is_stable() {
+    const auto* leads = leader();
+    if (!leads)
+      return false;
+    const auto status = leads->node.status();
+    if (!status.plan_settled || status.members.size() != alive())
+      return false;
+    const auto claims = std::min<std::size_t>(alive(), options_.rules.max_voters);
+    const auto seats = claims - (claims % 2 == 0 ? 1 : 0);
+    return std::ranges::all_of(players_, [&](const player& p) {
+      if (!p.alive)
+        return true;
+      const auto own = p.node.status();
+      const bool seated = std::ranges::find(status.voters, own.id) != status.voters.end();
+      return own.leader == leads->node.id() && own.ready && (seated || own.rank > seats)
+             && own.applied + lag_bound >= status.commit;
+    });
   }
 
+  /// Returns false if `condition` does not hold within `limit`. Calls `meanwhile` while it waits.
   template <class Condition>
   bool wait(Condition condition, std::chrono::milliseconds limit,
             const std::function<void()>& meanwhile) {
@@ -273,25 +289,6 @@ private:
     const auto found
         = std::ranges::find_if(players_, [&](const player& p) { return p.node.id() == id; });
     return found == players_.end() ? nullptr : &*found;
-  }
-
-  [[nodiscard]] bool is_whole() {
-    const auto* leads = leader();
-    if (!leads)
-      return false;
-    const auto status = leads->node.status();
-    if (!status.plan_settled || status.members.size() != alive())
-      return false;
-    const auto claims = std::min<std::size_t>(alive(), options_.rules.max_voters);
-    const auto seats = claims - (claims % 2 == 0 ? 1 : 0);
-    return std::ranges::all_of(players_, [&](const player& p) {
-      if (!p.alive)
-        return true;
-      const auto own = p.node.status();
-      const bool seated = std::ranges::find(status.voters, own.id) != status.voters.end();
-      return own.leader == leads->node.id() && own.ready && (seated || own.rank > seats)
-             && own.applied + lag_bound >= status.commit;
-    });
   }
 
   /// Returns all running nodes, starting with node `first`.
