@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A typed actor takes the place of the puller. Its branch office fetches data only at night.
+
+#include <understudy/actors/component_actor.hpp>
+#include <understudy/understudy.hpp>
+
+#include <atomic>
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <utility>
+
+using namespace std::chrono_literals;
+using namespace understudy;
+
+struct visits {
+  struct add {
+    using reply = int;
+    template <class Archive> void serialize(Archive&) {}
+  };
+  using commands = understudy::commands<add>;
+
+  int apply(const add&) { return ++count; }
+
+  int count = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(count); }
+};
+UNDERSTUDY_MESSAGES(visits_messages, visits::add)
+
+std::atomic<bool> is_night{false}; // a real program reads the wall clock
+
+/// Reuses the built-in puller, which sends its requests when it settles. The actor needs no timer,
+/// because the raft core sends its view regularly.
+component_actor<puller>::behavior_type night_puller(part_link link) {
+  const auto& context = link.context();
+  const auto pulls = std::make_shared<puller>(context.self.id, context.puller, context.seed / 2);
+  const auto handle = [link, pulls](auto&... message) {
+    const auto now = std::chrono::steady_clock::now();
+    outbox out;
+    pulls->on(message..., now, out);
+    if (is_night)
+      pulls->settle(now, out);
+    link.carry_out(std::move(out));
+  };
+  return {[=](member_id from, pull_reply& entries) { handle(from, entries); },
+          [=](core_view& view) { handle(view); }, [=](stored_through& stored) { handle(stored); },
+          [=](entered_cluster& entered) { handle(entered); },
+          [=](peer_lost& lost) { handle(lost); }};
+}
+
+int main() {
+  config prepared;
+  caf::actor_system system{prepared};
+  const auto head = spawn_node<visits>(system, {.name = "head office", .found = true}).value();
+
+  node_options options{.name = "branch", .seeds = {head}};
+  const auto spawn = [&](part_link link) { return system.spawn(night_puller, link); };
+  options.parts = {in_place_of<puller>("night puller", as_actor<puller>(spawn))};
+  const auto branch = spawn_node<visits>(system, options).value();
+
+  head.wait_until([](const auto& now) { return now.members.size() == 2; }, 10s).value();
+  head.submit(visits::add{}).get().value();
+  const auto by_day = branch.status().applied;
+
+  is_night = true;
+  const auto has_all = [&](const auto& now) { return now.applied >= head.status().commit; };
+  const auto by_night = branch.wait_until(has_all, 10s).value().applied;
+  std::cout << "entries at the branch: " << by_day.value << " by day, " << by_night.value
+            << " by night\n";
+  return by_day == log_index{} ? 0 : 1;
+}

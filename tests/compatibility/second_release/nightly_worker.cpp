@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// An added component elects the worker for a nightly job from the roster. The same code runs in the
+// simulator and in a real node.
+
+#include <understudy/actors/parts.hpp>
+#include <understudy/testing/simulation.hpp>
+#include <understudy/understudy.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <future>
+#include <iostream>
+#include <string>
+#include <utility>
+
+using namespace std::chrono_literals;
+using namespace understudy;
+
+/// Two nodes can have different rosters for a moment. So the log gives each night to one of them.
+struct calendar {
+  struct claim {
+    using reply = bool; ///< true for the first claim of the night
+    int night = 0;
+    template <class Archive> void serialize(Archive& archive) { archive(night); }
+  };
+  using commands = understudy::commands<claim>;
+
+  bool apply(const claim& c) { return std::exchange(taken, std::max(taken, c.night)) < c.night; }
+
+  int taken = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(taken); }
+};
+UNDERSTUDY_MESSAGES(calendar_messages, calendar::claim)
+
+/// Elects the newest member, which is the least likely to vote. Runs the job at most once a night.
+struct nightly_worker : basic_part {
+  using notices = type_list<core_view, local_answer>;
+
+  void on(core_view& view, instant, outbox& out) {
+    if (!view.committed.content || claimed == night())
+      return;
+    member_id elected;
+    for (const auto& one : view.committed.content->members)
+      if (one.status == standing::present)
+        elected = one.id;
+    if (elected != self.id)
+      return;
+    claimed = night();
+    out.tell(
+        local_call{.body = command{.body = encode_command<calendar>(calendar::claim{claimed})}});
+  }
+
+  void on(local_answer& done, instant, outbox&) {
+    if (!done.result)
+      claimed = 0; // retries with the next view
+    else if (decode_reply<calendar::claim>(done.result->body).value())
+      job(self.name);
+  }
+
+  member self;
+  std::function<int()> night;
+  std::function<void(const std::string&)> job;
+  int claimed = 0;
+};
+
+node_part worker(std::function<int()> night, std::function<void(const std::string&)> job) {
+  return added("nightly worker", [=](const part_context& context) {
+    return nightly_worker{{}, context.self, night, job};
+  });
+}
+
+/// Returns the workers of two nights. The first worker crashes between them.
+std::string simulated_workers() {
+  int night = 0;
+  std::string workers;
+  const auto part = worker([&] { return night; }, [&](const auto& name) { workers += name; });
+  testing::simulation<calendar> run{{.parts = {part}}, 42};
+  run.found("a");
+  for (const auto* name : {"b", "c", "d"}) {
+    run.enter(name);
+    run.run_for(1s);
+  }
+  night = 1;
+  run.run_for(1s);
+  run.crash(run.nodes().back());
+  run.run_for(1s);
+  night = 2;
+  run.run_for(1s);
+  return workers;
+}
+
+std::string real_worker() {
+  std::promise<std::string> ran;
+  auto name = ran.get_future();
+  config prepared;
+  caf::actor_system system{prepared};
+  const auto part = worker([] { return 1; }, [&](const auto& at) { ran.set_value(at); });
+  const auto only = spawn_node<calendar>(system, {.name = "a", .found = true, .parts = {part}});
+  return name.wait_for(30s) == std::future_status::ready ? name.get() : "";
+}
+
+int main() {
+  const auto simulated = simulated_workers();
+  const auto real = real_worker();
+  std::cout << "workers in the simulator: " << simulated << "\nreal worker: " << real << '\n';
+  return simulated == "dc" && real == "a" ? 0 : 1;
+}
