@@ -1,14 +1,14 @@
 # Each <name>_bench.cpp is one Google Benchmark program, <name>_bench. Run them from the release
-# preset. The other builds only check that they still compile.
+# preset. In the other builds, the target all_benchmarks only checks that they still compile.
 
-find_package(benchmark REQUIRED)
-find_package(SQLite3 REQUIRED)
+understudy_require(benchmarks benchmark SQLite3)
+add_custom_target(all_benchmarks)
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
   durable_bench embedded_bench in_process_bench processes_bench step_in_bench)
 
-file(GLOB benchmarks CONFIGURE_DEPENDS *_bench.cpp)
+understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)
   cmake_path(GET benchmark STEM name)
   if(name IN_LIST benchmarks_of_nodes AND NOT UNDERSTUDY_CAF)
@@ -20,8 +20,9 @@ foreach(benchmark IN LISTS benchmarks)
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
     add_executable(${name} ${benchmark})
   else()
-    add_library(${name} OBJECT ${benchmark})
+    add_library(${name} OBJECT EXCLUDE_FROM_ALL ${benchmark})
   endif()
+  add_dependencies(all_benchmarks ${name})
   if(name IN_LIST benchmarks_of_nodes)
     understudy_program(${name} understudy::compiled)
   else()

@@ -25,7 +25,7 @@
 
 namespace benchmarks {
 
-/// The members use the default settings, except for a larger storage quota.
+/// The members use the default settings, except for a larger storage quota and `flags`.
 class etcd_processes final : public served_store {
 public:
   /// Returns the path of etcd, if it is installed (Debian: etcd-server).
@@ -37,8 +37,8 @@ public:
   }
 
   etcd_processes(const std::string& program, std::size_t count,
-                 const std::filesystem::path& directory)
-      : program_{program}, data_{directory} {
+                 const std::filesystem::path& directory, std::vector<std::string> flags = {})
+      : program_{program}, flags_{std::move(flags)}, data_{directory} {
     for (std::size_t i = 0; i < count; ++i)
       members_.push_back(make_member());
     for (auto& m : members_)
@@ -162,6 +162,7 @@ private:
                    "error",
                    "--quota-backend-bytes",
                    "8589934592"};
+    one.command.insert(one.command.end(), flags_.begin(), flags_.end());
     one.process = std::make_unique<test_support::child_process>(one.command);
   }
 
@@ -216,6 +217,7 @@ private:
   }
 
   std::string program_;
+  std::vector<std::string> flags_;
   scratch_directory data_;
   std::size_t made_ = 0;
   std::vector<member> members_;     ///< in the order in which they were started

@@ -9,8 +9,8 @@
 //              killed node. `durable`: three nodes with directories, and the killed node restarts.
 //              `etcd`: three members on that disk, and the killed member restarts. `silent` and
 //              `etcd_silent`: the leader is paused (SIGSTOP), so its connections stay open, as when
-//              a network drops packets. `stall_ms` is the host's share: the worst delay of a 1 ms
-//              timer, as the median of the trials.
+//              its host dies. `etcd_silent_tuned`: etcd has the timers of the nodes. `stall_ms` is
+//              the host's share: the worst delay of a 1 ms timer, as the median of the trials.
 //
 //   writes     `callers` threads write over HTTP, spread over the nodes, each with one open write.
 //              Rounds of the nodes and of etcd alternate. `per_s`, `p50_us` and `p99_us` describe
@@ -94,16 +94,17 @@ constexpr auto length = 1s;
   return shared;
 }
 
-[[nodiscard]] std::unique_ptr<etcd_processes> make_etcd(const std::filesystem::path& directory) {
+[[nodiscard]] std::unique_ptr<etcd_processes> make_etcd(const std::filesystem::path& directory,
+                                                        std::vector<std::string> flags = {}) {
   const auto program = etcd_processes::program();
   if (!program)
     throw std::runtime_error{"etcd is not installed; Debian has it as etcd-server"};
-  return std::make_unique<etcd_processes>(*program, 3, directory);
+  return std::make_unique<etcd_processes>(*program, 3, directory, std::move(flags));
 }
 
 // -- failover -------------------------------------------------------------------------------------
 
-enum class kind { listener, durable, etcd, silent, etcd_silent };
+enum class kind { listener, durable, etcd, silent, etcd_silent, etcd_silent_tuned };
 
 [[nodiscard]] std::unique_ptr<served_store> make_store(kind what) {
   switch (what) {
@@ -116,6 +117,8 @@ enum class kind { listener, durable, etcd, silent, etcd_silent };
   case kind::etcd:
   case kind::etcd_silent:
     return make_etcd(disk_to_measure());
+  case kind::etcd_silent_tuned:
+    return make_etcd(disk_to_measure(), {"--heartbeat-interval=50", "--election-timeout=300"});
   }
   throw std::runtime_error{"unlisted"};
 }
@@ -123,7 +126,8 @@ enum class kind { listener, durable, etcd, silent, etcd_silent };
 void failover(benchmark::State& state, kind what) {
   guarded(state, [&] {
     const auto store = make_store(what);
-    const bool is_silent = what == kind::silent || what == kind::etcd_silent;
+    const bool is_silent
+        = what == kind::silent || what == kind::etcd_silent || what == kind::etcd_silent_tuned;
     demo::stall_meter stalls;
     std::vector<double> took;
     std::vector<double> stalled;
@@ -147,6 +151,9 @@ BENCHMARK_CAPTURE(failover, durable, kind::durable)->Iterations(trials)->UseManu
 BENCHMARK_CAPTURE(failover, etcd, kind::etcd)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, silent, kind::silent)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, etcd_silent, kind::etcd_silent)->Iterations(trials)->UseManualTime();
+BENCHMARK_CAPTURE(failover, etcd_silent_tuned, kind::etcd_silent_tuned)
+    ->Iterations(trials)
+    ->UseManualTime();
 
 // -- writes ---------------------------------------------------------------------------------------
 
@@ -218,8 +225,7 @@ void loopback(benchmark::State& state) {
     const auto callers = static_cast<std::size_t>(state.range(0));
     series all;
     for (auto _ : state) {
-      auto round = write_for(
-          callers, [&](std::size_t) { return echo.caller(); }, length);
+      auto round = write_for(callers, [&](std::size_t) { return echo.caller(); }, length);
       if (round.failed != 0)
         throw std::runtime_error{"the echo has failed"};
       state.SetIterationTime(1 / round.per_second());
@@ -328,8 +334,7 @@ void rolling(benchmark::State& state, const Make& make, const Replace& replace) 
 void rolling_client(benchmark::State& state, int signal) {
   rolling(state, make_five, [&](node_processes& nodes) {
     const own_client calls{nodes};
-    return replace_all(
-        nodes, signal, [&](std::size_t i) { return calls.caller(i); }, [] {});
+    return replace_all(nodes, signal, [&](std::size_t i) { return calls.caller(i); }, [] {});
   });
 }
 

@@ -1,11 +1,4 @@
-find_package(doctest REQUIRED)
-find_package(rapidcheck REQUIRED)
-find_package(nlohmann_json REQUIRED)
-
-option(UNDERSTUDY_BESIDE_ASAN "Leave out the tests that the presets asan and gcc run in full" OFF)
-option(UNDERSTUDY_MERGE_TESTS
-  "Build the tests of all modules as two programs: faster at first, slower after an edit" OFF)
-option(UNDERSTUDY_SYSTEM_TESTS "Test the programs under faults, in a browser and as deployed" ON)
+understudy_require(tests doctest rapidcheck nlohmann_json CLI11 SQLite3 UnderstudyHttplib)
 
 # --- Support for all test programs ------------------------------------------------------------
 
@@ -14,8 +7,7 @@ target_include_directories(understudy_test_support INTERFACE "${CMAKE_CURRENT_SO
 target_link_libraries(understudy_test_support INTERFACE
   understudy_dev doctest::doctest rapidcheck nlohmann_json::nlohmann_json)
 target_compile_definitions(understudy_test_support INTERFACE
-  DOCTEST_CONFIG_SUPER_FAST_ASSERTS # compiles faster; an exception in a CHECK ends its test case
-  UNDERSTUDY_DATA_DEFAULT="${PROJECT_SOURCE_DIR}/../shared/data")
+  DOCTEST_CONFIG_SUPER_FAST_ASSERTS) # compiles faster; an exception in a CHECK ends its test case
 
 # At -O3, g++ 12 gives these warnings for optionals, strings and temporaries in correct tests.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -46,12 +38,16 @@ endfunction()
 # --- Tests ------------------------------------------------------------------------------------
 
 include(cmake/programs.cmake)
+if(UNDERSTUDY_SANITIZE STREQUAL "thread")
+  include(cmake/threads.cmake)
+  return()
+endif()
 include(cmake/modules.cmake)
 include(cmake/scenarios.cmake)
+include(cmake/examples.cmake)
 if(NOT UNDERSTUDY_SANITIZE) # sanitizers add nothing to these tests
-  include(cmake/system.cmake)
   include(cmake/compatibility.cmake)
   include(cmake/headers.cmake)
   include(cmake/sources.cmake)
-  include(cmake/install.cmake)
+  add_subdirectory(system EXCLUDE_FROM_ALL)
 endif()

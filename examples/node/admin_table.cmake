@@ -4,7 +4,6 @@ include_guard(GLOBAL)
 find_package(nlohmann_json REQUIRED)
 
 add_library(node_admin_table STATIC EXCLUDE_FROM_ALL "${CMAKE_CURRENT_LIST_DIR}/admin_table.cpp")
-target_compile_options(node_admin_table PRIVATE "$<$<NOT:$<CONFIG:Release>>:-O0>")
 target_link_libraries(node_admin_table
   PRIVATE understudy_dev nlohmann_json::nlohmann_json
   PUBLIC understudy::compiled_pure)

@@ -1,7 +1,7 @@
 # Tests what the compiler must accept or refuse.
 
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
-# It takes minutes, so only the presets clang and release build it.
+# It takes minutes, so only `tools/test release` builds it.
 function(understudy_headers_alone target library)
   set(sources "")
   foreach(header IN LISTS ARGN)
@@ -27,7 +27,7 @@ endif()
 if(UNDERSTUDY_CAF)
   set(stubs "${CMAKE_CURRENT_BINARY_DIR}/caf_hidden")
   foreach(dir IN LISTS UnderstudyCAF_INCLUDE_DIRS)
-    file(GLOB_RECURSE caf_headers RELATIVE "${dir}" "${dir}/caf/*.hpp")
+    understudy_glob(caf_headers "${dir}" RECURSE caf/*.hpp)
     foreach(header IN LISTS caf_headers)
       file(CONFIGURE OUTPUT "${stubs}/${header}"
         CONTENT "#error \"a module without CAF includes ${header}\"\n" @ONLY)
@@ -41,12 +41,19 @@ if(UNDERSTUDY_CAF)
 endif()
 
 # Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
-file(GLOB misuses CONFIGURE_DEPENDS compile_fail/*.cpp)
+understudy_glob(misuses . compile_fail/*.cpp)
 foreach(misuse IN LISTS misuses)
   cmake_path(GET misuse STEM name)
   add_test(NAME compile_fail.${name} COMMAND "${CMAKE_COMMAND}"
-    "-DSOURCE=${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
+    "-DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
     "-DINCLUDES=${PROJECT_SOURCE_DIR}/include;${UnderstudyCAF_INCLUDE_DIRS}"
     -P "${CMAKE_CURRENT_SOURCE_DIR}/compile_fail/check.cmake")
   set_tests_properties(compile_fail.${name} PROPERTIES LABELS compile_fail TIMEOUT 120)
 endforeach()
+
+# The C++ in the manual comes from the examples and from these files. tests/style/docs checks that.
+if(UNDERSTUDY_CAF)
+  understudy_glob(shown . docs/*.cpp)
+  add_library(shown_on_pages OBJECT ${shown})
+  understudy_program(shown_on_pages understudy::compiled)
+endif()

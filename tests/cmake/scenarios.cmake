@@ -2,21 +2,15 @@
 
 # Each script is a separate test, so that a failure names it. The example `play` runs the scripts if
 # examples are built.
-file(GLOB scripts CONFIGURE_DEPENDS scenarios/*.script)
-if(UNDERSTUDY_SANITIZE STREQUAL "thread") # scripts run in a single thread
-  set(scripts "")
-elseif(UNDERSTUDY_EXAMPLES AND NOT UNDERSTUDY_SANITIZE)
+understudy_glob(scripts scenarios *.script)
+if(TARGET play)
   set(player play)
   set(on_files --segments 4096)
 else()
   set(player test_scenarios)
   set(on_files 4096)
   add_executable(test_scenarios scenarios/player.cpp)
-  target_link_libraries(test_scenarios PRIVATE understudy_dev)
-  understudy_with_simulator(test_scenarios)
-  if(UNDERSTUDY_MERGE_TESTS AND UNDERSTUDY_SANITIZE)
-    target_link_libraries(test_scenarios PRIVATE test_optimized understudy_test_main)
-  endif()
+  target_link_libraries(test_scenarios PRIVATE understudy_dev understudy::compiled_testing)
 endif()
 # These scripts of durable nodes also pass on the real durable store. In the remaining scripts
 # another node would win, because a crash of that store draws a different count of random numbers.
@@ -24,6 +18,7 @@ endif()
 set(scripts_on_files "^(B10|B13|D14|E12_a_failed|E17|M12|N8)_")
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
+  set(script "${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${script}")
   add_test(NAME scenario.${name} COMMAND ${player} "${script}")
   set_tests_properties(scenario.${name} PROPERTIES LABELS scenario TIMEOUT 120)
   if(name MATCHES "${scripts_on_files}")
@@ -31,3 +26,9 @@ foreach(script IN LISTS scripts)
     set_tests_properties(scenario.${name}.on_files PROPERTIES LABELS scenario TIMEOUT 120)
   endif()
 endforeach()
+
+# g++ gets seeds of its own, after those of the test testing.seeds.
+if(TARGET simulate AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_test(NAME sweep COMMAND simulate --seed 2001 --seeds 1200)
+  set_tests_properties(sweep PROPERTIES LABELS sweep TIMEOUT 1200 PROCESSORS 2)
+endif()

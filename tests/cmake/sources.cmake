@@ -10,12 +10,12 @@ add_test(NAME style.mutants
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/mutants" "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.scenarios
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/scenarios" "${PROJECT_SOURCE_DIR}")
-find_program(UNDERSTUDY_CLANG_FORMAT clang-format-16)
+find_program(UNDERSTUDY_CLANG_FORMAT clang-format-19)
 mark_as_advanced(UNDERSTUDY_CLANG_FORMAT)
 if(UNDERSTUDY_CLANG_FORMAT)
   add_test(NAME style.format COMMAND "${PROJECT_SOURCE_DIR}/tools/format" --check)
 else()
-  message(STATUS "clang-format-16 is missing: the layout of the code is not tested")
+  message(STATUS "clang-format-19 is missing: the layout of the code is not tested")
 endif()
 
 # This test is skipped without spin.

@@ -1,4 +1,18 @@
-# Lists the final output of the current examples, and of the examples of the first release.
+# Lists the final output of the current examples, and of the examples of the releases.
+include_guard()
+
+# understudy_example_test(<label> <program> <example>) runs a program, and expects the output of the
+# example. The examples of service/ check their own results, and have no output here.
+function(understudy_example_test label program example)
+  add_test(NAME ${label}.${program} COMMAND ${program})
+  set_tests_properties(${label}.${program} PROPERTIES LABELS ${label} TIMEOUT 60)
+  if(DEFINED ${example}_output)
+    set_property(TEST ${label}.${program} PROPERTY PASS_REGULAR_EXPRESSION "${${example}_output}")
+  endif()
+endfunction()
+
+set(first_cluster_output
+  "3 apples in stock")
 set(smallest_cluster_output
   "3 apples restocked, 3 in stock, 5 pears")
 set(durable_node_output
@@ -17,13 +31,3 @@ set(recover_cluster_output
   "has the newest data.*3 voters, these are missing: .*ada.*the next guest is number 3")
 set(own_machine_actor_output
   "pears run low, 2 articles are kept")
-set(understudy_example_outputs
-  smallest_cluster
-  durable_node
-  sqlite_store
-  rolling_update
-  own_admission
-  near_sources
-  find_nondeterminism
-  recover_cluster
-  own_machine_actor)

@@ -2,13 +2,14 @@
 #include <doctest/doctest.h>
 
 #include <demo/access_log.hpp>
-#include <support/data.hpp>
 #include <support/scratch.hpp>
 
 #include <cstddef>
+#include <cstdint>
+#include <filesystem>
 #include <fstream>
 #include <ios>
-#include <set>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -90,17 +91,19 @@ TEST_CASE("the first client of a log from Windows keeps its name") {
   CHECK(log.skipped_lines.empty());
 }
 
-TEST_CASE("every line of a real log is a request, the damaged one too") {
-  const auto path = test_support::outside_data("access.log");
-  if (!path)
-    return;
-  const auto log = parse_log(understudy::read_text_file(*path).value());
-  CHECK(log.requests.size() == 10'000);
+TEST_CASE("every line of a log in the combined format is a request, the truncated one too") {
+  const auto path = std::filesystem::path{__FILE__}.parent_path() / "access.log";
+  const auto log = parse_log(understudy::read_text_file(path).value());
   CHECK(log.skipped_lines.empty());
-  std::set<std::string> addresses;
+  std::map<std::string, std::vector<std::uint64_t>> sizes;
   for (const auto& request : log.requests)
-    addresses.insert(request.address);
-  CHECK(addresses.size() == 1'753);
+    sizes[request.address].push_back(request.bytes);
+  CHECK(sizes
+        == decltype(sizes){{"192.0.2.10", {5'120, 0, 48'213, 0}},
+                           {"198.51.100.7", {217, 4'831'838'208, 162}},
+                           {"203.0.113.99", {0, 226}},
+                           {"2001:db8::1", {733, 235}},
+                           {"crawler.example", {68}}});
 }
 
 } // namespace access_log_test

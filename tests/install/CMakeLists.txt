@@ -8,15 +8,21 @@
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
 
-if(CONSUME STREQUAL "subdirectory")
-  add_subdirectory("${UNDERSTUDY_SOURCE}" understudy)
-elseif(CONSUME STREQUAL "fetched")
-  # Creates a repository to fetch from the working tree, including uncommitted changes.
-  set(origin "${CMAKE_BINARY_DIR}/origin")
-  file(REMOVE_RECURSE "${origin}" "${CMAKE_BINARY_DIR}/_deps")
+# Copies the library from the working tree, including uncommitted changes.
+function(copy_library to)
+  file(REMOVE_RECURSE "${to}")
   foreach(part IN ITEMS CMakeLists.txt include tools)
-    file(COPY "${UNDERSTUDY_SOURCE}/${part}" DESTINATION "${origin}")
+    file(COPY "${UNDERSTUDY_SOURCE}/${part}" DESTINATION "${to}")
   endforeach()
+endfunction()
+
+if(CONSUME STREQUAL "subdirectory")
+  copy_library("${CMAKE_BINARY_DIR}/third_party/understudy")
+  add_subdirectory("${CMAKE_BINARY_DIR}/third_party/understudy" understudy)
+elseif(CONSUME STREQUAL "fetched")
+  set(origin "${CMAKE_BINARY_DIR}/origin")
+  copy_library("${origin}")
+  file(REMOVE_RECURSE "${CMAKE_BINARY_DIR}/_deps")
   find_package(Git REQUIRED)
   set(git "${GIT_EXECUTABLE}" -C "${origin}" -c user.name=test -c user.email=test@localhost)
   execute_process(COMMAND ${git} init --quiet --initial-branch=main COMMAND_ERROR_IS_FATAL ANY)

@@ -4,11 +4,13 @@
 #include <doctest/doctest.h>
 
 #include "support/certificates.hpp"
+#include "support/child_process.hpp"
 #include "support/scratch.hpp"
 
-#include <cstdlib>
 #include <filesystem>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace tls_context_test {
 
@@ -45,11 +47,10 @@ struct shelf {
 };
 
 /// Runs tools/certs, and returns its exit code.
-int run_certs(const std::string& arguments) {
+int run_certs(std::vector<std::string> arguments) {
   const auto root = std::filesystem::path{__FILE__}.parent_path().parent_path().parent_path();
-  const auto line = (root / "tools" / "certs").string() + " " + arguments + " 2>/dev/null";
-  const int status = std::system(line.c_str());
-  return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+  arguments.insert(arguments.begin(), root / "tools" / "certs");
+  return test_support::child_process{std::move(arguments)}.wait();
 }
 
 bool has(const std::string& text, const std::string& part) {
@@ -165,15 +166,15 @@ TEST_CASE("a key with a passphrase is refused; nobody is asked for it") {
 TEST_CASE("the files from tools/certs can be loaded, and are not created twice") {
   const test_support::scratch dir;
   const tls_files files{dir.path("n1.pem"), dir.path("n1-key.pem"), dir.path("ca.pem")};
-  CHECK(run_certs(dir.path()) == 2);
-  CHECK(run_certs(dir.path() + " ../n1") == 2);
-  CHECK(run_certs(dir.path() + " n1 n1") == 2);
+  CHECK(run_certs({dir.path()}) == 2);
+  CHECK(run_certs({dir.path(), "../n1"}) == 2);
+  CHECK(run_certs({dir.path(), "n1", "n1"}) == 2);
   CHECK(std::filesystem::is_empty(dir.path()));
-  REQUIRE(run_certs(dir.path() + " n1") == 0);
+  REQUIRE(run_certs({dir.path(), "n1"}) == 0);
   const auto made = tls_context::load(files);
   CHECK_MESSAGE(made, made.error().detail);
-  CHECK(run_certs(dir.path() + " n1") == 2);
-  REQUIRE(run_certs(dir.path() + " n2.example") == 0);
+  CHECK(run_certs({dir.path(), "n1"}) == 2);
+  REQUIRE(run_certs({dir.path(), "n2.example"}) == 0);
   CHECK(tls_context::load(
       {dir.path("n2.example.pem"), dir.path("n2.example-key.pem"), dir.path("ca.pem")}));
 }

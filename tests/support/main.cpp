@@ -44,8 +44,7 @@ REGISTER_LISTENER("empty_run_check", 0, empty_run_check);
 
 } // namespace
 
-/// Weak, because the player of scripts links tests for the simulator in their unit.
-[[gnu::weak]] int main(int argc, char** argv) {
+int main(int argc, char** argv) {
   const int result = doctest::Context{argc, argv}.run();
   if (ran_nothing)
     std::fputs("no test case ran: the filters or the build left none\n", stderr);

@@ -31,17 +31,25 @@ if(UNDERSTUDY_SANITIZE)
   endif()
 endif()
 
-# understudy_program(<target> <library>) configures an example or a benchmark. The release preset
-# optimizes for run time, and the other presets for build time. With clang they precompile the
-# framework's headers, which are a third of the work. ccache is then off, because precompiled
-# headers defeat it. The preset gcc has too few programs to gain from them.
+# understudy_require(<part> <package>...) leaves the current directory if a package is missing. So
+# the demo builds without the packages of the tests and the benchmarks.
+macro(understudy_require part)
+  foreach(_package IN ITEMS ${ARGN})
+    find_package(${_package} QUIET)
+    if(NOT ${_package}_FOUND)
+      message(STATUS "The ${part} are left out, because they need ${_package}: run tools/setup")
+      return()
+    endif()
+  endforeach()
+endmacro()
+
+# understudy_program(<target> <library>) configures an example or a benchmark. Unoptimized builds by
+# clang precompile the framework's headers, which are a third of the work. ccache is then off,
+# because precompiled headers defeat it. The preset gcc has too few programs to gain from them.
 function(understudy_program target library)
   target_link_libraries(${target} PRIVATE understudy_dev ${library})
-  if(CMAKE_BUILD_TYPE STREQUAL "Release")
-    return()
-  endif()
-  target_compile_options(${target} PRIVATE -g0)
-  if(NOT library STREQUAL "understudy::compiled" OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
+     OR NOT library STREQUAL "understudy::compiled")
     return()
   endif()
   if(NOT TARGET understudy_programs_precompiled)
@@ -49,7 +57,6 @@ function(understudy_program target library)
       "${PROJECT_SOURCE_DIR}/tests/support/caf_precompiled.cpp")
     target_link_libraries(understudy_programs_precompiled
       PRIVATE understudy_dev understudy::compiled)
-    target_compile_options(understudy_programs_precompiled PRIVATE -g0)
     target_precompile_headers(understudy_programs_precompiled PRIVATE
       <understudy/understudy.hpp>)
     set_target_properties(understudy_programs_precompiled PROPERTIES CXX_COMPILER_LAUNCHER "")

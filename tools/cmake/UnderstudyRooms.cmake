@@ -17,7 +17,7 @@ foreach(_row IN LISTS _rows)
   set(understudy_${CMAKE_MATCH_1}_kind ${CMAKE_MATCH_2})
 endforeach()
 
-file(GLOB_RECURSE _headers CONFIGURE_DEPENDS RELATIVE "${_include}" "${_include}/*.hpp")
+understudy_glob(_headers "${_include}" RECURSE *.hpp)
 set(understudy_pure_headers "")
 set(understudy_caf_headers "")
 foreach(_header IN LISTS _headers)

@@ -1,0 +1,70 @@
+# The system tests use the programs, the packages and the manual from outside, mostly in real time.
+# The target system_tests builds what they need, and the label `system` selects them.
+
+set_directory_properties(PROPERTIES LABELS system)
+set(tests "${PROJECT_SOURCE_DIR}/tests")
+add_custom_target(system_tests)
+
+# understudy_system_test(<group>.<name> <seconds> <command>...) adds a test with a time limit. The
+# test is skipped if it exits with 77, which means that this host lacks a requirement.
+function(understudy_system_test name seconds)
+  add_test(NAME ${name} COMMAND ${ARGN})
+  cmake_path(GET name STEM group)
+  set_tests_properties(${name} PROPERTIES LABELS ${group} TIMEOUT ${seconds} SKIP_RETURN_CODE 77)
+endfunction()
+
+if(UNDERSTUDY_INSTALL)
+  include(install.cmake)
+endif()
+understudy_system_test(monitoring.rules 120 "${tests}/monitoring/rules")
+if(NOT TARGET node)
+  return()
+endif()
+set(node $<TARGET_FILE:node>)
+set(nodectl $<TARGET_FILE:nodectl>)
+
+# Node processes under faults.
+understudy_tests(test_processes CAF processes/torture_test.cpp)
+set(lives founding identity lives paused_leader) # they use HTTP, so they compile in seconds
+list(TRANSFORM lives REPLACE ".+" "processes/\\0_test.cpp" OUTPUT_VARIABLE sources)
+understudy_tests(test_lives ${sources})
+foreach(program IN ITEMS test_processes test_lives)
+  understudy_with_examples(${program})
+  understudy_with_node(${program})
+endforeach()
+list(TRANSFORM lives PREPEND processes.)
+set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free processors
+
+# An update of a cluster that begins with table version 1.
+add_executable(node_1 "${PROJECT_SOURCE_DIR}/examples/node.cpp")
+understudy_program(node_1 understudy::compiled)
+target_link_libraries(node_1 PRIVATE node_admin_table node_http_server CLI11::CLI11)
+target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
+understudy_system_test(example.node.update 120
+  "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})
+
+# The first command of the README, with fewer nodes.
+understudy_system_test(example.cluster_demo 300
+  cluster_demo --strict --plain --nodes 4 --max-voters 3 --rate 1000)
+understudy_system_test(example.cluster_demo.paused 300
+  "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
+understudy_system_test(ui.browser 400 "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
+set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
+
+foreach(script IN ITEMS cut_off_leader seed_names)
+  understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
+endforeach()
+foreach(recipe IN ITEMS systemd compose kubernetes)
+  understudy_system_test(namespaces.deploy.${recipe} 300
+    "${tests}/namespaces/deploy" ${recipe} ${node})
+endforeach()
+
+understudy_system_test(monitoring.scrape 120 "${tests}/monitoring/scrape" ${node} ${nodectl})
+
+# The shell commands and the scenario scripts of the manual.
+understudy_glob(pages "${PROJECT_SOURCE_DIR}" *.md docs/*.md docs/*/*.md tests/*/*.md)
+understudy_system_test(docs.commands 300 "${tests}/docs/commands" $<TARGET_FILE_DIR:node> ${pages})
+
+# The manual runs most programs of examples/.
+get_directory_property(examples DIRECTORY "${PROJECT_SOURCE_DIR}/examples" BUILDSYSTEM_TARGETS)
+add_dependencies(system_tests test_processes test_lives node_1 ${examples})

@@ -1,0 +1,44 @@
+# Uses the package from a separate project: whole, without CAF, and as a subdirectory.
+
+set(stage "${CMAKE_CURRENT_BINARY_DIR}/stage")
+add_dependencies(system_tests understudy_compiled_testing)
+understudy_system_test(install.prefix 60
+  "${CMAKE_COMMAND}" --install "${PROJECT_BINARY_DIR}" --prefix "${stage}")
+set_tests_properties(install.prefix PROPERTIES FIXTURES_SETUP stage)
+
+function(understudy_consumer name mode)
+  understudy_system_test(install.${name} 300 "${CMAKE_CTEST_COMMAND}"
+    --build-and-test "${tests}/install" "${CMAKE_CURRENT_BINARY_DIR}/${name}"
+    --build-generator "${CMAKE_GENERATOR}"
+    --build-options -DCONSUME=${mode}
+      "-DCMAKE_PREFIX_PATH=${stage}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
+      "-DCMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}" "-DCAF_ROOT=${CAF_ROOT}"
+      "-DUNDERSTUDY_VERSION=${PROJECT_VERSION}" "-DUNDERSTUDY_SOURCE=${PROJECT_SOURCE_DIR}"
+    --test-command consumer)
+  set_tests_properties(install.${name} PROPERTIES FIXTURES_REQUIRED stage)
+endfunction()
+
+understudy_consumer(consume_pure pure)
+if(NOT UNDERSTUDY_CAF)
+  return()
+endif()
+add_dependencies(system_tests understudy_compiled)
+understudy_consumer(consume whole)
+understudy_consumer(consume_subdirectory subdirectory)
+understudy_consumer(consume_compiled compiled)
+find_package(Git QUIET)
+if(Git_FOUND)
+  understudy_consumer(consume_fetched fetched)
+endif()
+
+if(CAF_ROOT) # the Debian packages are for Debian's CAF
+  return()
+endif()
+set(packages "${CMAKE_CURRENT_BINARY_DIR}/package")
+understudy_system_test(install.debian_package 300
+  "${tests}/install/package" "${PROJECT_BINARY_DIR}" "${packages}" "${CMAKE_CXX_COMPILER}")
+set_tests_properties(install.debian_package PROPERTIES FIXTURES_SETUP packages)
+if(TARGET node)
+  understudy_system_test(install.programs 60 "${tests}/install/programs" "${packages}" "${stage}")
+  set_tests_properties(install.programs PROPERTIES FIXTURES_REQUIRED "packages;stage")
+endif()

@@ -1,0 +1,15 @@
+# understudy_glob(<output> <directory> [RECURSE] <pattern>...) lists the matching files, relative to
+# the directory. file(GLOB) alone would treat brackets and stars in the directory as a pattern.
+function(understudy_glob output directory)
+  cmake_parse_arguments(PARSE_ARGV 2 arg RECURSE "" "")
+  cmake_path(ABSOLUTE_PATH directory NORMALIZE)
+  string(REGEX REPLACE "[][*?]" "[\\0]" literal "${directory}")
+  cmake_path(APPEND literal "")
+  list(TRANSFORM arg_UNPARSED_ARGUMENTS PREPEND "${literal}" OUTPUT_VARIABLE patterns)
+  set(mode GLOB)
+  if(arg_RECURSE)
+    set(mode GLOB_RECURSE)
+  endif()
+  file(${mode} files CONFIGURE_DEPENDS RELATIVE "${directory}" ${patterns})
+  set(${output} ${files} PARENT_SCOPE)
+endfunction()
