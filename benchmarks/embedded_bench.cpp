@@ -88,8 +88,7 @@ void measure(benchmark::State& state, call_style call) {
   std::vector<double> shares;
   std::vector<double> allocated;
   for (auto round : state) {
-    const auto bare = write_for(
-        1, [&](std::size_t) { return echo.caller(); }, 100ms);
+    const auto bare = write_for(1, [&](std::size_t) { return echo.caller(); }, 100ms);
     limits.push_back(pipeline.per_second(outstanding, 100ms));
     const auto allocated_before = allocations.load();
     auto seen = call(leader, outstanding, 300ms);

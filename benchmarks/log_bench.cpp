@@ -106,7 +106,7 @@ class log_contender final : public contender {
 public:
   explicit log_contender(const std::string& path)
       : store_{checked(
-          durable_store::open(directory_at(path), owner, {.segment_bytes = segment_bytes}))} {}
+            durable_store::open(directory_at(path), owner, {.segment_bytes = segment_bytes}))} {}
 
   void store(const store_write& what) override {
     checked(store_.write(what));

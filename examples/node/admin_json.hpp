@@ -84,7 +84,7 @@ read_settings(const std::string& body, understudy::settings now) {
     known.emplace_back(row.name);
   auto good = fields->only(known);
   for (const auto& row : understudy::setting_table) {
-    const auto read = [&]<class Value>(Value understudy::settings::*field) {
+    const auto read = [&]<class Value>(Value understudy::settings::* field) {
       return fields->number<Value>(row.name).map([&](Value wanted) { now.*field = wanted; });
     };
     if (good && fields->has(row.name))

@@ -232,9 +232,8 @@ private:
   }
 
   http_answer lock(const http_request& asked, const std::string& key) {
-    return submit_in_session(asked, ttl_of(asked).map([&](auto ttl) {
-      return key_value::lock{key, asked.body, ttl};
-    }));
+    return submit_in_session(
+        asked, ttl_of(asked).map([&](auto ttl) { return key_value::lock{key, asked.body, ttl}; }));
   }
 
   http_answer unlock(const http_request& asked, const std::string& key) {

@@ -165,9 +165,8 @@ read_compare_and_set(const std::string& body) {
     return fields.only({"key", "by"})
         .and_then([&] { return fields.text("key"); })
         .and_then([&](std::string key) {
-          return fields.number<std::int64_t>("by").map([&](std::int64_t by) {
-            return key_value::add{std::move(key), by};
-          });
+          return fields.number<std::int64_t>("by").map(
+              [&](std::int64_t by) { return key_value::add{std::move(key), by}; });
         });
   });
 }

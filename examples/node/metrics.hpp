@@ -48,7 +48,7 @@ struct metrics_view {
 [[nodiscard]] inline std::vector<understudy::metric> program_metrics(const metrics_view& v) {
   using enum understudy::metric_kind;
   using totals = key_value::totals;
-  const auto of_table = [&](std::uint64_t totals::*part) {
+  const auto of_table = [&](std::uint64_t totals::* part) {
     return v.table ? static_cast<double>(*v.table.*part) : std::numeric_limits<double>::quiet_NaN();
   };
   const http_counters idle;

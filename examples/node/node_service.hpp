@@ -64,9 +64,8 @@ public:
 
   table_watcher watch(understudy::log_index from) override {
     return [source = node_.watch(from)](understudy::interval wait) mutable {
-      return source.next(wait).get().map([&](auto changes) {
-        return table_changes{std::move(changes), source.position()};
-      });
+      return source.next(wait).get().map(
+          [&](auto changes) { return table_changes{std::move(changes), source.position()}; });
     };
   }
 

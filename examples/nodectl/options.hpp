@@ -224,8 +224,7 @@ inline void add_parameter(CLI::App& command, const node_program::admin_parameter
         ->check(CLI::PositiveNumber);
     break;
   case parameter_kind::flag:
-    command.add_flag_callback(
-        p.option, [add] { add("true"); }, p.help);
+    command.add_flag_callback(p.option, [add] { add("true"); }, p.help);
     break;
   }
   command.get_option(p.option)->required(p.is_required());

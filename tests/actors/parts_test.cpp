@@ -47,9 +47,8 @@ TEST_CASE_FIXTURE(node_fixture, "the calls of handles and of actors pass the par
 
 TEST_CASE_FIXTURE(node_fixture, "a node enters, serves and leaves with three replaced components") {
   const auto own_puller = [](const part_context& c) { return puller{c.self.id, c.puller}; };
-  const auto own_monitor = [](const part_context& c) {
-    return monitor{c.monitor, random_source{c.seed}};
-  };
+  const auto own_monitor
+      = [](const part_context& c) { return monitor{c.monitor, random_source{c.seed}}; };
   const auto own_forwarder = [](const part_context& c) {
     return forwarder{c.self.id, c.forwarder, random_source{c.seed}};
   };

@@ -15,10 +15,7 @@ namespace {
 /// Returns settings whose fields have the values 0, 1, 2 and so on.
 template <std::uint32_t... Place>
 settings numbered(std::integer_sequence<std::uint32_t, Place...>) {
-  static_assert(
-      !requires {
-        settings{Place..., {}};
-      }, "a field of settings has no row");
+  static_assert(!requires { settings{Place..., {}}; }, "a field of settings has no row");
   return {Place...};
 }
 

@@ -242,9 +242,8 @@ TEST_CASE_FIXTURE(fixture, "a plan supposes all that is asked, and its answer ha
 }
 
 TEST_CASE_FIXTURE(fixture, "whether a node can be stopped is a truth, and a no has a reason") {
-  const auto asked = [&] {
-    return json_of(ask("GET", "/admin/safe-to-stop", {{"member", "bob"}}));
-  };
+  const auto asked
+      = [&] { return json_of(ask("GET", "/admin/safe-to-stop", {{"member", "bob"}})); };
   CHECK(asked().at("safe") == true);
   CHECK_FALSE(asked().contains("why"));
   node.safe = false;

@@ -444,7 +444,9 @@ TEST_CASE("a port that nobody ever served on is given back") {
   auto first = http_server::bind({"127.0.0.1", 0}, {}, counters);
   REQUIRE(first);
   const auto at = first->address();
-  { const auto gone = std::move(*first); }
+  {
+    const auto gone = std::move(*first);
+  }
   CHECK(http_server::bind(at, {}, counters));
 }
 

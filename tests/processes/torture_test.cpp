@@ -221,8 +221,7 @@ TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes w
   testing::random_stream random{seed};
   cluster all{5};
   counts count;
-  torture(
-      all, seed, [&](ledger& told) { harm(all, told, random, count); }, count);
+  torture(all, seed, [&](ledger& told) { harm(all, told, random, count); }, count);
 }
 
 TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes and their disk") {
@@ -234,8 +233,7 @@ TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes a
   const auto disk = small ? std::optional{small.path()} : std::nullopt;
   cluster all{5, disk.value_or(own.path())};
   counts count;
-  torture(
-      all, seed, [&](ledger& told) { harm_at_will(all, told, random, disk, count); }, count);
+  torture(all, seed, [&](ledger& told) { harm_at_will(all, told, random, disk, count); }, count);
 }
 
 } // namespace torture_test

@@ -72,7 +72,7 @@ TEST_CASE("SEC8: a key may be readable by a group of this process, as Kubernetes
 }
 
 TEST_CASE("SEC8: a key that another user or a foreign group owns is refused") {
-  struct stat found {};
+  struct stat found{};
   found.st_mode = S_IFREG | 0440;
   found.st_uid = ::geteuid();
   found.st_gid = ::getegid();

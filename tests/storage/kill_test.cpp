@@ -163,7 +163,7 @@ public:
 
   /// Triggers a file system error in the kernel. Returns false if that is not possible.
   [[nodiscard]] bool fail() const {
-    struct stat about {};
+    struct stat about{};
     if (::stat(path_.c_str(), &about) != 0)
       return false;
     const auto number

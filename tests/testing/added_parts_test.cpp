@@ -72,9 +72,8 @@ TEST_CASE("random runs with parts of every kind keep all rules, and repeat exact
   int writes = 0;
   int checks = 0;
   const auto check = [&](const auto&, instant) { return ++checks, expected<void>{}; };
-  const auto own_puller = [](const part_context& c) {
-    return puller{c.self.id, c.puller, c.seed / 2};
-  };
+  const auto own_puller
+      = [](const part_context& c) { return puller{c.self.id, c.puller, c.seed / 2}; };
   sweep_options how{.seeds = 2, .threads = 1, .twice = true};
   how.parts
       = {added("count", on_notice<store_write>{[&](auto&, auto&) { ++writes; }}),

@@ -40,16 +40,14 @@ TEST_CASE("a plan is cut down to what it needs to fail") {
 }
 
 TEST_CASE("a run that fails only upon the durable store keeps it") {
-  const auto cuts = shrink(
-      large(), [](const run_plan& p) { return p.options.segment_bytes != 0; }, 200);
+  const auto cuts
+      = shrink(large(), [](const run_plan& p) { return p.options.segment_bytes != 0; }, 200);
   CHECK(cuts.nodes == 1);
   CHECK_FALSE(cuts.model_disks);
 }
 
 TEST_CASE("a plan that fails only as it is stays as it is") {
-  CHECK(shrink(
-            large(), [](const run_plan&) { return false; }, 200)
-        == plan_cuts{});
+  CHECK(shrink(large(), [](const run_plan&) { return false; }, 200) == plan_cuts{});
 }
 
 TEST_CASE("it gives up after so many tries") {

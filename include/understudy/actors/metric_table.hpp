@@ -105,9 +105,7 @@ template <class Measure> [[nodiscard]] samples by_certificate(status s, Measure 
 struct table {
   static constexpr metric_row rows[]{
       {"understudy_build_info{version}", gauge, "", "always 1; the label holds the release",
-       [](status) -> samples {
-         return {{{release()}, 1}};
-       }},
+       [](status) -> samples { return {{{release()}, 1}}; }},
       {"understudy_ready", gauge, "", "1 if the node is ready and not draining",
        [](status s) -> samples { return s.ready; }},
       {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped for good",

@@ -83,9 +83,8 @@ private:
         members.insert(m.id);
     const auto finish
         = [slot = wish.slot, own = std::move(begun.own)](expected<surveyor::reports> all) {
-            slot->answer(std::move(all).map([&](auto got) {
-              return cluster_survey{own, std::move(got)};
-            }));
+            slot->answer(
+                std::move(all).map([&](auto got) { return cluster_survey{own, std::move(got)}; }));
           };
     this->template use<surveyor>([&](surveyor& it, instant now, outbox& out) {
       it.begin(members, wish.without, finish, now, out);

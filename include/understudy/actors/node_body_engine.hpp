@@ -140,9 +140,7 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
                                        : "the node stopped before it left the cluster";
   return detail::ask_inside<leave_result>(
       *this, doors.back, {errc::stopped, broken},
-      [&](auto slot) {
-        return leave_from_outside{limit, keep_seat, std::move(slot)};
-      },
+      [&](auto slot) { return leave_from_outside{limit, keep_seat, std::move(slot)}; },
       std::move(then));
 }
 
@@ -154,9 +152,7 @@ node_body::give_order(order what, result_taker<log_index> then) const {
                                 "the node stopped before the leader replied to the admin request"};
   return detail::ask_inside<log_index>(
       *this, doors.back, otherwise,
-      [&](auto slot) {
-        return order_from_outside{std::move(what), {}, std::move(slot)};
-      },
+      [&](auto slot) { return order_from_outside{std::move(what), {}, std::move(slot)}; },
       std::move(then));
 }
 
@@ -189,10 +185,9 @@ node_body::plan_if(std::vector<supposed> what) const {
 }
 
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
-  return detail::ask_inside<cluster_survey>(*this, doors.back,
-                                            {errc::stopped, "the node is stopped"}, [&](auto slot) {
-                                              return survey_from_outside{without, std::move(slot)};
-                                            });
+  return detail::ask_inside<cluster_survey>(
+      *this, doors.back, {errc::stopped, "the node is stopped"},
+      [&](auto slot) { return survey_from_outside{without, std::move(slot)}; });
 }
 
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {

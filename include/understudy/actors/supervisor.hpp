@@ -148,13 +148,11 @@ private:
     if (is_warning(what.what)) // before the status shows it
       complain(what);
     if (what.what == node_event::kind::machine_failed)
-      shared_->board.update([&](status_notes& notes) {
-        notes.trouble = {errc::machine_stopped, what.detail};
-      });
+      shared_->board.update(
+          [&](status_notes& notes) { notes.trouble = {errc::machine_stopped, what.detail}; });
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
-      shared_->board.update([&](status_notes& notes) {
-        notes.obstacle = {what.code, what.detail};
-      });
+      shared_->board.update(
+          [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
     if (hooks_.on_event)
       hooks_.on_event(what);
     for (const auto& who : subscribers_)

@@ -19,8 +19,7 @@ namespace understudy {
   auto number = std::to_string(id.value);
   if (name.empty())
     return number;
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, '?');
+  std::ranges::replace_if(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, '?');
   return is_shared ? name + " (" + number + ")" : name;
 }
 

@@ -41,9 +41,8 @@ using admission_policy
                                               const admission_policy& policy) {
   if (!policy)
     return {};
-  const auto refusal = [](std::string why) {
-    return admission_ruling{admission_verdict::refuse, std::move(why)};
-  };
+  const auto refusal
+      = [](std::string why) { return admission_ruling{admission_verdict::refuse, std::move(why)}; };
   try {
     auto ruling = policy(newcomer, known);
     if (ruling.verdict <= admission_verdict::refuse)

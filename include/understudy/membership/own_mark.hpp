@@ -46,9 +46,10 @@ public:
       return std::nullopt;
     if (own->status == standing::evicted)
       return failure{errc::removed, "the cluster evicted this node: restart it to rejoin"};
-    return left_before_ ? std::optional{failure{
-               errc::removed, "an earlier process of this node left: restart it to rejoin"}}
-                        : std::nullopt;
+    return left_before_
+               ? std::optional{failure{
+                     errc::removed, "an earlier process of this node left: restart it to rejoin"}}
+               : std::nullopt;
   }
 
 private:

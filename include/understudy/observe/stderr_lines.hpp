@@ -57,7 +57,7 @@ private:
     if (::poll(&room, 1, 0) != 1 || room.revents != POLLOUT) // full, or its reader is gone
       return false;
     const auto size = static_cast<ssize_t>(line.size());
-    struct stat found {};
+    struct stat found{};
     if (::fstat(to_, &found) == 0 && S_ISSOCK(found.st_mode))
       return ::send(to_, line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL) == size;
     // Another process may have filled the pipe since the poll. Reopening the pipe allows a

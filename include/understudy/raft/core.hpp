@@ -127,13 +127,11 @@ public:
   }
 
   void on(pulled_entries& m, instant now, outbox& out) {
-    take_in(
-        m.term, [&] { intake_.on(m, state_); }, now, out);
+    take_in(m.term, [&] { intake_.on(m, state_); }, now, out);
   }
 
   void on(pulled_chunk& m, instant now, outbox& out) {
-    take_in(
-        m.term, [&] { intake_.on(m.chunk, state_, now, out); }, now, out);
+    take_in(m.term, [&] { intake_.on(m.chunk, state_, now, out); }, now, out);
   }
 
   /// Reports a pull source whose log differs at the commit index. Such a source belongs to another

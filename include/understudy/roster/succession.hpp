@@ -179,9 +179,8 @@ template <class Predicate>
 [[nodiscard]] member_id fittest(const configuration& in, std::vector<peer_progress> peers,
                                 Predicate is_preferred) {
   std::erase_if(peers, [&](const peer_progress& p) { return !can_lead(in, p); });
-  const auto best = std::ranges::max_element(peers, {}, [&](const peer_progress& p) {
-    return std::pair{is_preferred(p), p.match};
-  });
+  const auto best = std::ranges::max_element(
+      peers, {}, [&](const peer_progress& p) { return std::pair{is_preferred(p), p.match}; });
   return best == peers.end() ? member_id{} : best->id;
 }
 

@@ -131,7 +131,7 @@ file_failure(std::string_view what, const std::string& path, std::string_view wh
                                                 readable_by who, std::size_t bytes_max) {
   // `O_NONBLOCK` avoids waiting for the writer of a pipe.
   const descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-  struct stat found {};
+  struct stat found{};
   if (file.get() < 0 || ::fstat(file.get(), &found) != 0)
     return detail::file_failure(what, path, std::generic_category().message(errno));
   if (const auto why = detail::complaint_about(found, who, bytes_max); !why.empty())

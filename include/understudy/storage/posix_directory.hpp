@@ -62,7 +62,7 @@ template <class Call> [[nodiscard]] auto uninterrupted(Call call) {
 /// Returns true if the file is known to need no new space when a block is written again.
 [[nodiscard]] inline bool overwrites_in_place([[maybe_unused]] const descriptor& file) {
 #ifdef __linux__
-  struct statfs found {};
+  struct statfs found{};
   return ::fstatfs(file.get(), &found) == 0
          && (found.f_type == EXT4_SUPER_MAGIC || found.f_type == XFS_SUPER_MAGIC);
 #else
@@ -79,7 +79,7 @@ public:
       : file_{std::move(opened)}, path_{std::move(path)} {}
 
   expected<std::uint64_t> size() override {
-    struct stat found {};
+    struct stat found{};
     if (::fstat(file_.get(), &found) != 0)
       return detail::system_failure("read the size of", path_, errno);
     return static_cast<std::uint64_t>(found.st_size);
@@ -239,7 +239,7 @@ public:
       std::string name = found->d_name;
       if (name == "." || name == "..")
         continue;
-      struct stat about {};
+      struct stat about{};
       if (::fstatat(directory_.get(), name.c_str(), &about, AT_SYMLINK_NOFOLLOW) != 0) {
         if (errno == ENOENT) // another thread has removed the file
           continue;
@@ -257,7 +257,7 @@ public:
 
   expected<bool> has(std::string_view name) override {
     const std::string at{name};
-    struct stat about {};
+    struct stat about{};
     if (::fstatat(directory_.get(), at.c_str(), &about, AT_SYMLINK_NOFOLLOW) == 0)
       return true;
     const auto why = errno;

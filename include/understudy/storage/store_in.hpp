@@ -26,7 +26,7 @@ namespace storage {
   if (!files || files->snapshots.empty())
     return {};
   const auto path = in.path() + '/' + snapshot_name(files->snapshots.front());
-  struct stat found {};
+  struct stat found{};
   return std::chrono::system_clock::from_time_t(::stat(path.c_str(), &found) == 0 ? found.st_mtime
                                                                                   : 0);
 }

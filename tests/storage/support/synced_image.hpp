@@ -52,7 +52,7 @@ private:
 
   /// Returns the number that a file keeps when it is renamed.
   static ino_t number_of(const path& file) {
-    struct stat found {};
+    struct stat found{};
     return ::stat(file.c_str(), &found) == 0 ? found.st_ino : 0;
   }
 

@@ -110,8 +110,7 @@ inline void start_nodes(script_words& words, script_stage& on) {
   for (std::uint64_t i = 0; i < count; ++i) {
     const std::string name(1, static_cast<char>('a' + i));
     on.add(i == 0 ? run.found(name) : run.enter(name));
-    until(
-        on, [&run] { return unrest(run).empty(); }, name + " does not settle in time");
+    until(on, [&run] { return unrest(run).empty(); }, name + " does not settle in time");
   }
 }
 
@@ -231,8 +230,7 @@ inline void write(script_words& words, script_stage& on) {
   const auto times = words.accept("times") ? words.take_count("number of times") : 1;
   for (std::uint64_t i = 0; i < times; ++i) {
     const auto id = run.submit(at, tally::bump{.who = 1});
-    until(
-        on, [&] { return run.answer(id).has_value(); }, "the write received no reply in time");
+    until(on, [&] { return run.answer(id).has_value(); }, "the write received no reply in time");
     if (const auto got = run.answer(id); !*got)
       throw expectation_failed{"the write failed: " + std::string{to_string(got->error().code)}};
   }

@@ -108,9 +108,8 @@ using client_host = ensemble<client>;
                                          bool with_digest, instant at = {}) {
   const auto& core = node.get<raft_core>();
   const auto& state = node.get<replica>();
-  const auto seen = [](const placed_configuration& c) {
-    return seen_configuration{c.index, c.content.get()};
-  };
+  const auto seen
+      = [](const placed_configuration& c) { return seen_configuration{c.index, c.content.get()}; };
   observation o{.id = id,
                 .name = name,
                 .vote = core.vote(),

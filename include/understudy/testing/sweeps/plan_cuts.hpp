@@ -63,7 +63,7 @@ namespace detail {
                                                          const plan_cuts& cuts) {
   std::vector<plan_cuts> all;
   const auto now = cuts.applied_to(plan);
-  const auto fewer = [&](std::optional<std::size_t> plan_cuts::*what, std::size_t count) {
+  const auto fewer = [&](std::optional<std::size_t> plan_cuts::* what, std::size_t count) {
     for (const auto less : {count / 2, count - 1}) {
       if (less == 0 || less >= count)
         continue;
