@@ -27,12 +27,17 @@ set(CPACK_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_PACKAGE_CONTACT "The maintainers of understudy <maintainers@understudy.invalid>")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_PROJECT_CONFIG_FILE "${CMAKE_CURRENT_SOURCE_DIR}/select_packages.cmake")
+set(CPACK_PRE_BUILD_SCRIPTS "${CMAKE_CURRENT_SOURCE_DIR}/complete_packages.cmake")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Raft group with listeners that step in, as CAF actors")
 set(CPACK_DEB_COMPONENT_INSTALL ON)
+set(CPACK_DEBIAN_PACKAGE_SOURCE understudy)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 
 # The library is in CMake's default component.
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION libdevel)
+set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
+  "The headers and static libraries to replicate a state machine in C++20.")
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
   "libcaf-dev, libcereal-dev, libexpected-dev, libssl-dev, libxxhash-dev, nlohmann-json3-dev")
 
