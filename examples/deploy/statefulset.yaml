@@ -1,4 +1,4 @@
-# Create the key first:
+# docs/deploying.md explains how to build the image and how to update. Create the key first:
 #   head -c 32 /dev/urandom > cluster.key && kubectl create secret generic store --from-file=cluster.key
 apiVersion: v1
 kind: Service
@@ -23,6 +23,16 @@ spec:
   ports:
     - {name: http, port: 80, targetPort: 8080}
 ---
+# Evictions stop one pod at a time, and only while all other pods are ready.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: store
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: store}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -32,6 +42,9 @@ spec:
   replicas: 3
   # All nodes start at once. A majority of them must run before any of them is ready.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update stops a pod even while another pod is down. So update by evicting
+  # the pods. The null removes the default of an existing StatefulSet, which OnDelete does not allow.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {app: store}
   template:
@@ -39,22 +52,46 @@ spec:
       labels: {app: store}
     spec:
       terminationGracePeriodSeconds: 30
-      securityContext: {runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: {type: RuntimeDefault}
+      # Pods share a host only if they must, for example because their volumes are there.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: store}
       containers:
         - name: node
-          image: understudy-node
+          image: understudy-node:0.1.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          # The node holds the whole table in memory, so raise the request with the size of the data.
+          resources:
+            requests: {cpu: 250m, memory: 512Mi}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
           # --expect is the number of replicas at the first start. Later it has no effect, so keep it
           # when you scale. --advertise gives the other nodes the pod's DNS name, because its IP
           # address changes with every restart.
+          #
+          # Both DNS names are complete and end with a dot. While a pod is replaced, the resolver would
+          # look up a shorter name outside the cluster, where .store is a public domain.
           command:
             - /bin/sh
             - -c
             - >-
-              exec understudy-node --name "$POD_NAME" --expect 3 --seed store:7000
-              --listen 0.0.0.0:7000 --advertise "$POD_NAME.store:7000"
+              exec understudy-node --name "$POD_NAME" --expect 3 --listen 0.0.0.0:7000
+              --seed "store.$POD_NAMESPACE.svc.cluster.local.:7000"
+              --advertise "$POD_NAME.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy
               --http 0.0.0.0:8080 --admin 127.0.0.1:9080
           ports:
