@@ -25,6 +25,8 @@ RUN apt-get update \
 COPY --from=build /understudy/build/release/examples/node /usr/local/bin/understudy-node
 COPY --from=build /understudy/build/release/examples/nodectl /usr/local/bin/nodectl
 COPY examples/deploy/entrypoint /usr/local/bin/entrypoint
+# COPY keeps the mode of the checkout, which may exclude other users.
+RUN chmod 0755 /usr/local/bin/entrypoint
 # The entry point starts as root to adopt the data and the keys. It runs the node as user 1000.
 ENTRYPOINT ["/usr/local/bin/entrypoint"]
 CMD ["understudy-node", "--help"]
