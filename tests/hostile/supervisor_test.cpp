@@ -77,10 +77,9 @@ TEST_CASE("a node whose log nobody reads takes writes, counts what it drops, and
   while (::write(reader.get(), "x", 1) == 1) // until it is full
     ;
   const auto http = test_support::free_port();
-  test_support::child_process node{
-      {"/bin/sh", "-c",
-       "exec " UNDERSTUDY_NODE_PROGRAM " --found --drain 0 --http 127.0.0.1:" + std::to_string(http)
-           + " 2>" + pipe}};
+  test_support::child_process node{{"/bin/sh", "-c", R"(exec "$@" 2>"$0")", pipe,
+                                    UNDERSTUDY_NODE_PROGRAM, "--found", "--drain", "0", "--http",
+                                    "127.0.0.1:" + std::to_string(http)}};
   while (!understudy::dial("127.0.0.1", http, patience).socket)
     REQUIRE(node.is_running());
   const auto ask = [&](const std::string& what) {

@@ -33,16 +33,15 @@ TEST_CASE("a secret is read from its file") {
   const test_support::scratch dir;
   const auto path = dir.path("key");
   for (const mode_t mode : {0600u, 0400u}) {
-    write_file(path, std::string("\0binary\n", 8), 0600);
-    REQUIRE(::chmod(path.c_str(), mode) == 0);
+    write_file(path, std::string("\0binary\n", 8), mode);
     const auto read = read_file("key", path, readable_by::this_process, 8);
     REQUIRE_MESSAGE(read, read.error().detail);
     CHECK(read->size() == 8);
     CHECK(read->view()[1] == std::byte{'b'});
     CHECK(read->view()[7] == std::byte{'\n'});
   }
-  write_file(path, "");
-  CHECK(read_file("key", path, readable_by::this_process, 8)->size() == 0);
+  write_file(dir.path("empty"), "");
+  CHECK(read_file("key", dir.path("empty"), readable_by::this_process, 8)->size() == 0);
 }
 
 TEST_CASE("SEC8: a key that other users can open is refused, with its mode and the fix") {

@@ -449,7 +449,8 @@ TEST_CASE("keys are renewed while the session continues") {
 }
 
 TEST_CASE("T11: a peer that requests replies and does not read them is disconnected") {
-  end b{context_for("n2"), side::acceptor, {.output_bytes_max = 2'000}};
+  // The limit exceeds a handshake with the post-quantum keys of OpenSSL 3.5.
+  end b{context_for("n2"), side::acceptor, {.output_bytes_max = 4'000}};
   foreign_opener a{context_for("n1")};
   for (int i = 0; i < 3; ++i)
     b.receive(a.answer(b.it.take_output()));
@@ -460,7 +461,7 @@ TEST_CASE("T11: a peer that requests replies and does not read them is disconnec
   }
   REQUIRE(b.over);
   CHECK(b.over->detail == "TLS: the peer is not reading its replies");
-  CHECK(b.it.bytes_waiting() < 3'000);
+  CHECK(b.it.bytes_waiting() < 5'000);
 }
 
 TEST_CASE("a session can be moved while it talks") {

@@ -30,12 +30,12 @@ struct alarms {
   };
   using commands = understudy::commands<set, own_session>;
 
-  understudy::log_time apply(const set& c, understudy::applied_at at) {
-    if (c.count == 0)
+  understudy::log_time apply(const set& what, understudy::applied_at at) {
+    if (what.count == 0)
       understudy::refuse("count must be above 0");
-    pending[at.stamp + c.after] += c.count;
-    broken = c.then;
-    return at.stamp + c.after;
+    pending[at.stamp + what.after] += what.count;
+    broken = what.then;
+    return at.stamp + what.after;
   }
   understudy::session_id apply(const own_session&, understudy::applied_at at) { return at.session; }
 
