@@ -22,6 +22,7 @@
 #include <system_error>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace node_program {
 
@@ -229,8 +230,11 @@ private:
   /// Adds a JSON body to an error response that httplib created.
   static void explain(httplib::Response& answer) {
     const auto status = answer.status;
+    // Newer versions of httplib refuse an ambiguous length themselves, without a reason.
+    const auto headers = parse_headers(current->head());
+    const auto length = body_length(headers.value_or(std::vector<name_value>{}));
     fill(answer, error_answer(status == 413 || status == 414 ? "too_large" : "undecodable",
-                              "the request is not valid HTTP"));
+                              length ? "the request is not valid HTTP" : length.error().detail));
     answer.status = status;
   }
 
