@@ -15,7 +15,8 @@ inline void serve_page(httplib::Server& server, const understudy::page& page) {
   server.Get("/ui(.{0,40})", [page](const httplib::Request& asked, httplib::Response& to) {
     auto reply = page.get(asked.matches[1].str());
     to.status = reply.status;
-    to.headers.insert(reply.headers.begin(), reply.headers.end());
+    for (const auto& [name, value] : reply.headers)
+      to.set_header(name, value);
     if (!reply.more)
       return to.set_content(reply.body, reply.type);
     to.set_chunked_content_provider(reply.type, [reply](std::size_t sent, httplib::DataSink& sink) {
