@@ -16,6 +16,7 @@ endfunction()
 if(UNDERSTUDY_INSTALL)
   include(install.cmake)
 endif()
+understudy_system_test(deploy.manifests 60 "${tests}/deploy/manifests")
 understudy_system_test(monitoring.rules 120 "${tests}/monitoring/rules")
 if(NOT TARGET node)
   return()
@@ -59,6 +60,9 @@ foreach(recipe IN ITEMS systemd compose kubernetes)
     "${tests}/namespaces/deploy" ${recipe} ${node})
 endforeach()
 
+foreach(script IN ITEMS container systemd)
+  understudy_system_test(deploy.${script} 300 "${tests}/deploy/${script}" ${node} ${nodectl})
+endforeach()
 understudy_system_test(monitoring.scrape 120 "${tests}/monitoring/scrape" ${node} ${nodectl})
 
 # The shell commands and the scenario scripts of the manual.
