@@ -4,6 +4,7 @@
 if(TARGET node AND TARGET nodectl)
   set(on_request COMPONENT programs EXCLUDE_FROM_ALL)
   set(deploy "${PROJECT_SOURCE_DIR}/examples/deploy")
+  understudy_glob(units "${deploy}" *.service *.timer)
   configure_file(install_programs.cmake.in install_programs.cmake @ONLY)
   install(TARGETS nodectl RUNTIME ${on_request})
   # The name `node` belongs to Node.js.
