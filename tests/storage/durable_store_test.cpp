@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
+#include <understudy/core/starts.hpp>
 #include <understudy/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
@@ -348,6 +349,31 @@ TEST_CASE("files of another node, cluster, format or program are refused (B7, B1
     CHECK(why.code == errc::storage_foreign);
     CHECK(says(why, "notes.txt"));
   }
+}
+
+TEST_CASE("a power loss never removes confirmed entries without storing the newer term") {
+  used_disk used{5};
+  auto store = open_store(used.disk).value();
+  const auto confirmed = state_in(store.recover().value());
+  store_write replacement{.keep = log_index{4}, .entries = {entry_of(5, 2, "new")}};
+  used.disk->record();
+  SUBCASE("one write has the term and the truncation") {
+    replacement.vote = ballot{{2}, {}};
+  }
+  SUBCASE("an earlier write has the term") {
+    REQUIRE(store.write({.vote = ballot{{2}, {}}}));
+  }
+  REQUIRE(store.write(replacement));
+  REQUIRE(store.sync());
+  const auto& recording = used.disk->recording();
+  for (std::size_t k = 1; k <= recording.size(); ++k)
+    for (std::uint64_t p = 0; p < recording[k - 1].data.size(); p += 8) {
+      CAPTURE(k);
+      CAPTURE(p);
+      const auto left = last_step_left(remnant::first(p), the_others::kept);
+      const auto found = open_store(used.disk->image_after(k, left)).value().recover().value();
+      REQUIRE(includes(state_in(found), confirmed));
+    }
 }
 
 TEST_CASE("all files of a previous incarnation are archived and kept") {

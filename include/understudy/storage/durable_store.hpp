@@ -65,6 +65,9 @@ public:
   }
 
   /// Writes `what`. It is durable after the next `sync`.
+  ///
+  /// Syncs the ballot before the log can lose entries. Only a newer term replaces entries that the
+  /// node has confirmed. Without that term, members would take the directory for an old copy.
   [[nodiscard]] expected<void> write(const store_write& what) {
     if (broken_)
       return tl::unexpected<failure>{*broken_};
@@ -72,6 +75,9 @@ public:
       vote_ = what.vote;
     if (!what.base && !what.keep && what.entries.empty())
       return {};
+    if (what.base || what.keep)
+      if (auto done = sync_ballot(); !done)
+        return done;
     if (replaces_log(what))
       waiting_.clear(); // the snapshot replaces them all
     std::size_t steps = 0;

@@ -15,7 +15,8 @@
 
 namespace understudy::testing {
 
-/// A model disk. A crash may leave any state that the contract of `log_store` allows.
+/// A model disk. A crash may leave any state that the contract of `log_store` allows. Like
+/// `durable_store`, it stores a ballot before a later write removes entries.
 class simulated_disk final : public node_disk {
 public:
   void begin(const store_write& what) override { begun_.push_back(what); }
@@ -54,11 +55,14 @@ public:
     if (before.empty())
       return false;
     const auto whole = random.below(before.size() + 1);
-    const auto ballots = random.below(before.size() + 1);
+    auto ballots = random.below(before.size() + 1);
     for (std::size_t i = 0; i < whole; ++i)
       unsynced_.push_back(log_part(before[i]));
     if (whole < before.size())
       unsynced_.push_back(torn(log_part(before[whole]), random));
+    for (std::size_t i = 0; i < unsynced_.size(); ++i)
+      if (unsynced_[i].base || unsynced_[i].keep)
+        ballots = std::max<std::uint64_t>(ballots, i + 1);
     for (std::size_t i = 0; i < ballots; ++i)
       unsynced_.push_back({.vote = before[i].vote});
     return whole < before.size() || ballots < before.size();
