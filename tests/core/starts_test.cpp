@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <cstdint>
 #include <initializer_list>
 
@@ -70,6 +71,19 @@ TEST_CASE("only the newest starts are listed, and the older ones are counted") {
   CHECK(compare(all, later) == lineage::continued);
   CHECK(compare(list_of({1, 2}), all)
         == lineage::continued); // lists without overlap do not conflict
+}
+
+TEST_CASE("a node that has lost its list continues every earlier one") {
+  using namespace std::chrono_literals;
+  const auto known = list_of({1, 2, 3});
+  const auto first = with_start({}, {.resumes = true, .since_1970 = 1h, .found = at(5, 2, 10)});
+  CHECK(compare(known, first) == lineage::continued);
+  CHECK(has_kept(known, at(5, 2, 10), first));
+  CHECK_FALSE(has_kept(known, at(5, 2, 11), first));
+  CHECK(compare(first, with_start({}, {.resumes = true, .since_1970 = 1h + 1ms}))
+        == lineage::continued);
+  CHECK(with_start({}, {.since_1970 = 1h}).count() == 1); // a new id has lost nothing
+  CHECK(with_start(known, {.resumes = true, .since_1970 = 1h}).count() == 4);
 }
 
 TEST_CASE("all later starts have to find what the known ones have confirmed") {

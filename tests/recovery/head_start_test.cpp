@@ -9,6 +9,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <initializer_list>
 #include <string>
 
 namespace head_start_test {
@@ -20,10 +21,13 @@ using support::made_of;
 namespace {
 
 /// A log of node `id` with `length` entries, the first of which shows the members 1 and 2.
-void store_log(const std::string& path, std::uint64_t id, std::uint64_t length) {
+void store_log(const std::string& path, std::uint64_t id, std::uint64_t length,
+               cluster_id cluster = {77}) {
   std::filesystem::create_directory(path);
   auto store = store_in(path)({.newcomer = {.id = {id}, .start = 6}, .seed = 3}).value();
-  store_write all{.write = {1}, .entries = {entry_of(1, 1, made_of({1, 2}, {1}))}};
+  auto roster = made_of({1, 2}, {1});
+  roster.cluster = cluster;
+  store_write all{.write = {1}, .entries = {entry_of(1, 1, roster)}};
   for (std::uint64_t i = 2; i <= length; ++i)
     all.entries.push_back(entry_of(i, 1, "x"));
   REQUIRE(store.write(all));
@@ -31,21 +35,31 @@ void store_log(const std::string& path, std::uint64_t id, std::uint64_t length) 
   REQUIRE(store.close());
 }
 
+/// Retires the store in `path`, and lets the next id move its files aside.
+void retire(const std::string& path, std::initializer_list<storage::retirement> reasons) {
+  auto store = store_in(path)({}).value();
+  for (const auto why : reasons)
+    REQUIRE(store.retire(why));
+  REQUIRE(store.close());
+  REQUIRE(storage::archive_retired_files(
+      *storage::posix_directory::open(path, storage::access::hold).value()));
+}
+
 } // namespace
 
-TEST_CASE("a new id begins with the longest log of an earlier one") {
+TEST_CASE("a new id begins with the log of the id that was retired last") {
   test_support::scratch disk;
   const auto path = disk.make("a");
   CHECK_FALSE(find_head_start(path));
-  store_log(path + "/aside-1", 1, 4);
-  store_log(path + "/aside-2", 2, 9);
-  std::filesystem::create_directory(path + "/aside-3");
-  std::ofstream{path + "/aside-4"} << "no directory";
+  store_log(path + "/aside-9", 1, 12);
+  store_log(path + "/aside-10", 2, 9);
+  std::filesystem::create_directory(path + "/aside-11");
+  std::ofstream{path + "/aside-12"} << "no directory";
   const auto found = find_head_start(path);
   REQUIRE(found);
-  CHECK(found->path == path + "/aside-2");
+  CHECK(found->path == path + "/aside-10");
   CHECK(found->from.last() == log_position{{9}, {1}});
-  CHECK(std::filesystem::exists(path + "/aside-1")); // a member's own log is kept
+  CHECK(std::filesystem::exists(path + "/aside-9")); // a member's own log is kept
 }
 
 TEST_CASE("copies that interrupted starts have left are removed") {
@@ -60,17 +74,59 @@ TEST_CASE("copies that interrupted starts have left are removed") {
   CHECK_FALSE(std::filesystem::exists(path + "/aside-3"));
 }
 
-TEST_CASE("a node that begins with an old log has given no vote, and knows the old term") {
+TEST_CASE("the longer log of a cluster that a restore has replaced is not a head start") {
   test_support::scratch disk;
-  store_log(disk.path("aside-1"), 1, 3);
-  const auto old = find_head_start(disk.path(""));
-  REQUIRE(old);
-  auto store = store_in(disk.make("new"))({.newcomer = {.id = {9}, .start = 7}, .seed = 4}).value();
-  const auto begin = store_head_start(store, old->from);
-  REQUIRE_MESSAGE(begin, begin.error().detail);
-  CHECK(begin->vote == ballot{{1}, {}});
-  CHECK(begin->entries.size() == 3);
-  CHECK(store.identity().id == member_id{9});
+  const auto path = disk.make("a");
+  store_log(path + "/aside-1", 1, 9, {5});
+  std::uint64_t id = 2;
+  SUBCASE("the node was a member of the restored cluster") {}
+  SUBCASE("the node was entering the restored cluster again") {
+    id = 70;
+  }
+  store_log(path + "/aside-2", id, 3, {6});
+  CHECK(find_head_start(path).value().path == path + "/aside-2");
+  CHECK(std::filesystem::exists(path + "/aside-1"));
+}
+
+TEST_CASE("a retired log shows that it was refused, whatever else has retired it") {
+  using enum storage::retirement;
+  test_support::scratch disk;
+  const auto path = disk.make("a");
+  const auto is_refused_after = [&](std::initializer_list<storage::retirement> reasons) {
+    store_log(path, 2, 3);
+    retire(path, reasons);
+    return find_head_start(path).value().is_refused;
+  };
+  CHECK(is_refused_after({refused}));
+  CHECK_FALSE(is_refused_after({departed}));
+  CHECK(is_refused_after({refused, departed}));
+  CHECK(is_refused_after({departed, refused}));
+  for (const auto* older : {"/aside-1", "/aside-3"}) // only the newest refused log stays
+    CHECK_FALSE(std::filesystem::exists(path + older));
+}
+
+TEST_CASE("a refused log never replaces the entries that the next id has pulled") {
+  test_support::scratch disk;
+  const auto path = disk.make("a");
+  store_log(path, 2, 9);
+  retire(path, {storage::retirement::refused});
+  store_log(path + "/aside-2", 70, 3);
+  CHECK(find_head_start(path).value().path == path + "/aside-2");
+  CHECK(remains_in(path + "/aside-1").value().last().index == log_index{9});
+}
+
+TEST_CASE("a head start survives a restart under the new id") {
+  test_support::scratch disk;
+  const auto open = [path = disk.make("new")] {
+    return store_in(path)({.newcomer = {.id = {9}, .start = 7}, .seed = 4}).value();
+  };
+  {
+    auto store = open();
+    REQUIRE(store_head_start(store, {.vote = {{2}, {}}, .entries = {entry_of(1, 1, "x")}}));
+  }
+  const auto found = open().recover().value();
+  CHECK(found.vote == ballot{{2}, {}});
+  CHECK(found.entries.size() == 1);
 }
 
 } // namespace head_start_test

@@ -12,7 +12,7 @@ namespace understudy {
 ///
 /// It closes the store when the node stops. When the node crashes it destroys the store without
 /// closing it, which leaves the files as a killed process would. It retires the store when the node
-/// leaves the cluster or is evicted, so that the next start there gets a new id.
+/// leaves the cluster, is evicted or is refused, so that the next start there gets a new id.
 class log_writer_actor final : public basic_shell<log_writer_actor, log_writer<any_store>> {
   using super = basic_shell<log_writer_actor, log_writer<any_store>>;
   friend typename super::work;
@@ -32,8 +32,15 @@ private:
     const auto* ended = notice.as<leave_ended>();
     const bool away = notice.is<sent_away>();
     if (away || (ended && ended->how == leave_outcome::left))
-      retire();
+      retire(storage::retirement::departed);
     return away || ended;
+  }
+
+  bool obeys(node_control& what) {
+    const bool is_refused = what.as<node_disowned>() != nullptr;
+    if (is_refused)
+      retire(storage::retirement::refused);
+    return is_refused;
   }
 
   void closing() { closing_ = true; }
@@ -45,9 +52,9 @@ private:
   }
 
   /// Retires the store. If that fails, the next start learns again that it is not a member.
-  void retire() {
+  void retire(storage::retirement why) {
     if (!frozen())
-      static_cast<void>(store().retire());
+      static_cast<void>(store().retire(why));
   }
 
   any_store& store() { return this->part<log_writer<any_store>>().store(); }

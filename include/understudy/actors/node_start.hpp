@@ -3,7 +3,7 @@
 
 /// \file
 /// Starts a node: as a new member, as a member that resumes, or as the founder of a recovered
-/// cluster.
+/// cluster. membership/start_plan.hpp makes the decisions.
 
 #include <understudy/actors/directory.hpp>
 #include <understudy/actors/network.hpp>
@@ -15,13 +15,14 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/member_name.hpp>
-#include <understudy/core/notices.hpp>
+#include <understudy/core/member_place.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/start_plan.hpp>
 #include <understudy/parts/part_checks.hpp>
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/refounding.hpp>
@@ -104,33 +105,10 @@ struct node_start {
           .machine_version = machine_version};
 }
 
-/// Fails with `version_unsupported` if the node's own log shows that the cluster uses a version of
-/// the state machine that this build does not know.
-[[nodiscard]] inline expected<void> check_version(const recovered_state& found,
-                                                  const member& self) {
-  const auto known = newest_configuration(found).content;
-  auto good = known ? knows_enough(*known, self.id, self.machine_version) : expected<void>{};
-  if (!good)
-    good.error().detail = "its own log shows that " + good.error().detail;
-  return good;
-}
-
-/// Returns the voters in a log, without the node itself.
-[[nodiscard]] inline std::vector<member_place> other_voters(const recovered_state& found,
-                                                            member_id self) {
-  std::vector<member_place> all;
-  if (const auto known = newest_configuration(found).content)
-    for (const auto& m : known->members)
-      if (m.id != self && has_vote(*known, m.id))
-        all.push_back({m.id, m.address});
-  return all;
-}
-
-/// Opens the node's network and sets its address. A node that resumes may change its address only
-/// if it reports its starts to its peers. Otherwise only the fixed address keeps a copy from
-/// running.
+/// Opens the node's network and sets its address. `voters` check the starts of a node that resumes.
 [[nodiscard]] inline expected<void> connect(const node_options& o, random_source& random,
-                                            caf::actor_system& system, node_start& start) {
+                                            caf::actor_system& system, node_start& start,
+                                            std::vector<member_place> voters = {}) {
   network_wish wish{.id = start.self.id,
                     .start = start.self.start,
                     .name = start.self.name,
@@ -139,9 +117,8 @@ struct node_start {
                     .resumes = start.returning.has_value(),
                     .new_name = o.name,
                     .seed = random.next(),
-                    .log = o.log};
-  if (start.returning)
-    wish.voters = other_voters(start.found, start.self.id);
+                    .log = o.log,
+                    .voters = std::move(voters)};
   if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
     return read;
   start.starts = wish.starts;
@@ -153,43 +130,40 @@ struct node_start {
   start.self.protocol_version = start.network.protocol_version;
   if (!start.returning)
     return {};
-  const auto& known = start.returning->self.address;
   if (!o.network)
-    start.self.address = known;
-  else if (known != start.self.address
-           && (o.directory.empty() || start.self.protocol_version < starts_shown_since))
-    return fail(errc::invalid_option,
-                "network: the roster has this node at " + known + ", but it would start at "
-                    + start.self.address
-                    + ". To move, a node needs `directory` and protocol version "
-                    + std::to_string(starts_shown_since));
-  return {};
+    start.self.address = start.returning->self.address;
+  return check_move(*start.returning, start.self.address,
+                    !o.directory.empty() && start.self.protocol_version >= starts_shown_since);
 }
 
 [[nodiscard]] inline store_opener opener_of(const node_options& o) {
   return o.directory.empty() ? o.store : store_in(o.directory);
 }
 
-/// A node that has lost its place starts with the log of its old id, and enters the cluster in that
-/// log.
-[[nodiscard]] inline expected<void> take_head_start(const node_options& o, node_start& start) {
-  if (o.directory.empty() || start.returning || newest_configuration(start.found).content)
-    return {};
-  const auto old = find_head_start(o.directory);
-  if (!old)
-    return {};
-  auto begin = store_head_start(*start.store, old->from);
-  if (!begin)
-    return tl::unexpected<failure>{std::move(begin.error())};
-  start.found = std::move(*begin);
-  discard(*old);
+/// Plans the start of a node whose store is open, and stores the head start if there is one.
+[[nodiscard]] inline expected<start_plan> plan_from_store(const node_options& o,
+                                                          node_start& start) {
+  const bool is_empty = !o.directory.empty() && !newest_configuration(start.found).content;
+  const auto old = is_empty ? find_head_start(o.directory) : std::nullopt;
+  std::optional<retired_log> retired;
+  if (old)
+    retired = {old->from.node, old->from.kept, old->is_refused};
+  auto plan = plan_start({start.self, o.found, o.expect}, start.found, retired);
+  if (!plan || !old)
+    return plan;
+  if (auto& begin = plan->head_start) {
+    if (auto done = store_head_start(*start.store, *begin); !done)
+      return tl::unexpected<failure>{std::move(done.error())};
+    start.found = std::move(*begin);
+    discard(*old);
+  }
   if (o.log)
     o.log(log_prefix(display_name(start.self.id, o.name)) + "member "
           + display_name(old->from.node, o.name, true)
-          + " has lost its place in the roster. This node reuses its log from " + old->path
-          + " and enters cluster "
-          + std::to_string(newest_configuration(start.found).content->cluster.value));
-  return {};
+          + " has lost its place in the roster. This node "
+          + (plan->head_start ? "reuses its log from " : "leaves its doubtful log in ") + old->path
+          + " and enters cluster " + std::to_string(plan->cluster.value));
+  return plan;
 }
 
 /// Returns the last address of a member. Another node may use it now.
@@ -201,18 +175,13 @@ struct node_start {
   return {id, std::string{place}};
 }
 
-/// A node with a cluster in its log does not found another one. It asks the members in the log as
-/// well as its seeds.
-inline void heed_log(node_options& o, const node_start& start) {
-  const auto known = newest_configuration(start.found).content;
-  if (!known)
-    return;
-  o.found = false;
-  if (!start.returning)
-    o.monitor.cluster = known->cluster;
-  for (const auto& m : members_named_in(start.found)) {
-    if (m.address.empty() || m.id == start.self.id)
-      continue;
+/// Applies a plan to the options.
+inline void follow(const start_plan& plan, node_options& o) {
+  o.found = plan.found;
+  o.expect = plan.expect;
+  if (plan.cluster)
+    o.monitor.cluster = plan.cluster;
+  for (const auto& m : plan.contacts) {
     const auto place = place_of(m);
     if (o.seeds.size() < contacts_limit
         && std::ranges::find(o.seeds, place.id, &contact::id) == o.seeds.end())
@@ -230,10 +199,6 @@ inline void heed_log(node_options& o, const node_start& start) {
                                                         caf::actor_system& system,
                                                         std::uint32_t machine_version,
                                                         node_start& old) {
-  if (other_voters(old.found, old.self.id).empty())
-    return fail(errc::invalid_option, "name: the only voter cannot enter again as " + o.name
-                                          + ". Give it a certificate that also contains "
-                                          + old.self.name);
   auto done = old.store->retire();
   if (done)
     done = old.store->close();
@@ -267,20 +232,20 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   start.self.start = before->self.start;
   start.store = std::move(before->store);
   start.found = std::move(before->found);
-  start.returning = std::move(before->returning);
-  if (start.returning) // the host's name may have changed, but peers know the old name
-    start.self.name = start.returning->self.name;
-  if (auto done = take_head_start(o, start); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
-  heed_log(o, start);
+  const auto plan = plan_from_store(o, start);
+  if (!plan)
+    return tl::unexpected<failure>{plan.error()};
+  start.self = plan->self;
+  start.returning = plan->returning;
+  follow(*plan, o);
   auto good = validate(o, start.self, start.returning);
   if (good)
-    good = check_version(start.found, start.self);
-  if (good)
-    good = connect(o, random, system, start);
+    good = connect(o, random, system, start, plan->voters);
   if (!good && good.error().code == errc::not_trusted && start.returning
       && start.self.name != o.name)
-    return begin_renamed(o, random, system, machine_version, start);
+    return check_rename(*plan, o.name).and_then([&] {
+      return begin_renamed(o, random, system, machine_version, start);
+    });
   if (good)
     good = store_start(o.directory, start.identity(), start.starts);
   if (!good)

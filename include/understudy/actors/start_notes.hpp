@@ -15,20 +15,18 @@
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/start_file.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
 
 namespace understudy::detail {
 
-/// The first protocol version in which nodes compare their starts.
-inline constexpr std::uint32_t starts_shown_since = 4;
-
-/// Adds this start of the node `who`, and the notes in its directory, to `wish`. `number` must be
+/// Adds this start of the node `who`, and the notes in its directory, to `wish`. `random` must be
 /// random even if the node has a fixed random seed.
 [[nodiscard]] inline expected<void> read_notes(const std::string& directory,
                                                const node_identity& who,
-                                               const recovered_state& found, std::uint64_t number,
+                                               const recovered_state& found, std::uint64_t random,
                                                network_wish& wish) {
   if (directory.empty())
     return {};
@@ -42,8 +40,12 @@ inline constexpr std::uint32_t starts_shown_since = 4;
   if (!peers)
     return tl::unexpected<failure>{peers.error()};
   wish.records = std::move(*peers);
-  wish.starts = std::move(*starts);
-  wish.starts.add({.number = number, .found = state_in(found)});
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  wish.starts = with_start(std::move(*starts),
+                           {.resumes = wish.resumes,
+                            .since_1970 = std::chrono::floor<std::chrono::microseconds>(now),
+                            .random = random,
+                            .found = state_in(found)});
   wish.store_records = [directory](const bytes& records) {
     if (const auto in = storage::posix_directory::open(directory, storage::access::look))
       static_cast<void>(storage::store_peers(**in, records)); // the next change tries again

@@ -180,11 +180,15 @@ private:
 
   /// Ends the identity of this node, so that the next start in its directory draws a new id.
   void disown(failure why) {
-    if (table_ && !stopping_)
+    if (stopping_)
+      return;
+    if (table_) {
+      for (const auto& writer : table_->notices[index_in<store_write, notice_types>])
+        post(origin_of(*this), writer, node_control{node_disowned{why}});
       for (const auto& actor : table_->notices[index_in<sent_away, notice_types>])
         post(origin_of(*this), actor, from_sibling{sent_away{}});
-    if (!stopping_)
-      give_up(std::move(why));
+    }
+    give_up(std::move(why));
   }
 
   void give_up(failure why) {

@@ -4,7 +4,7 @@
 /// \file
 /// Describes the starts of a durable node, so that other members notice a copied directory.
 ///
-/// Each start draws a random number and adds it to a list in the node's directory. Two processes
+/// Each start draws a number and adds it to a list in the node's directory. Two processes
 /// that began with the same directory therefore have different lists. A directory that was put back
 /// from an old copy lacks a part of what the node has confirmed to other members.
 
@@ -14,11 +14,15 @@
 #include <understudy/core/recovered_state.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
 
 namespace understudy {
+
+/// The first protocol version in which nodes compare their starts.
+inline constexpr std::uint32_t starts_shown_since = 4;
 
 /// A term, the vote in it, and the newest entry of that term.
 ///
@@ -66,7 +70,7 @@ struct confirmed_state {
 
 /// One start of a process with a directory.
 struct process_start {
-  std::uint64_t number = 0;   ///< drawn at random
+  std::uint64_t number = 0;   ///< see `with_start`
   confirmed_state found = {}; ///< in the directory at that time
 
   friend bool operator==(const process_start&, const process_start&) = default;
@@ -109,6 +113,27 @@ struct start_list {
 
   template <class Archive> void serialize(Archive& archive) { archive(forgotten, listed); }
 };
+
+/// The circumstances of a start.
+struct start_moment {
+  bool resumes = false;                      ///< the node keeps the id of an earlier start
+  std::chrono::microseconds since_1970 = {}; ///< on the host's clock
+  std::uint64_t random = 0;                  ///< differs between copies of a directory
+  confirmed_state found = {};
+};
+
+/// Returns the list of a node that starts `now`. The new number has the time in its upper bits.
+///
+/// A node that has lost its list counts more starts than it can have had. So its new list continues
+/// any known one, and members judge it only by what it has found and by who answers.
+[[nodiscard]] inline start_list with_start(start_list stored, const start_moment& now) {
+  constexpr int random_bits = 22;
+  const auto time = static_cast<std::uint64_t>(now.since_1970.count());
+  if (now.resumes && stored.count() == 0)
+    stored.forgotten = time;
+  stored.add({time / 1'000 << random_bits | now.random >> (64 - random_bits), now.found});
+  return stored;
+}
 
 /// The relation of a list of starts to a known one.
 enum class lineage : std::uint8_t {

@@ -2,27 +2,25 @@
 #pragma once
 
 /// \file
-/// Reuses the old log of a node that has lost its place and enters its cluster again.
+/// Finds the log of the id that a directory has retired last.
 ///
-/// It gets a new id, and `aside-N/` in its directory has the log of the old one. The new id begins
-/// with that log, so that only the rest has to be sent. Entries after the snapshot count as
-/// committed once a member of the cluster has confirmed them. The log also names the cluster and
-/// its members: a node whose directory knows a cluster never founds another one.
+/// `aside-N/` has the log of an earlier id, and N grows with each retirement. The next id may begin
+/// with that log: see membership/start_plan.hpp.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/any_store.hpp>
+#include <understudy/storage/file_names.hpp>
 
-#include <algorithm>
+#include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 namespace understudy {
 
@@ -30,53 +28,69 @@ namespace understudy {
 struct head_start {
   std::string path;
   remains from;
+  bool is_refused = false; ///< members have refused this id as a copy
 };
 
-/// Removes a log that a new id has taken over.
+/// Removes a log that is no longer needed.
 inline void discard(const head_start& taken) {
   std::error_code stays; // then the next start finds it again
   std::filesystem::remove_all(taken.path, stays);
 }
 
-/// Returns the longest log in the `aside-N/` of `directory` that names a cluster; none if there is
-/// none. Skips logs that cannot be read. Removes the copies that interrupted starts have left, or
-/// they would fill the disk.
-[[nodiscard]] inline std::optional<head_start> find_head_start(const std::string& directory) {
-  std::vector<head_start> all;
+namespace detail {
+
+/// Returns the paths of all `aside-N/` that may contain a log, the newest first.
+[[nodiscard]] inline auto asides_in(const std::string& directory) {
+  std::map<std::uint64_t, std::filesystem::path, std::greater<>> all;
   std::error_code problem;
   std::filesystem::directory_iterator next{directory, problem};
-  for (; !problem && next != std::filesystem::directory_iterator{}; next.increment(problem)) {
-    const auto path = next->path();
-    std::error_code unreadable;
-    if (path.filename().string().starts_with("aside-")
-        && std::filesystem::is_directory(path, unreadable))
-      if (auto found = remains_in(path.string()))
-        all.push_back({path.string(), std::move(*found)});
-  }
-  const auto best = std::ranges::max_element(all, {}, [](const head_start& one) {
-    return std::pair{one.from.members().content != nullptr, one.from.last()};
-  });
-  if (best == all.end() || !best->from.members().content)
-    return std::nullopt;
-  for (const auto& one : all)
-    if (one.path != best->path && !find_own_record(one.from.kept, one.from.node))
-      discard(one); // this id was never a member, so it only had a copy
-  return std::move(*best);
+  for (; !problem && next != std::filesystem::directory_iterator{}; next.increment(problem))
+    if (const auto number = storage::aside_number(next->path().filename().string() + '/'))
+      all.emplace(*number, next->path());
+  all.erase(0);
+  return all;
 }
 
-/// Stores `from` durably as the beginning of a new id's log. Returns the state from which the new
-/// id resumes.
-[[nodiscard]] inline expected<recovered_state> store_head_start(any_store& into,
-                                                                const remains& from) {
-  recovered_state begin = from.kept;
-  begin.vote = {std::max(from.kept.vote.term, from.last().term), {}};
-  auto done = into.write(
+/// Returns true if `newer` is only a part of `older`, because a head start was interrupted.
+[[nodiscard]] inline bool is_part_of(const head_start& newer, const head_start& older) {
+  return !newer.from.can_resume() && !older.is_refused && newer.from.last() <= older.from.last();
+}
+
+} // namespace detail
+
+/// Returns the newest log in the `aside-N/` of `directory` that names a cluster; none if there is
+/// none. Skips logs that cannot be read. Removes logs that would otherwise fill the disk: those of
+/// ids that never were members, and all but the newest refused log. Keeps logs of other clusters.
+[[nodiscard]] inline std::optional<head_start> find_head_start(const std::string& directory) {
+  std::optional<head_start> best;
+  bool has_refused = false;
+  for (const auto& [number, path] : detail::asides_in(directory)) {
+    auto found = remains_in(path.string());
+    if (!found)
+      continue;
+    std::error_code unknown;
+    const bool is_refused = std::filesystem::exists(path / storage::refused_name, unknown);
+    head_start one{path.string(), std::move(*found), is_refused || unknown};
+    const auto known = one.from.members().content;
+    if (known && best && known->cluster != best->from.members().content->cluster)
+      break;
+    const bool is_surplus = is_refused && std::exchange(has_refused, true);
+    if (known && (!best || detail::is_part_of(*best, one))) {
+      if (const auto part = std::exchange(best, std::move(one)))
+        discard(*part);
+    } else if (is_surplus || !one.from.can_resume()) {
+      discard(one);
+    }
+  }
+  return best;
+}
+
+/// Stores `begin` durably as the beginning of a new id's log.
+[[nodiscard]] inline expected<void> store_head_start(any_store& into,
+                                                     const recovered_state& begin) {
+  const auto done = into.write(
       {.write = {1}, .base = begin.base, .entries = begin.entries, .vote = begin.vote});
-  if (done)
-    done = into.sync();
-  if (!done)
-    return tl::unexpected<failure>{std::move(done.error())};
-  return begin;
+  return done ? into.sync() : done;
 }
 
 } // namespace understudy

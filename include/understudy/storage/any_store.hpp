@@ -19,6 +19,7 @@
 #include <understudy/storage/counters.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>
+#include <understudy/storage/retired_files.hpp>
 
 #include <chrono>
 #include <concepts>
@@ -57,7 +58,10 @@ public:
   [[nodiscard]] expected<recovered_state> recover() { return held_->recover(); }
   [[nodiscard]] node_identity identity() const { return held_->identity(); }
   [[nodiscard]] expected<void> close() { return held_->close(); }
-  [[nodiscard]] expected<void> retire() { return held_->retire(); }
+  /// Passes `why` on if the store's `retire` takes it.
+  [[nodiscard]] expected<void> retire(storage::retirement why = storage::retirement::departed) {
+    return held_->retire(why);
+  }
 
   /// Returns an empty function if the store has no `stager`.
   [[nodiscard]] snapshot_stager stager() { return held_->stager(); }
@@ -82,7 +86,7 @@ private:
     virtual expected<recovered_state> recover() = 0;
     virtual node_identity identity() = 0;
     virtual expected<void> close() = 0;
-    virtual expected<void> retire() = 0;
+    virtual expected<void> retire(storage::retirement why) = 0;
     virtual snapshot_stager stager() = 0;
   };
 
@@ -105,7 +109,12 @@ private:
     expected<recovered_state> recover() override { return store.recover(); }
     node_identity identity() override { return store.identity(); }
     expected<void> close() override { return store.close(); }
-    expected<void> retire() override { return store.retire(); }
+    expected<void> retire([[maybe_unused]] storage::retirement why) override {
+      if constexpr (requires { store.retire(why); })
+        return store.retire(why);
+      else
+        return store.retire();
+    }
     snapshot_stager stager() override {
       if constexpr (requires { store.stager(); })
         return store.stager();

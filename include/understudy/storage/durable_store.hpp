@@ -151,10 +151,10 @@ public:
   }
 
   /// Marks the files as those of a retired incarnation. Fails if the store is closed.
-  [[nodiscard]] expected<void> retire() {
+  [[nodiscard]] expected<void> retire(storage::retirement why = storage::retirement::departed) {
     if (!in_)
       return tl::unexpected<failure>{*broken_};
-    return storage::mark_retired(*in_);
+    return storage::mark_retired(*in_, why);
   }
 
 private:

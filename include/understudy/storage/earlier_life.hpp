@@ -7,13 +7,11 @@
 /// Ids such as B4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
-#include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/storage/any_store.hpp>
 
-#include <optional>
 #include <utility>
 
 namespace understudy {
@@ -23,7 +21,6 @@ struct earlier_life {
   any_store store;
   node_identity self = {};
   recovered_state found = {};
-  std::optional<own_record> returning = {}; ///< none: a new incarnation
 };
 
 /// Opens a node's store. If its log shows the node as a member, the node resumes under its id. This
@@ -39,9 +36,8 @@ struct earlier_life {
   if (!found)
     return tl::unexpected<failure>{std::move(found.error())};
   const auto self = opened->identity();
-  auto own = find_own_record(*found, self.id);
-  if (own || self == wish.newcomer)
-    return earlier_life{std::move(*opened), self, std::move(*found), std::move(own)};
+  if (self == wish.newcomer || find_own_record(*found, self.id))
+    return earlier_life{std::move(*opened), self, std::move(*found)};
   UNDERSTUDY_ASSERT(!wish.anew, "a new store has the identity of the newcomer");
   if (auto done = opened->close(); !done)
     return tl::unexpected<failure>{std::move(done.error())};

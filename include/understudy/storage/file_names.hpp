@@ -15,6 +15,7 @@
 /// | `aside-0/starts` | the starts of the node's process (start_file.hpp) |
 /// | `aside-0/peers` | the records of other members' starts (peer_file.hpp) |
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
+/// | `aside-N/refused` | members have refused that log as a copy (retired_files.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
 ///
 /// Numbers have 20 digits, so that the names sort by number.
@@ -38,6 +39,7 @@ namespace understudy::storage {
 inline constexpr std::array<std::string_view, 2> ballot_names{"ballot-a", "ballot-b"};
 inline constexpr std::string_view mark_name = "synced";
 inline constexpr std::string_view retired_name = "retired";
+inline constexpr std::string_view refused_name = "refused";
 inline constexpr std::string_view unfinished_suffix = ".new";
 
 /// The sequence number of a segment, and the index of its first entry.
@@ -87,6 +89,17 @@ numbers_in(std::string_view name, std::string_view prefix) {
   return detail::numbered("snapshot-", at.index.value, at.term.value);
 }
 
+/// Returns the N in "aside-N/", or none for any other name.
+[[nodiscard]] inline std::optional<std::uint64_t> aside_number(std::string_view name) {
+  constexpr std::string_view prefix = "aside-";
+  if (!name.starts_with(prefix) || !name.ends_with('/'))
+    return std::nullopt;
+  std::uint64_t number = 0;
+  const auto* last = &name.back();
+  const auto read = std::from_chars(name.data() + prefix.size(), last, number);
+  return read.ec == std::errc{} && read.ptr == last ? std::optional{number} : std::nullopt;
+}
+
 /// The files in a directory, judged by their names.
 struct survey {
   std::array<bool, ballot_names.size()> ballots = {};
@@ -122,15 +135,11 @@ namespace detail {
 
 /// Adds one name. Returns false if no node creates files of that name.
 [[nodiscard]] inline bool enter(survey& into, const std::string& name) {
-  if (name == "lost+found/") // exists if the directory is the root of a disk
+  if (name == "lost+found/" || name == refused_name) // the root of a disk has `lost+found/`
     return true;
-  if (name.starts_with("aside-") && name.ends_with('/')) {
-    std::uint64_t number = 0;
-    const auto read = std::from_chars(name.data() + 6, name.data() + name.size() - 1, number);
-    into.asides = std::max(into.asides, number);
-    return read.ec == std::errc{} && read.ptr == name.data() + name.size() - 1;
-  }
-  if (name == ballot_names[0] || name == ballot_names[1]) {
+  if (const auto number = aside_number(name)) {
+    into.asides = std::max(into.asides, *number);
+  } else if (name == ballot_names[0] || name == ballot_names[1]) {
     into.ballots[name == ballot_names[1] ? 1 : 0] = true;
   } else if (name == mark_name) {
     into.mark = true;

@@ -11,10 +11,18 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_names.hpp>
+#include <understudy/storage/new_file.hpp>
 
+#include <cstdint>
 #include <string>
 
 namespace understudy::storage {
+
+/// The reason why an id ends.
+enum class retirement : std::uint8_t {
+  departed, ///< the node has left or was evicted
+  refused   ///< members have refused the directory as a copy, so its log may have forked
+};
 
 /// Moves retired files aside, if there are any. This also completes a move that a crash
 /// interrupted.
@@ -37,16 +45,24 @@ namespace understudy::storage {
 
 /// Marks the files as those of a retired incarnation. They stay until the next
 /// `archive_retired_files`.
-[[nodiscard]] inline expected<void> mark_retired(directory& in) {
+[[nodiscard]] inline expected<void> mark_retired(directory& in,
+                                                 retirement why = retirement::departed) {
   const auto found = survey_of(in);
   if (!found)
     return tl::unexpected<failure>{found.error()};
-  if (found->empty() || found->retired)
+  if (found->empty())
     return {};
-  if (auto done = in.make_subdirectory("aside-" + std::to_string(found->asides + 1)); !done)
-    return done;
-  if (auto done = in.sync(); !done)
-    return done;
+  const auto target = "aside-" + std::to_string(found->asides + (found->retired ? 0 : 1));
+  if (!found->retired)
+    if (auto done = in.make_subdirectory(target).and_then([&] { return in.sync(); }); !done)
+      return done;
+  if (why == retirement::refused) {
+    const auto name = target + '/' + std::string{refused_name};
+    if (auto made = make_file(in, name, [](file&) { return expected<void>{}; }); !made)
+      return tl::unexpected<failure>{made.error()};
+  }
+  if (found->retired)
+    return {};
   if (auto made = in.create(retired_name); !made)
     return tl::unexpected<failure>{made.error()};
   return in.sync();

@@ -7,7 +7,7 @@
 /// The file has a place for each of the newest starts, and a new start overwrites the oldest one.
 /// So a torn write damages no start that other nodes may know, and a full disk prevents no restart.
 /// Each place is a file header. Its first two numbers are the start's position in the list and its
-/// random number. The next three are the term, the vote and the last index of that term.
+/// number. The next three are the term, the vote and the last index of that term.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>

@@ -40,14 +40,17 @@ public:
     start_order how{.expect = static_cast<std::uint32_t>(nodes.size())};
     for (const auto& n : nodes)
       how.contacts.push_back({n.port});
-    if (!in.life.retired)
-      how.returning = find_own_record(in.life.disk->recover(), in.life.self.id);
-    if (!how.returning)
-      how.cluster = draw_identity(in);
+    const bool resumes
+        = !in.life.retired && find_own_record(in.life.disk->recover(), in.life.self.id);
+    const auto before = resumes ? std::nullopt : draw_identity(in);
+    how = in.life.plan(std::move(how), before);
     in.life.self.address = protocol::to_address({"host", port, in.life.self.id});
     in.life.self.protocol_version = version;
-    in.history.push_back({random.next(), state_in(in.life.disk->recover())});
-    in.starts.add(in.history.back());
+    in.starts = with_start(std::move(in.starts), {.resumes = resumes,
+                                                  .since_1970 = (net.now() - instant{}) / 1us * 1us,
+                                                  .random = random.next(),
+                                                  .found = state_in(in.life.disk->recover())});
+    in.history.push_back(in.starts.listed.back());
     all_.emplace_back(net, rules, std::move(in), options_, how, random_stream{random.next()});
     note("  starts " + label(all_.back()));
     return all_.back();
@@ -109,13 +112,12 @@ public:
   std::string story; ///< all faults and starts
 
 private:
-  /// Gives a directory a new id. Returns the cluster in the log of the old id, if any.
-  cluster_id draw_identity(data_directory& in) {
-    auto before = std::exchange(in, {.records = in.records}).life;
-    before.retired = true;
+  /// Gives a directory a new id. Returns the log of the old id, if it names a cluster.
+  std::optional<retired_log> draw_identity(data_directory& in) {
+    const auto before = std::exchange(in, {.records = in.records}).life;
     in.life.self = {
         .id = {random.next()}, .name = before.self.name, .start = random.next(), .durable = true};
-    return in.life.take_over(before);
+    return before.left_behind();
   }
 
   void keep_writing() {

@@ -70,7 +70,7 @@ private:
   }
 
   void honest_fault(node& n) {
-    switch (random.below(7)) {
+    switch (random.below(8)) {
     case 0:
       note("crashes " + label(*n.now));
       return crash(n);
@@ -85,6 +85,8 @@ private:
       return swap_ports(n, random.pick(nodes));
     case 5:
       return move_and_return(n);
+    case 6:
+      return lose_notes(n);
     default:
       return move_all();
     }
@@ -109,6 +111,14 @@ private:
     restart(n);
     pause();
     n.port = home;
+    restart(n);
+  }
+
+  void lose_notes(node& n) {
+    note("deletes aside-0/ of " + label(*n.now));
+    crash(n);
+    n.now->data.starts = {};
+    n.now->data.records = {};
     restart(n);
   }
 

@@ -6,18 +6,21 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/recovered_state.hpp>
+#include <understudy/membership/start_plan.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/file_disk.hpp>
+#include <understudy/testing/simulator/history.hpp>
 #include <understudy/testing/simulator/node_counters.hpp>
 #include <understudy/testing/simulator/node_disk.hpp>
 #include <understudy/testing/simulator/simulated_disk.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace understudy::testing {
 
@@ -28,6 +31,8 @@ struct start_order {
   std::optional<own_record> returning = {};
   cluster_id cluster = {}; ///< the only cluster that the node may enter; none: any
   std::vector<member_id> contacts = {};
+  std::vector<member> members = {};      ///< the contacts from the node's log
+  std::vector<member_place> voters = {}; ///< as in `start_plan`
 };
 
 /// Returns an address that does not change with the process of a node.
@@ -52,7 +57,8 @@ struct incarnation {
 
   start_order order = {}; ///< the start options of its first process
 
-  bool retired = false;  ///< the id is no longer used; the next id starts with its log
+  bool retired = false;  ///< the id is no longer used
+  bool refused = false;  ///< members have refused the disk as a copy
   bool on_files = false; ///< it keeps its log in a durable store
 
   /// Gives a durable node a durable store with this segment size. Call it before the first start.
@@ -93,16 +99,28 @@ struct incarnation {
       returns_as = find_own_record(disk->recover(), self.id);
   }
 
-  /// Starts with the log of a retired id, like a node that has lost its membership. Returns the
-  /// cluster of that log, or none if no log is taken over.
-  cluster_id take_over(const incarnation& before) {
-    auto begin = before.disk->recover();
-    const auto known = newest_configuration(begin).content;
-    if (!self.durable || !before.retired || !known)
-      return {};
-    begin.vote = {std::max(begin.vote.term, last_term(begin)), {}};
-    disk->begin_with(begin);
-    return known->cluster;
+  /// Returns the log that this id leaves to the next id on its disk; none if it names no cluster.
+  [[nodiscard]] std::optional<retired_log> left_behind() const {
+    auto kept = disk->recover();
+    if (!self.durable || !newest_configuration(kept).content)
+      return std::nullopt;
+    return retired_log{self.id, std::move(kept), refused};
+  }
+
+  /// Prepares the disk for a process as a real node does. Returns the completed start options.
+  [[nodiscard]] start_order plan(start_order how, const std::optional<retired_log>& before) {
+    auto made = plan_start({self, how.found, how.expect}, disk->recover(), before);
+    if (!made)
+      throw invariant_violated{"I9", self.id, "the node cannot start: " + made.error().detail};
+    if (made->head_start)
+      disk->begin_with(*made->head_start);
+    return {.found = made->found,
+            .expect = made->expect,
+            .returning = std::move(made->returning),
+            .cluster = made->cluster,
+            .contacts = std::move(how.contacts),
+            .members = std::move(made->contacts),
+            .voters = std::move(made->voters)};
   }
 
   /// Erases the disk, so that no process can resume under this id.
@@ -110,13 +128,6 @@ struct incarnation {
     disk = std::make_shared<simulated_disk>();
     on_files = false;
     returns_as.reset();
-  }
-
-private:
-  [[nodiscard]] static term_number last_term(const recovered_state& in) {
-    if (!in.entries.empty())
-      return in.entries.back().term;
-    return in.base ? in.base->at.term : term_number{};
   }
 };
 

@@ -410,20 +410,20 @@ private:
     own.self = {.id = id, .name = name, .address = name, .start = random_.next()};
     own.self.durable = random_.chance(options_.durable);
     own.order = before ? before->order : how;
-    guarded([&] {
-      own.use_files(options_.segment_bytes);
-      how.cluster = before ? own.take_over(*before) : cluster_id{};
-    });
-    return launch(own, std::move(how));
+    guarded([&] { own.use_files(options_.segment_bytes); });
+    return launch(own, std::move(how),
+                  before && own.self.durable ? before->left_behind() : std::nullopt);
   }
 
-  member_id launch(incarnation& own, start_order how) {
+  member_id launch(incarnation& own, start_order how,
+                   const std::optional<retired_log>& before = {}) {
     const auto id = own.self.id;
     auto machine = make_machine_(id);
     if (build)
-      own.self.machine_version = build(id, own.disk->recover());
+      own.self.machine_version = build(id, before ? before->kept : own.disk->recover());
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
-      auto host = make_node(options_, own, std::move(how), std::move(machine), random_);
+      auto host
+          = make_node(options_, own, own.plan(std::move(how), before), std::move(machine), random_);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
     introduce(own);

@@ -6,7 +6,6 @@
 
 #include <understudy/core/ensemble.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/recovered_members.hpp>
 #include <understudy/forwarding/client.hpp>
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/listener/puller.hpp>
@@ -59,10 +58,9 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   membership.cluster = how.cluster;
   membership.returning = std::move(how.returning);
   membership.contacts = std::move(how.contacts);
-  auto found = own.disk->recover();
-  for (const auto& m : members_named_in(found)) // a real durable node also contacts these members
-    if (m.id != id && membership.contacts.size() < contacts_limit
-        && std::ranges::find(membership.contacts, m.id) == membership.contacts.end())
+  for (const auto& m : how.members)
+    if (membership.contacts.size() < contacts_limit
+        && std::ranges::count(membership.contacts, m.id) == 0)
       membership.contacts.push_back(m.id);
   const auto instance_of = [&](const node_part& recipe) {
     return running_part{recipe,
@@ -77,7 +75,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
     if (options.parts[i].place == part_place::added)
       additions.add({instance_of(options.parts[i]), i});
   return node_host{
-      raft_core{id, options.core, random.next(), std::move(found)},
+      raft_core{id, options.core, random.next(), own.disk->recover()},
       log_writer<disk_store>{disk_store{own.disk}},
       replica{std::move(machine), {}, own.self.machine_version},
       {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
