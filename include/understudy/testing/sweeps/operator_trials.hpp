@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <vector>
@@ -68,6 +69,8 @@ private:
     const auto at = random_.pick(there);
     const auto whom = random_.pick(there);
     const auto what = random_.below(there.size() > 1 ? 6 : 2);
+    if (what > 2 && !can_spare(whom))
+      return;
     if (what > 2)
       sent_.insert(whom);
     switch (what) {
@@ -88,6 +91,17 @@ private:
     default:
       return run_.give_order(at, mark_member{whom, standing::evicted});
     }
+  }
+
+  /// Returns true if at least half of the members that would stay in line are running. The leader
+  /// breaks a tie by evicting a dead voter. With fewer, it has to keep the votes of the members that
+  /// the operator removes, until a dead voter returns or a successor enters.
+  [[nodiscard]] bool can_spare(member_id whom) {
+    auto staying = detail::ranked(newest());
+    std::erase_if(staying, [&](member_id id) { return id == whom || sent_.contains(id); });
+    const auto running
+        = std::ranges::count_if(staying, [this](member_id id) { return run_.runs(id); });
+    return 2 * running >= std::ssize(staying);
   }
 
   /// Ends the process of a node that the cluster must not need.
