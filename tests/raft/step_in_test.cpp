@@ -70,6 +70,69 @@ TEST_CASE("S5: the listener whose turn it is asks first, and leads without a vot
   CHECK(g.applied(3) == "x");
 }
 
+TEST_CASE("S5: a listener that is loading a snapshot leaves the election to the voters") {
+  cluster g;
+  g.propose(1, "x");
+  g.exchange();
+  g.tell(1, order_snapshot{{1}});
+  g.stall_machine(4);
+  g.tell(4, pulled_chunk{chunk_of(*g[1].image(), 0, 1 << 20), g[1].vote().term});
+  g.hear_of_leader(4);
+  REQUIRE(g[4].log().last() == g[1].log().last());
+  g.lose_leader();
+  g.pass_time(1ms);
+  CHECK(g.leader() == 1);
+  SUBCASE("the first voter wins in its turn") {
+    g.pass_time(10ms);
+    CHECK(g.leader() == 2);
+  }
+  SUBCASE("the listener campaigns as soon as it has loaded") {
+    g.finish_machine(4);
+    g.pass_time(1ms);
+    CHECK(g.leader() == 4);
+  }
+}
+
+TEST_CASE("a voter with many entries to apply leads only if no other node can") {
+  cluster g{{.catch_up_gap = 1}};
+  g.stall_machine(2);
+  for (const auto* body : {"x", "y", "z"})
+    g.propose(1, body);
+  g.pass_time(60ms);
+  SUBCASE("a later voter wins the election") {
+    g.lose_leader();
+    g.pass_time(15ms);
+    CHECK(g.leader() == 3);
+  }
+  SUBCASE("the leader chooses another successor") {
+    g.tell(1, transfer_leadership{});
+    g.exchange();
+    CHECK(g.leader() == 3);
+  }
+  SUBCASE("it stays if the leader has chosen it") {
+    g.tell(1, transfer_leadership{{2}});
+    g.pass_time(1s);
+    CHECK(g.leader() == 2);
+  }
+  SUBCASE("with the newest log it wins, and hands over to a voter that has loaded") {
+    g.stall_machine(3);
+    g.cut(1, 3);
+    for (const auto* body : {"u", "v"})
+      g.propose(1, body);
+    g.exchange();
+    g.part({4});
+    g.lose_leader();
+    g.pass_time(1s);
+    REQUIRE(g.leader() == 2);
+    const auto term = g[2].vote().term;
+    g.pass_time(1s);
+    CHECK(g[2].vote().term == term);
+    g.finish_machine(3);
+    g.pass_time(200ms);
+    CHECK(g.leader() == 3);
+  }
+}
+
 TEST_CASE("S5: when the listener and a voter split the votes, nobody waits for a timeout") {
   cluster g;
   g.hold([](const mail& m) { return m.as<request_vote>() != nullptr; });

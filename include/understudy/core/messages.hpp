@@ -91,12 +91,16 @@ struct append_reply {
   bool accepted = false;
   log_index match = {}; ///< accepted: the log equals the leader's up to here, durably
   /// If refused: a position at which the logs may agree. If accepted: the position up to which the
-  /// logs are equal, which is beyond `match` if the disk is full.
+  /// logs are equal, which is beyond `match` if the disk is full. Or else `loading_hint()`.
   log_position hint = {};
   generation stream = {};
   generation attempt = {};
   generation read_round = {};
   bool unfit = false; ///< the sender's state machine has stopped: it should not lead or get a seat
+
+  /// Returns the hint of a sender that is loading its data, and so should not lead yet. No log has
+  /// this position, and leaders of older releases ignore it.
+  [[nodiscard]] log_position loading_hint() const { return {{}, term}; }
 
   void fields(auto visit) {
     visit(term, accepted, match, hint, stream, attempt, read_round, unfit);

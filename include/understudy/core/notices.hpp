@@ -121,6 +121,7 @@ struct peer_progress {
   bool caught_up = false;  ///< has this term's entries, lags little, is fit and replies
   bool in_contact = false; ///< answered within `suspect_after`
   bool unfit = false;      ///< its state machine has stopped
+  bool loading = false;    ///< it is still loading its data
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.

@@ -22,7 +22,8 @@ public:
   /// Starts a round. In the vote, the candidate raises its term and votes for itself. Both are
   /// durable before it sends a request (§5.2, E2).
   campaigning(core_state& state, become_candidate how, instant now, outbox& out)
-      : round_{how.round}, began_{now}, lost_answers_{how.lost_answers || how.by_transfer},
+      : round_{how.round}, began_{now}, by_transfer_{how.by_transfer},
+        lost_answers_{how.lost_answers || how.by_transfer},
         give_up_at_{now
                     + state.random.between(state.options.election_timeout_min,
                                            state.options.election_timeout_max)} {
@@ -76,7 +77,7 @@ public:
       if (round_ == round::pre_vote)
         state.next = become_candidate{.round = round::vote, .lost_answers = lost_answers_};
       else
-        state.next = become_leader{};
+        state.next = become_leader{by_transfer_};
     } else if (is_outvoted(state)) {
       state.next = become_follower{.stood_since = began_};
     } else if (quorum_lost(voters, [&](member_id id) { return refused_.contains(id); })) {
@@ -115,6 +116,7 @@ private:
 
   enum round round_;
   instant began_;
+  bool by_transfer_;
   bool lost_answers_; ///< the lost leader replied or handed over, so its vote may arrive
   instant give_up_at_;
   generation own_vote_; ///< the write that stores this node's vote

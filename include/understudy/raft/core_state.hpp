@@ -46,7 +46,9 @@ struct become_candidate {
 };
 
 /// The election is won.
-struct become_leader {};
+struct become_leader {
+  bool by_transfer = false; ///< the previous leader chose this node
+};
 
 /// The role that a handler requests. The core takes it when the handler returns.
 using next_role = std::variant<become_follower, become_candidate, become_leader>;
@@ -217,6 +219,13 @@ public:
   /// Returns true if writes are waiting because this node's disk hangs or is full (D14).
   [[nodiscard]] bool disk_stalls(instant now) const {
     return durable.stalls(now, options.election_timeout_max);
+  }
+
+  /// Returns true if the state machine is still restoring a snapshot, or has more than
+  /// `catch_up_gap` committed entries to apply. All writes would wait if this node led.
+  [[nodiscard]] bool is_loading() const {
+    return !machine_failed
+           && ((image && applied < image->at.index) || commit_ - applied > options.catch_up_gap);
   }
 
   /// Returns true if this node has a vote in the newest or in the committed configuration.

@@ -57,6 +57,8 @@ public:
     answer.match = state.merge(m.previous, m.entries);
     // Beyond what this message has matched, the log may differ from the leader's (R8).
     state.advance_commit(std::min(m.commit, std::min(answer.match, state.log.last().index)));
+    if (state.is_loading())
+      answer.hint = answer.loading_hint();
     if (!state.durable.is_full())
       return state.durable.send_when_durable(out, from, answer);
     // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The
@@ -115,7 +117,7 @@ public:
   void wake(core_state& state, instant now) {
     if (leader_ && !lost_ && now - known_at_ >= patience(state))
       lose(state, now);
-    if (now < campaign_at_ || (leader_ && !lost_))
+    if (now < own_turn(state) || (leader_ && !lost_))
       return;
     if (const auto rest = state.abstains_for(now); rest > interval{0}) {
       campaign_at_ = now + rest + (leader_ ? place_in_schedule(state) : spread(state));
@@ -128,10 +130,17 @@ public:
 
   /// Returns the time at which `wake` is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
-    return leader_ && !lost_ ? known_at_ + patience(state) : campaign_at_;
+    return leader_ && !lost_ ? known_at_ + patience(state) : own_turn(state);
   }
 
 private:
+  /// Returns the time of this node's campaign. While it is loading, the other nodes have an
+  /// election timeout to win. It still campaigns, because it may have the only log that can win.
+  [[nodiscard]] instant own_turn(const core_state& state) const {
+    const bool yields = state.is_loading() && !state.votes_alone();
+    return campaign_at_ + (yields ? state.options.election_timeout_min : interval{0});
+  }
+
   void lose(core_state& state, instant now) {
     lost_ = true;
     lost_at_ = now;

@@ -34,12 +34,12 @@ namespace understudy {
 class leading {
 public:
   /// Appends an entry of the new term, because only it commits the earlier entries (§5.4.2).
-  leading(core_state& state, instant now)
+  leading(core_state& state, become_leader how, instant now)
       : lease_{state.log.last().index.next()},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         time_base_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
         weighed_through_{state.commit()}, uncommitted_bytes_{state.log.bytes_above(state.commit())},
-        had_vote_{state.holds_seat()} {
+        had_vote_{state.holds_seat()}, is_stopgap_{!how.by_transfer && state.is_loading()} {
     choose_peers(state, now); // before the entry, so that the first message carries it
     append(share(no_op{}), state, now);
     replication_.hurry_through(first_index_);
@@ -147,6 +147,7 @@ public:
       end_transfer(state, now, out);
     if (!in_contact_with_quorum(state, now))
       state.next = become_follower{}; // another node may lead already (check-quorum, E11)
+    is_stopgap_ = is_stopgap_ && state.is_loading();
     if (should_pass_on(state, now))
       pass_on(state, now);
     expire_idle_sessions(state, now);
@@ -412,22 +413,24 @@ private:
     state.next = become_follower{};
   }
 
-  /// Returns true if this leader cannot apply, or if it cannot store and the other voters form a
-  /// quorum (D14). A quorum that needs its vote also needs its disk.
+  /// Returns true if this leader cannot apply now, or if it cannot store and the other voters form
+  /// a quorum (D14). A quorum that needs its vote also needs its disk.
   [[nodiscard]] bool should_pass_on(const core_state& state, instant now) const {
     if (transfer_.active())
       return false;
-    return state.machine_failed
+    return state.machine_failed || is_stopgap_
            || (state.disk_stalls(now) && quorum_of(*state.newest().content, [&](member_id id) {
                  return id != state.self && answers(id, state, now);
                }));
   }
 
   /// Offers the leadership to each voter in turn. The leader stays until a voter takes over,
-  /// because it may be the only node with all committed entries.
+  /// because it may be the only node with all committed entries. A loading leader skips the
+  /// voters that are loading too.
   void pass_on(core_state& state, instant now) {
     const auto next = std::ranges::find_if(replication_.peers(), [&](const auto& p) {
-      return p.first > offered_to_ && can_succeed(p.first, state, now);
+      return p.first > offered_to_ && can_succeed(p.first, state, now)
+             && !(is_stopgap_ && (p.second.loading || p.second.mode() != flow::replicate));
     });
     offered_to_ = next == replication_.peers().end() ? member_id{} : next->first;
     if (offered_to_)
@@ -483,7 +486,8 @@ private:
             .match = peer.match(),
             .caught_up = caught_up(peer, state, now),
             .in_contact = peer.has_answered(now, state.options.suspect_after),
-            .unfit = peer.unfit};
+            .unfit = peer.unfit,
+            .loading = peer.loading};
   }
 
   replication replication_;
@@ -502,7 +506,10 @@ private:
   log_index first_index_;     ///< index of the first entry of this term
   log_index weighed_through_; ///< the last entry that `uncommitted_bytes_` excludes
   std::size_t uncommitted_bytes_;
-  bool had_vote_;        ///< this node had a vote at some time in this leadership
+  bool had_vote_; ///< this node had a vote at some time in this leadership
+  /// This node has been loading since it won its election. False after a transfer, so that nodes
+  /// never pass the leadership back and forth.
+  bool is_stopgap_;
   member_id offered_to_; ///< the last voter that `pass_on` chose
   bool news_ = false;    ///< a claimant has caught up, or fallen back
 };

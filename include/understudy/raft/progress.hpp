@@ -177,6 +177,7 @@ public:
   generation read_round = {}; ///< the newest round that the peer has echoed
   bool link_lost = false;     ///< the connection broke, and the peer has not replied since
   bool unfit = false;         ///< the peer's state machine has stopped
+  bool loading = false;       ///< see `core_state::is_loading`
   bool full = false;          ///< the peer has accepted entries that its full disk cannot store
   bool answered = false;      ///< the peer has replied in this stream, which ends its grace period
 

@@ -64,6 +64,7 @@ public:
       return false;
     answered(*peer, now);
     peer->unfit = m.unfit;
+    peer->loading = m.accepted ? m.hint == m.loading_hint() : peer->loading;
     peer->full = m.accepted && m.match < m.hint.index;
     peer->read_round = std::max(peer->read_round, m.read_round);
     if (m.accepted)

@@ -107,7 +107,7 @@ private:
       role_.emplace<campaigning>(state, *c, now, out).count(state);
     } else {
       state.defeats = 0;
-      role_.emplace<leading>(state, now);
+      role_.emplace<leading>(state, std::get<become_leader>(next), now);
     }
   }
 

@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -173,14 +174,15 @@ template <class PassedOver, class Ready>
 
 namespace detail {
 
-/// Returns the peer with the longest log that can lead, or none. Preferred peers come before all
-/// other peers. The first peer wins a tie.
+/// Returns the peer with the longest log that can lead, or none. Preferred peers come first, and
+/// among equals those that have loaded their data. The first peer wins a tie.
 template <class Predicate>
 [[nodiscard]] member_id fittest(const configuration& in, std::vector<peer_progress> peers,
                                 Predicate is_preferred) {
   std::erase_if(peers, [&](const peer_progress& p) { return !can_lead(in, p); });
-  const auto best = std::ranges::max_element(
-      peers, {}, [&](const peer_progress& p) { return std::pair{is_preferred(p), p.match}; });
+  const auto best = std::ranges::max_element(peers, {}, [&](const peer_progress& p) {
+    return std::tuple{is_preferred(p), !p.loading, p.match};
+  });
   return best == peers.end() ? member_id{} : best->id;
 }
 

@@ -119,6 +119,14 @@ public:
   /// The bodies of all commands that a node has applied, one after the other.
   std::string applied(std::uint64_t id) { return at({id}).state; }
 
+  /// From now on the state machine reports no progress, like one that loads a large snapshot.
+  void stall_machine(std::uint64_t id) { at({id}).machine_stalled = true; }
+
+  void finish_machine(std::uint64_t id) {
+    at({id}).machine_stalled = false;
+    report_applied({id}, at({id}));
+  }
+
   // -- the disk (`volatile_log = false`) ----------------------------------------------------
 
   void stall_disk(std::uint64_t id) { at({id}).disk_stalled = true; }
@@ -253,6 +261,7 @@ private:
     raft_core core;
     std::optional<instant> wake_at = {};
     std::vector<sibling_message> told = {};
+    bool machine_stalled = false;
     bool disk_stalled = false;
     bool disk_full = false;
     generation written = {};
@@ -281,6 +290,11 @@ private:
     attending_ = false;
   }
 
+  void report_applied(member_id id, const node& n) {
+    if (!n.machine_stalled)
+      tell(id.value, applied_through{n.applied.index});
+  }
+
   /// Simulates the node's other components. The disk writes at once unless it is stalled. The state
   /// machine concatenates commands.
   template <class N> void attend(member_id, node&, const N&) {}
@@ -299,12 +313,12 @@ private:
       if (const auto* c = e.as<command>())
         n.state += c->body.text();
     }
-    tell(id.value, applied_through{n.applied.index});
+    report_applied(id, n);
   }
   void attend(member_id id, node& n, const restore_snapshot& r) {
     n.state = std::string{r.image->image.text()};
     n.applied = r.image->at;
-    tell(id.value, applied_through{n.applied.index});
+    report_applied(id, n);
   }
   void attend(member_id id, node& n, const take_snapshot&) {
     const bytes image{n.state};
