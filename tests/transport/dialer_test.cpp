@@ -6,6 +6,7 @@
 #include <arpa/inet.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -73,7 +74,7 @@ TEST_CASE("a name has its addresses, and one that nobody has has none") {
   CHECK((!none || none->empty())); // the look-up fails without a resolver
 }
 
-TEST_CASE("an attempt that nobody answers ends when its time is up") {
+TEST_CASE("an attempt that nobody answers ends when its time is up, or it is cancelled") {
   const listener busy{0}; // never accepts, so connections beyond its backlog wait
   std::vector<dial_result> all;
   while (all.size() < 16 && (all.empty() || all.back().socket))
@@ -81,6 +82,8 @@ TEST_CASE("an attempt that nobody answers ends when its time is up") {
   CHECK_FALSE(all.back().socket);
   CHECK_FALSE(all.back().refused);
   CHECK(all.back().why.find("timed out") != std::string::npos);
+  const std::atomic<bool> cancelled = true;
+  CHECK(dial("127.0.0.1", busy.port, 10s, &cancelled).why.find("cancel") != std::string::npos);
 }
 
 } // namespace dialer_test

@@ -26,6 +26,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <thread>
@@ -353,6 +354,37 @@ TEST_CASE("a client whose network dies while it reads its replies is disconnecte
   const auto connects_again = [](const node_status& s) { return s.connections.accepted == 2; };
   CHECK(all.node.wait_until(connects_again, test_support::patience));
   all.line.heal();
+}
+
+TEST_CASE("the actor system of a stopped node ends although a peer takes no more data") {
+  tcp_options patient;
+  patient.limits.connection.silence_max = patient.limits.connection.stall_max = 60s;
+  networked_config config;
+  std::optional<caf::actor_system> system{config};
+  std::optional server{
+      spawn_node<library>(*system, {.name = "a", .found = true, .network = over_tcp(patient)})
+          .value()};
+  tcp_proxy line{protocol::endpoint_of(static_cast<contact>(*server).address)->port};
+  networked_config other_config;
+  caf::actor_system other{other_config};
+  const auto reader = spawn_client<library>(other, {tcp_seed(town::place(line.port())).value()},
+                                            {.attempt_timeout = 60s}, 0, over_tcp(patient))
+                          .value();
+  REQUIRE(reader.submit(library::add{std::string(mib / 2, 'x')}).get());
+  line.set("", {.from_node = kind::stall});
+  const auto before = server->status().measures.calls.taken;
+  for (int i = 0; i < 100; ++i)
+    static_cast<void>(reader.query(library::read{}, {}, 60s));
+  const auto has_replied = [&](const node_status& s) {
+    return s.measures.calls.taken >= before + 30 && s.open_calls == 0;
+  };
+  REQUIRE(server->wait_until(has_replied, test_support::patience));
+  REQUIRE(server->query(library::read{}).get()); // the earlier replies are at the socket by now
+  const auto began = std::chrono::steady_clock::now();
+  server->stop().wait();
+  server.reset();
+  system.reset();
+  CHECK(std::chrono::steady_clock::now() - began < 10s); // far below `stall_max`
 }
 
 } // namespace faulty_network_test

@@ -17,10 +17,10 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,17 +42,20 @@ namespace detail {
 using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 
 /// Waits until `socket` connects, fails or times out. Returns 0 or an `errno` value.
-[[nodiscard]] inline int finish_connecting(int socket, instant deadline) {
+[[nodiscard]] inline int finish_connecting(int socket, instant deadline,
+                                           const std::atomic<bool>* cancelled) {
+  constexpr std::chrono::milliseconds check_every{100};
   for (;;) {
     const auto left
         = std::chrono::ceil<std::chrono::milliseconds>(deadline - instant::clock::now());
     if (left.count() <= 0)
       return ETIMEDOUT;
     pollfd waits{.fd = socket, .events = POLLOUT, .revents = 0};
-    const auto limit = std::min<std::int64_t>(left.count(), std::numeric_limits<int>::max());
-    const int ready = ::poll(&waits, 1, static_cast<int>(limit));
+    const int ready = ::poll(&waits, 1, static_cast<int>(std::min(left, check_every).count()));
     if (ready < 0 && errno != EINTR)
       return errno;
+    if (ready <= 0 && cancelled && *cancelled)
+      return ECANCELED;
     if (ready <= 0)
       continue;
     int problem = 0;
@@ -61,13 +64,14 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
   }
 }
 
-[[nodiscard]] inline dial_result connect_to(const addrinfo& where, instant deadline) {
+[[nodiscard]] inline dial_result connect_to(const addrinfo& where, instant deadline,
+                                            const std::atomic<bool>* cancelled) {
   descriptor socket{::socket(where.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   int problem = 0;
   if (!socket || ::connect(socket.get(), where.ai_addr, where.ai_addrlen) != 0)
     problem = errno;
   if (problem == EINPROGRESS || problem == EINTR)
-    problem = finish_connecting(socket.get(), deadline);
+    problem = finish_connecting(socket.get(), deadline, cancelled);
   if (problem != 0)
     return {.refused = problem == ECONNREFUSED, .why = std::generic_category().message(problem)};
   const int on = 1; // sends each message without waiting for the next
@@ -104,8 +108,10 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 /// Connects to `host`, a name or an address, within `limit`. Resolving a name takes extra time.
 ///
 /// Blocks, and uses the first address that answers. Each address gets an equal share of the
-/// remaining time, so an address that hangs leaves time for the rest.
-[[nodiscard]] inline dial_result dial(const std::string& host, std::uint16_t port, interval limit) {
+/// remaining time, so an address that hangs leaves time for the rest. Once `*cancelled` is true, an
+/// address gets 100 ms at most.
+[[nodiscard]] inline dial_result dial(const std::string& host, std::uint16_t port, interval limit,
+                                      const std::atomic<bool>* cancelled = nullptr) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICSERV;
@@ -122,7 +128,7 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
   bool all_refused = true;
   for (const auto* one = found; one != nullptr; one = one->ai_next, --left) {
     const auto now = instant::clock::now();
-    last = detail::connect_to(*one, now + (deadline - now) / left);
+    last = detail::connect_to(*one, now + (deadline - now) / left, cancelled);
     if (last.socket)
       return last;
     all_refused = all_refused && last.refused;

@@ -5,12 +5,14 @@
 /// Runs the blocking calls of an exchange, each in a thread of its own.
 
 #include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/dial_plan.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/transport/dialer.hpp>
 #include <understudy/transport/exchange_messages.hpp>
+#include <understudy/transport/unsent_data.hpp>
 
 #include <caf/io/broker.hpp>
 
@@ -19,15 +21,17 @@
 #include <memory>
 #include <mutex>
 #include <utility>
+#include <vector>
 
 namespace understudy::detail {
 
-/// Connects to a node. The exchange receives a `dial_ended`.
+/// Connects to a node, and gives up when the node `of` stops. The exchange receives a `dial_ended`.
 inline void begin_dialing(caf::io::broker& exchange, const protocol::dial_plan::call& what,
-                          interval limit) {
+                          interval limit, std::shared_ptr<const node_context> of) {
   exchange.system().spawn<caf::detached>(
-      [to = any_actor{exchange.ctrl()}, what, limit](caf::event_based_actor*) {
-        auto result = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit));
+      [to = any_actor{exchange.ctrl()}, what, limit, of = std::move(of)](caf::event_based_actor*) {
+        auto result
+            = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit, &of->closed));
         post_from_outside(to, exchange_news{dial_ended{what.to, std::move(result)}});
       });
 }
@@ -38,6 +42,14 @@ inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint
       [to = any_actor{exchange.ctrl()}, name](caf::event_based_actor*) {
         post_from_outside(to, exchange_news{lookup_ended{name, look_up(name.host)}});
       });
+}
+
+/// Gives the peers `linger_limit` to take the data that is still to be written to `sockets`.
+inline void begin_lingering(caf::io::broker& exchange, std::vector<descriptor> sockets) {
+  if (!sockets.empty())
+    exchange.system().spawn<caf::detached>(
+        [all = std::make_shared<std::vector<descriptor>>(std::move(sockets))](
+            caf::event_based_actor*) { shut_down_after(linger_limit, *all); });
 }
 
 /// Stores the node's records of other members' starts. Threads write one at a time, and older

@@ -115,6 +115,7 @@ private:
     } else if (what.as<finish_work>()) {
       flush();
       records_.finish(parts_.board.records().save());
+      detail::begin_lingering(*self_, sockets_.take_unsent());
       self_->quit();
     }
   }
@@ -281,7 +282,7 @@ private:
     for (const auto& one : out.reached)
       tell(one);
     for (const auto& call : out.dial)
-      detail::begin_dialing(*self_, call, parts_.dial_limit);
+      detail::begin_dialing(*self_, call, parts_.dial_limit, shared_);
     for (auto& w : out.write)
       if (sockets_.write(w))
         parts_.board.written(w.to, 0, now());

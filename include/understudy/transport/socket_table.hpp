@@ -7,11 +7,13 @@
 /// CAF writes in the next round of its event loop, after three more system calls. So data goes
 /// directly to the socket, and CAF only gets the part that does not fit there.
 
+#include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/socket_switch.hpp>
+#include <understudy/transport/unsent_data.hpp>
 
 #include <caf/io/broker.hpp>
 
@@ -87,8 +89,17 @@ public:
     if (found == sockets_.end())
       return;
     switch_.set(found->second.at, how);
-    if (how == socket_change::close)
+    if (how == socket_change::close) {
+      note_unsent(found->second);
       forget(found->second.at);
+    }
+  }
+
+  /// Returns the open and the closed sockets that still have data to write, when the broker ends.
+  [[nodiscard]] std::vector<descriptor> take_unsent() {
+    for (const auto& [id, one] : sockets_)
+      note_unsent(one);
+    return unsent_.take();
   }
 
   /// CAF has closed a socket.
@@ -102,6 +113,11 @@ private:
     handle at = {};
     std::size_t backlog = 0; ///< bytes that CAF has to write before any others
   };
+
+  void note_unsent(const socket& one) {
+    if (one.backlog > 0)
+      unsent_.add(static_cast<int>(one.at.id()));
+  }
 
   void forget(handle at) {
     sockets_.erase(line_of(at));
@@ -122,6 +138,7 @@ private:
 
   caf::io::broker* owner_;
   socket_switch switch_;
+  unsent_data unsent_;
   std::map<handle, line_id> lines_;
   std::map<line_id, socket> sockets_;
   std::vector<std::byte> joined_; ///< the current write, kept for its memory
