@@ -12,7 +12,9 @@ TEST_CASE("the most serious reason explains why a node is not ready") {
   CHECK(readiness_of(now) == readiness::ready);
   now.ready = false;
   CHECK(readiness_of(now) == readiness::catching_up);
-  now.leader = {};
+  now.cut_off = true;
+  CHECK(readiness_of(now) == readiness::no_leader);
+  now = {};
   CHECK(readiness_of(now) == readiness::no_leader);
   now.stopped = true;
   CHECK(readiness_of(now) == readiness::stopping);

@@ -91,6 +91,14 @@ TEST_CASE("M22: the name of a dead leader does not go round for ever") {
     CHECK_FALSE(l->leader(start + 1min));
 }
 
+TEST_CASE("a listener stops reporting a leader with which it had direct contact long ago") {
+  listener l;
+  l.part.follow({5}, a, l.state, start, l.out).follow(a, start);
+  CHECK(l.passed_on(start + 2 * l.lasts - 1ms).id == a);
+  CHECK_FALSE(l.passed_on(start + 2 * l.lasts).id);
+  CHECK_FALSE(l.leader(start + 2 * l.lasts));
+}
+
 TEST_CASE("a second-hand report does not make an earlier contact older") {
   listener l;
   l.told(a, start);

@@ -64,6 +64,36 @@ TEST_CASE("L3: a leadership that goes round among them is found") {
   CHECK(all.rule_broken([&] { all.trials.stay_led(10s); }) == "L3");
 }
 
+TEST_CASE("L7: a node is cut off two election timeouts after its link to the leader failed") {
+  bench all{5, {.rules = {.max_voters = 3}, .membership = {.election_timeout = 600ms}}};
+  auto& x = all.x;
+  x.run.run_for(100ms);
+  for (const auto id : {x.b, x.e}) {
+    x.run.net().cut(id, x.a); // heartbeats and second-hand reports still arrive
+    x.run.run_for(800ms);
+    CHECK_FALSE(x.place(id).cut_off);
+    CHECK(all.rule_broken([&] { all.trials.check_readiness(x.a); }) == "L7");
+    x.run.run_for(600ms);
+    CHECK(x.place(id).cut_off);
+    CHECK(all.rule_broken([&] { all.trials.check_readiness(x.a); }) == "none");
+    x.run.heal();
+    x.wait([&] { return !x.place(id).cut_off; }, 400ms);
+  }
+}
+
+TEST_CASE("L7: full disks and busy state machines cut no node off") {
+  bench all{4, {.membership = {.election_timeout = 600ms}, .durable = 1}};
+  auto& x = all.x;
+  for (const auto id : x.run.nodes()) {
+    x.run.fill_disk(id, true);
+    x.run.stall(id, place_of::replica, 10s);
+  }
+  x.run.submit(x.d, tally::bump{1});
+  x.run.run_for(100ms);
+  const auto is_cut_off = [&](member_id id) { return x.place(id).cut_off; };
+  CHECK_FALSE(x.run.run_until([&] { return std::ranges::any_of(x.run.nodes(), is_cut_off); }, 5s));
+}
+
 TEST_CASE("two voters have no link that they can do without") {
   bench all{2};
   CHECK(all.trials.thin_out().empty());

@@ -60,8 +60,8 @@ struct node_options {
   core_options core = {}; ///< the node overwrites `volatile_log` and `asks_to_lead_alone`
   puller_options puller = {};
   forwarder_options forwarder = {};
-  /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules` and
-  /// `contacts`.
+  /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules`,
+  /// `contacts` and `election_timeout`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;

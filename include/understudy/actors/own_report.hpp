@@ -26,7 +26,9 @@ namespace understudy {
     return "stopping";
   if (now.obstacle.code != errc::none)
     return now.obstacle.detail;
-  return state == readiness::no_leader ? "knows no leader" : "catching up";
+  if (state == readiness::no_leader)
+    return now.leader ? "cannot reach the leader" : "knows no leader";
+  return "catching up";
 }
 
 [[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,

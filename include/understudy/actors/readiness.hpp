@@ -12,9 +12,9 @@ namespace understudy {
 
 enum class readiness : std::uint8_t {
   ready,
-  failed,   ///< the node or its state machine has stopped, and `trouble` has the cause
-  stopping, ///< the node is leaving, or refuses new calls
-  no_leader,
+  failed,    ///< the node or its state machine has stopped, and `trouble` has the cause
+  stopping,  ///< the node is leaving, or refuses new calls
+  no_leader, ///< the node knows no leader, or its requests do not reach the leader
   catching_up,
 };
 
@@ -26,7 +26,7 @@ enum class readiness : std::uint8_t {
     return readiness::failed;
   if (now.stopped || now.leaving != leave_step{})
     return readiness::stopping;
-  return now.leader ? readiness::catching_up : readiness::no_leader;
+  return now.leader && !now.cut_off ? readiness::catching_up : readiness::no_leader;
 }
 
 } // namespace understudy

@@ -63,6 +63,7 @@ inline void report(const monitor& from, status_board& board) {
     const auto own = from.status();
     notes.plan = own.plan;
     notes.leaving = own.leaving;
+    notes.cut_off = own.cut_off;
   });
 }
 

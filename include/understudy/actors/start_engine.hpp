@@ -133,6 +133,7 @@ start_node(caf::actor_system& system, node_options&& options, hosted_machine wha
   const auto& self = start->self;
   options.core.volatile_log = !self.durable;
   options.core.asks_to_lead_alone = !options.recover;
+  options.monitor.election_timeout = options.core.election_timeout_max;
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
   options.forwarder.since_of = kind.since_in;

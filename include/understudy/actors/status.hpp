@@ -116,7 +116,7 @@ struct node_status {
   std::uint64_t unexpected_messages = 0; ///< messages that an actor could not handle
   connection_counters connections = {};  ///< connections to other processes
   leave_step leaving = {};               ///< the current step of leaving
-  /// The node can serve. It is a member that is not leaving, knows a leader, and has applied all
+  /// The node can serve. It is a member that is not leaving, reaches a leader, and has applied all
   /// entries committed before its start. A leader has also applied an entry of its own term.
   bool ready = false;
   bool stopped = false; ///< the node refuses new calls
@@ -124,6 +124,8 @@ struct node_status {
   node_measures measures = {};
   std::vector<certificate_dates> certificates = {}; ///< for each use, the first to expire
   page_urls pages = {};
+  /// No leader has replied to this node for twice `core.election_timeout_max`, or since its start.
+  bool cut_off = false;
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

@@ -60,6 +60,7 @@ struct status_notes {
   reconcile_counters reconciled = {};
   std::optional<plan_result> plan = {};
   leave_step leaving = {};
+  bool cut_off = false;
   std::uint64_t unexpected_messages = 0;
   connection_counters connections = {};
   bool stopped = false;
@@ -130,6 +131,7 @@ inline void note_leadership(status_notes& notes) {
   s.retries = notes.retries;
   s.reconciled = notes.reconciled;
   s.leaving = notes.leaving;
+  s.cut_off = notes.cut_off && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;
   s.measures = notes.measures;
@@ -164,9 +166,9 @@ inline void note_leadership(status_notes& notes) {
     s.why_not_voter = why_not_voter(roster, self);
   add_members(s, core);
   const auto* own = find(roster, self);
-  s.ready = own && own->status == standing::present && s.leader && s.applied >= own->entered
-            && has_caught_up(notes) && s.obstacle.code != errc::removed && s.leaving == leave_step{}
-            && !s.stopped && s.trouble.code == errc::none;
+  s.ready = own && own->status == standing::present && s.leader && !s.cut_off
+            && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
+            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none;
   return s;
 }
 

@@ -19,6 +19,7 @@
 #include <understudy/membership/founding.hpp>
 #include <understudy/membership/founding_together.hpp>
 #include <understudy/membership/journal.hpp>
+#include <understudy/membership/leader_probe.hpp>
 #include <understudy/membership/leadership.hpp>
 #include <understudy/membership/leaving.hpp>
 #include <understudy/membership/monitor_context.hpp>
@@ -78,6 +79,7 @@ struct membership_status {
   failure obstacle = {}; ///< the reason why the node has failed or still waits
   leave_step leaving = leave_step::none;
   std::optional<plan_result> plan = {}; ///< the newest plan; only on the leader
+  bool cut_off = false;                 ///< the node has no proof that its requests reach a leader
 };
 
 /// The component that runs all membership tasks of a node.
@@ -115,6 +117,7 @@ public:
   }
 
   void on(member_id from, census_reply& what, instant now, outbox& out) {
+    probe_.heard(from, what, view_, now);
     if (options_->returning || founded_)
       alone_.heard(from, what, view_, now, out);
     entering_.saw(from, what);
@@ -262,6 +265,7 @@ public:
     leaver_.pump(s, requests_, is_outside(), mark_.has_left_before());
     reminders_.address_to(view_.leads ? member_id{} : leader());
     if (is_member()) {
+      probe_.pump(s, reminders_);
       asker_.pump(s, reminders_);
       if (!leaver_.has_begun())
         ask_for_rank(*options_, s, reminders_);
@@ -279,6 +283,7 @@ public:
   // -- for status ------------------------------------------------------------------------------
   [[nodiscard]] membership_status status() const {
     membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
+    result.cut_off = probe_.is_cut_off(settled_);
     if (leadership_)
       result.plan = leadership_->plan();
     if (undecided())
@@ -448,6 +453,7 @@ private:
   seat_asker asker_;
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
   reminders reminders_ = {};
+  leader_probe probe_{options_->election_timeout};
   admin_handler admin_;
   admin_sender requests_;
   leaver leaver_;

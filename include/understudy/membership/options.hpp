@@ -44,6 +44,9 @@ struct monitor_options {
   interval catch_up_limit = std::chrono::seconds{10};
   /// Time after which a silent member is suspected to have failed; > 0.
   interval suspect_after = std::chrono::milliseconds{300};
+  /// The core's `election_timeout_max`, which paces the `leader_probe`. 0: the node sends no
+  /// probes, and is never cut off.
+  interval election_timeout{0};
   /// Time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
   interval presence_every = std::chrono::seconds{1};
   /// Timeout of an admin request without a deadline; > 0.

@@ -53,7 +53,7 @@ public:
 
   /// Returns the leader, if known. A second-hand report expires unless sources repeat it.
   [[nodiscard]] member_id leader(const roles& part, const core_state& state, instant now) const {
-    if (const auto known = at_first_hand(part, state))
+    if (const auto known = at_first_hand(part, state, now))
       return known;
     const bool counts
         = hint_.leader != state.self // sources may still name this node after it stepped down
@@ -84,18 +84,23 @@ public:
   /// only once: this node's source must have had direct contact.
   [[nodiscard]] known_leader for_pullers(const roles& part, const core_state& state,
                                          instant now) const {
-    if (const auto known = at_first_hand(part, state))
+    if (const auto known = at_first_hand(part, state, now))
       return {known, now - last_sign(part, now)};
     const bool fresh = now - hint_.heard < lasts(state);
     return {fresh ? leader(part, state, now) : member_id{}, known_leader::hearsay};
   }
 
 private:
-  [[nodiscard]] static member_id at_first_hand(const roles& part, const core_state& state) {
+  /// Returns the leader with which this node had direct contact. The contact expires, because a
+  /// listener stays a follower after the leader's death, and would report it forever. It outlasts
+  /// the pause between the heartbeats to a listener that cannot pull.
+  [[nodiscard]] static member_id at_first_hand(const roles& part, const core_state& state,
+                                               instant now) {
     if (part.as<leading>())
       return state.self;
     const auto* follower = part.as<following>();
-    return follower ? follower->leader() : member_id{};
+    return follower && now - follower->heard() < 2 * lasts(state) ? follower->leader()
+                                                                  : member_id{};
   }
 
   /// Returns the lifetime of a report. By then a new leader is elected, if that is possible.

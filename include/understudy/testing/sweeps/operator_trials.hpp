@@ -94,8 +94,8 @@ private:
   }
 
   /// Returns true if at least half of the members that would stay in line are running. The leader
-  /// breaks a tie by evicting a dead voter. With fewer, it has to keep the votes of the members that
-  /// the operator removes, until a dead voter returns or a successor enters.
+  /// breaks a tie by evicting a dead voter. With fewer, it has to keep the votes of the members
+  /// that the operator removes, until a dead voter returns or a successor enters.
   [[nodiscard]] bool can_spare(member_id whom) {
     auto staying = detail::ranked(newest());
     std::erase_if(staying, [&](member_id id) { return id == whom || sent_.contains(id); });

@@ -119,7 +119,8 @@ private:
     }
   }
 
-  /// Checks that a cluster at rest keeps its leader and its configuration (L1, L5).
+  /// Checks that a cluster at rest keeps its leader and its configuration, and is ready (L1, L5,
+  /// L7).
   void stay() {
     if (ended())
       return;
@@ -134,6 +135,7 @@ private:
       run_.fail_run("L5", "the leader changed, and nothing had happened");
     if (whole && run_.look(leader).newest.index != newest.index)
       run_.fail_run("L5", "the configuration changed, and nothing had happened");
+    trials_.check_readiness(leader);
   }
 
   /// Checks that every node replies to a command and a query.

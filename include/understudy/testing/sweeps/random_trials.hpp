@@ -3,7 +3,7 @@
 
 /// \file
 /// Trials for a cluster at rest. It loses dispensable links, one voter, or its majority for a while
-/// (L3, L4). It also meets another founder (B1).
+/// (L3, L4, L7). It also meets another founder (B1).
 ///
 /// Ids such as L3: docs/testing.md. Ids such as B1: tests/scenarios/README.md.
 
@@ -70,6 +70,29 @@ public:
     if (more > 1)
       run_.fail_run("L3", "the leader changed " + std::to_string(more)
                               + " times, and was one of a connected majority");
+    if (more == 0)
+      check_readiness(run_.leader());
+  }
+
+  // -- L7: a node is ready only while its requests reach a leader --------------------------------
+
+  /// Checks that exactly the nodes without a link to and from `leader` report that they are cut
+  /// off. `leader` is none if there is no majority. The last fault must be three election timeouts
+  /// old.
+  void check_readiness(member_id leader) {
+    if (run_.options().membership.election_timeout == interval{0})
+      return; // the nodes send no probes
+    for (const auto id : run_.nodes()) {
+      const auto own = run_.part<monitor>(id).status();
+      if (run_.paused(id) || own.state != membership::member)
+        continue;
+      const bool reaches
+          = leader && run_.net().connected(id, leader) && run_.net().connected(leader, id);
+      if (!reaches && !own.cut_off)
+        run_.fail_run("L7", run_.name_of(id) + " reaches no leader, but is ready");
+      if (reaches && own.cut_off && detail::look_up(in_force(), id))
+        run_.fail_run("L7", run_.name_of(id) + " reaches the leader, but is not ready");
+    }
   }
 
   // -- L4: a voter ends, and a listener takes its seat ------------------------------------------
@@ -114,12 +137,13 @@ public:
     const auto written
         = [&past] { return past.configurations().size() + past.pending_configurations().size(); };
     const auto before = written();
-    const auto limit = slowest_clock(evict_after()) + patience() * 2;
+    const auto limit = slowest_clock(evict_after() + patience() * 3);
     for (const auto id : still)
       off ? run_.crash(id) : run_.pause(id);
     run_.run_for(limit);
     if (written() != before)
       run_.fail_run("L4", "a configuration was made without a majority of the voters");
+    check_readiness({});
     for (const auto id : still)
       off ? static_cast<void>(run_.restart(id)) : run_.resume(id);
     ++done_.majorities_held;
