@@ -82,6 +82,21 @@ TEST_CASE("a message that was on its way brings nobody back to life, but a later
   CHECK_FALSE(signs.is_gone(now.members[1], start + 5s));
 }
 
+TEST_CASE("a new connection disproves a refusal at once, and the refusals of other members") {
+  signs_of_life signs;
+  auto now = group(4, {1, 2, 3});
+  signs.lost({{2}, true}, start);
+  signs.lost({{4}, true}, start);
+  signs.refresh(leader_of(now), start + 300ms);
+  signs.connected({3});
+  CHECK(signs.is_gone(at(now, 2), start + 300ms));
+  signs.connected({2});
+  CHECK_FALSE(signs.is_gone(at(now, 2), start + 300ms));
+  CHECK_FALSE(signs.is_gone(at(now, 4), start + 300ms));
+  signs.lost({{4}, true}, start + 400ms);
+  CHECK(signs.is_gone(at(now, 4), start + 400ms));
+}
+
 TEST_CASE("a new leader believes an old end only after a silence of its own") {
   signs_of_life signs;
   const auto now = group(2, {1});

@@ -317,6 +317,11 @@ struct peer_lost {
   bool gone = false; ///< its process is known to have ended, not only out of reach
 };
 
+/// A new connection to a peer is open, so its process runs.
+struct peer_connected {
+  member_id who = {};
+};
+
 /// The node `who` answered at `contact`, which is a seed or one of its addresses. If the address is
 /// this node's, `who` is its own id.
 struct seed_met {
@@ -438,8 +443,8 @@ struct notice_types
                 applied_outcomes, ask_replica, replica_answer, peer_lost, local_call, local_answer,
                 node_event, nodes_known, seed_met, local_order, order_snapshot, order_done,
                 leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
-                seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together> {
-};
+                seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
+                peer_connected> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

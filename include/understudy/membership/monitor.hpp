@@ -89,7 +89,8 @@ public:
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
                   order_request, order_reply, founding_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
-                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
+                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
+                            peer_connected>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
@@ -217,6 +218,8 @@ public:
     if (leadership_)
       leadership_->reached(m, view_);
   }
+
+  void on(peer_connected& what, instant, outbox&) { signs_.connected(what.who); }
 
   void on(peer_lost& what, instant now, outbox&) {
     leaver_.lost(what.who, view_, now);

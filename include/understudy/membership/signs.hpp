@@ -21,8 +21,8 @@ namespace understudy {
 /// Only the leader records contact. It restarts all clocks in each term, so time before the term
 /// does not count as silence. Every node records ended processes, because it may lead next.
 ///
-/// An end can be a false alarm, for example if a firewall refused one connection. So a later
-/// message of the member disproves it.
+/// An end can be a false alarm, for example if a firewall refused a connection. A new connection
+/// disproves it at once. A message disproves it only if it cannot be from before the end.
 class signs_of_life {
 public:
   /// Messages that were sent before the end may arrive for this long after it. An older end counts
@@ -42,6 +42,13 @@ public:
   void lost(const peer_lost& what, instant now) {
     if (what.gone)
       gone_.insert_or_assign(what.who, now);
+  }
+
+  /// Records a new connection to `who`. If that disproves an end, the same firewall may have caused
+  /// the other ends too. So they are forgotten, and a process that has ended refuses again.
+  void connected(member_id who) {
+    if (gone_.contains(who))
+      gone_.clear();
   }
 
   /// Clears all contact, because a leadership has ended.

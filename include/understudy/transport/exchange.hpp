@@ -273,8 +273,10 @@ private:
       tell(seed_refused{seed_name(where), why});
     for (const auto& other : out.clusters)
       tell(other);
-    for (const auto who : out.introduced)
+    for (const auto who : out.introduced) {
       add_guest(who);
+      tell(peer_connected{name_of(who)});
+    }
     for (auto& m : out.messages)
       deliver(m);
     for (const auto& lost : out.lost)

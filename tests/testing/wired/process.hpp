@@ -195,6 +195,8 @@ private:
       links_.try_emplace(who, endpoint{where.host, where.port, who});
       tell(seed_met{{where.port}, who});
     }
+    for (const auto who : out.introduced)
+      tell(peer_connected{who});
     for (auto& m : out.messages) {
       if (const auto* census = m.what.as<census_reply>())
         link(census->leader_address);
