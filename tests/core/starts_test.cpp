@@ -86,6 +86,19 @@ TEST_CASE("a node that has lost its list continues every earlier one") {
   CHECK(with_start(known, {.resumes = true, .since_1970 = 1h}).count() == 4);
 }
 
+TEST_CASE("of two processes with one identity, exactly one counts as the original") {
+  const auto is_only_original
+      = [](const start_list& a, const start_list& b) { return precedes(a, b) && !precedes(b, a); };
+  CHECK(is_only_original(list_of({9}), list_of({9, 2})));
+  CHECK(is_only_original(list_of({1, 2, 9}), list_of({1, 3}))); // its own line began first
+  auto has_more = list_of({1});
+  has_more.add({.number = 7, .found = at(5, 2, 10)});
+  CHECK(is_only_original(has_more, list_of({1, 3})));
+  CHECK(is_only_original({.forgotten = 20, .listed = {{.number = 4}}}, list_of({1, 5})));
+  CHECK(is_only_original(list_of({1, 3}), {.forgotten = 20, .listed = {{.number = 4}}}));
+  CHECK_FALSE(precedes(has_more, has_more));
+}
+
 TEST_CASE("all later starts have to find what the known ones have confirmed") {
   auto shown = list_of({1, 2});
   shown.add({.number = 3, .found = at(5, 2, 12)});

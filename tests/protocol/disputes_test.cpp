@@ -39,6 +39,25 @@ struct fixture {
     hall.open_at(where, exchange_hall::hello_of(5), {}, all);
   }
 
+  /// Starts member `id` at port `where`, with a directory that has it at the port `id`.
+  void resume(std::uint64_t id, std::uint64_t where, std::initializer_list<std::uint64_t> numbers) {
+    start_list all;
+    for (const auto n : numbers)
+      all.add({.number = n});
+    auto& board = hall.open_at(where, exchange_hall::hello_of(id), {}, all).board;
+    board.was_at(to_address(exchange_hall::address_of(id)));
+    board.learn({9}, {{{5}, {"node 5"}}, {{6}, {"node 6"}}, {{7}, {"node 7"}}}, {5});
+    hall.send(where, {}); // lets the switchboard settle
+  }
+
+  /// Connects two processes, and lets them exchange their records.
+  void talk(std::uint64_t from, std::uint64_t to) {
+    for (int i = 0; i < 3; ++i) {
+      hall.send(from, exchange_hall::seed_at(to));
+      hall.run_for(200ms);
+    }
+  }
+
   /// The process at `from` connects to member `to`.
   void meet(std::uint64_t from, std::uint64_t to) {
     hall.send(from, exchange_hall::address_of(to));
@@ -126,27 +145,163 @@ TEST_CASE("an old copy of a directory is refused by each member that knows more"
   }
 }
 
-TEST_CASE("if two members have accepted two processes, both stop") {
+TEST_CASE("if two members have accepted two processes, no confirmed entry is lost") {
+  const confirmed_state found{.vote = {{5}, {1}}, .last = {10}};
+  const confirmed_state more{.vote = {{5}, {1}}, .last = {11}};
+  const confirmed_state newer{.vote = {{6}, {1}}, .last = {11}};
+  struct outcome {
+    confirmed_state by_original, by_copy;
+    bool original_stops, copy_stops;
+  };
+  for (const auto& one : {outcome{found, found, false, true}, outcome{more, found, false, true},
+                          outcome{newer, more, false, true}, outcome{found, more, true, false},
+                          outcome{more, newer, true, true}}) {
+    CAPTURE(one.by_original.vote.term.value + 100 * one.by_original.last.value);
+    CAPTURE(one.by_copy.vote.term.value + 100 * one.by_copy.last.value);
+    fixture s{1};
+    s.hall.open(3);
+    s.start(50, {1});
+    s.start(51, {1, 2}, found);
+    s.hall.at(50).board.records().confirm_own(one.by_original, {});
+    s.hall.at(51).board.records().confirm_own(one.by_copy, {});
+    s.talk(50, 1);
+    s.talk(51, 3);
+    s.talk(3, 1);
+    s.hall.run_for(2s);
+    CHECK((s.end_of(50) != errc::none) == one.original_stops);
+    CHECK((s.end_of(51) != errc::none) == one.copy_stops);
+    if (!one.original_stops) { // the member that had accepted the copy accepts the original again
+      s.talk(50, 3);
+      CHECK(s.hall.wires_between(50, 3) == 1);
+    }
+  }
+}
+
+TEST_CASE("B7: copies that reach their originals stop before any member has accepted them") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    fixture s{seed};
+    for (const auto id : {5U, 6U, 7U}) {
+      s.resume(id, id, {1});
+      s.resume(id, 10 * id, {1, 2});
+    }
+    for (const auto from : {50U, 60U, 70U})
+      for (const auto to : {5U, 6U, 7U, 50U, 60U, 70U})
+        s.hall.send(from, exchange_hall::seed_at(to));
+    s.hall.run_for(100ms);
+    s.talk(5, 6);
+    s.talk(6, 7);
+    for (const auto id : {5U, 6U, 7U}) {
+      CHECK(s.end_of(id) == errc::none);
+      CHECK(s.end_of(10 * id) == errc::directory_copied);
+    }
+  }
+}
+
+TEST_CASE("B7: copies that have accepted each other stop once they reach their originals") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    fixture s{seed};
+    for (const auto id : {5U, 6U, 7U}) {
+      s.resume(id, 10 * id, {1, 2});
+      s.hall.run_for(1ms); // its former address refuses the connection
+      s.resume(id, id, {1});
+    }
+    for (const auto times : {1U, 10U}) {
+      s.talk(5 * times, 6 * times);
+      s.talk(5 * times, 7 * times);
+      s.talk(6 * times, 7 * times);
+    }
+    s.hall.run_for(1s);
+    for (const auto id : {5U, 6U, 7U})
+      s.talk(10 * id, id == 7 ? 5 : id + 1);
+    s.hall.run_for(former_address::retry);
+    for (const auto id : {5U, 6U, 7U}) {
+      CHECK(s.end_of(id) == errc::none);
+      CHECK(s.end_of(10 * id) == errc::directory_copied);
+    }
+  }
+}
+
+TEST_CASE("B7: a copy of the only member does not take the original for itself") {
   fixture s{1};
+  s.start(50, {1, 2});
+  s.start(51, {1, 3});
+  SUBCASE("the original is a seed of the copy") {
+    s.talk(51, 50);
+  }
+  SUBCASE("the copy is a seed of the original") {
+    s.talk(50, 51);
+  }
+  CHECK(s.end_of(50) == errc::none);
+  CHECK(s.end_of(51) == errc::directory_copied);
+  CHECK(s.hall.at(50).met.empty());
+  CHECK(s.hall.at(51).met.empty());
+}
+
+TEST_CASE("a node with a directory recognizes itself among its seeds") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    fixture s{seed};
+    s.start(50, {1});
+    s.talk(50, 50);
+    REQUIRE(s.hall.at(50).met.size() == 1);
+    CHECK(s.hall.at(50).met.front().second == member_id{5});
+    CHECK(s.end_of(50) == errc::none);
+  }
+}
+
+TEST_CASE("a moved node does not disturb another cluster at its former address") {
+  fixture s{1};
+  s.hall.open_at(5, exchange_hall::hello_of(3)).board.learn({8}, {});
+  s.resume(5, 50, {1, 2});
+  s.talk(50, 1);
+  s.hall.run_for(2 * former_address::retry);
+  CHECK(s.hall.wires_between(50, 1) == 1);
+  CHECK(s.hall.at(5).board.counters().accepted == 1);
+  CHECK(s.hall.at(5).clusters.empty());
+  CHECK(s.hall.at(50).clusters.empty());
+}
+
+TEST_CASE("an original that only new connections accept stops at the first objection") {
+  fixture s{1};
+  s.hall.open(3);
+  s.start(51, {1, 2});
+  s.talk(51, 3);
   s.start(50, {1});
   s.meet(50, 1);
-  s.hall.run_for(200ms);
-  s.hall.at(1).lives = true;
-  s.hall.cut(2); // the members cannot exchange their records
+  auto end = errc::directory_copied;
+  SUBCASE("it has just continued after a pause") {}
+  SUBCASE("a member has been accepting it") {
+    s.hall.run_for(1s);
+    end = errc::none;
+  }
+  s.meet(50, 3);
+  CHECK(s.end_of(50) == end);
+}
+
+TEST_CASE("old copies stop at one verdict, even if they have been accepting each other") {
+  fixture s{1};
+  s.resume(5, 5, {1, 2});
+  s.talk(5, 1);
+  s.hall.kill(5);
+  s.resume(5, 5, {1, 3});
+  s.resume(6, 6, {1, 3});
+  s.talk(5, 6);
+  s.hall.run_for(1s);
+  s.talk(5, 1);
+  CHECK(s.end_of(5) == errc::directory_copied);
+}
+
+TEST_CASE("an original of an older protocol version gets a verdict in place of an objection") {
+  fixture s{1};
   s.start(51, {1, 2});
-  s.hall.open(3);
-  s.meet(51, 3);
-  CHECK(s.end_of(51) == errc::none);
-  s.meet(3, 1);
-  s.hall.run_for(200ms);
-  s.meet(3, 1);
-  s.hall.run_for(500ms);
-  s.meet(1, 3);
-  s.hall.run_for(500ms);
+  s.meet(51, 1);
+  auto older = exchange_hall::hello_of(5);
+  older.protocol_max = 5;
+  s.hall.open_at(50, older, {}, {.listed = {{1}}});
+  s.meet(50, 1);
   CHECK(s.end_of(50) == errc::directory_copied);
-  s.hall.send(3, endpoint{{}, 0, {5}});
-  s.hall.run_for(500ms);
-  CHECK(s.end_of(51) == errc::directory_copied);
 }
 
 TEST_CASE("a node is accepted again after a start with an older protocol") {
@@ -210,7 +365,7 @@ TEST_CASE("of three starts that connect at the same time, exactly one is not ref
     s.start(52, {1, 2, 3});
     for (const auto from : {50U, 51U, 52U})
       s.hall.send(from, exchange_hall::address_of(1));
-    s.hall.run_for(20ms);
+    s.hall.run_for(200ms);
     int left = 0;
     for (const auto from : {50U, 51U, 52U})
       left += s.end_of(from) == errc::none ? 1 : 0;

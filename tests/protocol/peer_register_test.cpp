@@ -74,9 +74,22 @@ TEST_CASE("a member learns of starts, addresses and confirmed entries from the o
   CHECK(judge(it, report_of({1, 2, 3}, 10)) == errc::none);
 }
 
-TEST_CASE("two members that have accepted different processes refuse both") {
+TEST_CASE("the original keeps its identity if its copy has confirmed nothing new") {
+  const auto original = record_of(report_of({1, 2}), at(5, 10));
+  for (const auto& copy : {record_of(report_of({1, 3})), record_of(report_of({1, 2, 3}, 9))})
+    for (const auto& [first, second] : {std::pair{original, copy}, std::pair{copy, original}}) {
+      peer_register it{self, {}};
+      it.learn(first);
+      it.learn(second);
+      CHECK(judge(it, report_of({1, 2})) == errc::none);
+      CHECK_FALSE(it.check(other, copy.starts));
+      CHECK(it.force_against(other, copy.starts) == refusal_force::verdict);
+    }
+}
+
+TEST_CASE("two members refuse both processes if the original lacks what its copy has confirmed") {
   for (const auto& contradiction :
-       {record_of(report_of({1, 3})), record_of(report_of({1, 2, 3}, 9)),
+       {record_of(report_of({1, 3}), at(5, 11)), record_of(report_of({1, 2, 3}, 9), at(6, 10)),
         peer_record{.who = other, .is_void = true}}) {
     peer_register it{self, {}};
     it.accept(other, report_of({1, 2}));
@@ -164,11 +177,11 @@ TEST_CASE("records survive a restart") {
   CHECK(judge(peer_register{self, {}, bytes{"damaged"}}, report_of({2})) == errc::none);
 }
 
-TEST_CASE("an old copy is reported as outdated even if one member has accepted it first") {
+TEST_CASE("an old copy is reported as outdated even if it has made its identity void") {
   const start_list before{.listed = {{.number = 1}}};
   const start_list restored{.listed = {{.number = 1}, {.number = 2}}};
   const peer_record witness{.who = other, .starts = before, .confirmed = {.vote = {{5}, {}}}};
-  const peer_record misled{.who = other, .starts = restored};
+  const peer_record misled{.who = other, .starts = restored, .confirmed = {.vote = {{6}, {}}}};
   for (const auto& [first, second] : {std::pair{witness, misled}, std::pair{misled, witness}}) {
     peer_register all{{99}, {}};
     all.learn(first);

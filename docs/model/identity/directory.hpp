@@ -24,13 +24,15 @@ enum class rule {
   all,
   spread,
   conflict,
+  outlive,
+  objection,
   disk,
   dead,
   none
 };
-constexpr std::array<std::string_view, 13> rule_names{
-    "starts",   "both", "confirmed", "own-term", "replies", "past", "other",
-    "question", "all",  "spread",    "conflict", "disk",    "dead"};
+constexpr std::array<std::string_view, 15> rule_names{
+    "starts", "both",   "confirmed", "own-term", "replies",   "past", "other", "question",
+    "all",    "spread", "conflict",  "outlive",  "objection", "disk", "dead"};
 inline rule left_out = rule::none;
 inline bool applies(rule one) {
   return one != left_out;
@@ -75,7 +77,7 @@ inline void add(promise& to, const promise& more) {
 
 /// One start of a process with this directory.
 struct start {
-  byte number = 0; ///< differs from all others
+  byte number = 0; ///< greater than that of all earlier starts
   promise found = {};
 };
 using starts = few<start, 8>;
@@ -91,11 +93,42 @@ inline relation compare(const starts& shown, const starts& known) {
   return shown.size > known.size ? relation::continues : relation::ends_before;
 }
 
+/// Returns the first start of `of` that `other` does not have; null if there is none.
+inline const start* first_own(const starts& of, const starts& other) {
+  for (int i = 0; i < of.size; ++i)
+    if (i >= other.size || of.all[i].number != other.all[i].number)
+      return &of.all[i];
+  return nullptr;
+}
+
+/// Returns true if `a` counts as the original, and `b` as its copy.
+inline bool precedes(const starts& a, const starts& b) {
+  const start* of_a = first_own(a, b);
+  const start* of_b = first_own(b, a);
+  if (!of_a || !of_b)
+    return of_b != nullptr;
+  const bool lacks = forgets(of_a->found, of_b->found);
+  return lacks != forgets(of_b->found, of_a->found) ? !lacks : of_a->number < of_b->number;
+}
+
 /// The data that one member keeps about another.
 struct record {
   starts list = {};
   promise confirmed = {};
   bool dead = false;
+  byte outlived = 0; ///< a start beside which an older process has answered
+
+  [[nodiscard]] bool is_outlived(const starts& shown) const {
+    return std::any_of(&shown.all[0], &shown.all[0] + shown.size,
+                       [&](const start& s) { return s.number == outlived; });
+  }
+
+  /// Returns true if this process has everything that its copy has confirmed.
+  [[nodiscard]] bool covers(const record& copy) const {
+    const start* first = first_own(copy.list, list);
+    return (first && !forgets(first->found, copy.confirmed))
+           || (confirmed.last > 0 && !forgets(confirmed, copy.confirmed));
+  }
 };
 
 struct directory {

@@ -115,7 +115,7 @@ public:
   bool cut(int a, int b) {
     if (a == b || !are_linked(a, b))
       return false;
-    calm_ = false;
+    calm_ = calm_ && (a > 1 || b > 1);
     links_[a] &= ~bit(b);
     links_[b] &= ~bit(a);
     pass_time();
@@ -157,7 +157,8 @@ public:
       resume(h, 0);
       start_again(h, 0);
     }
-    pass_time();
+    for (int i = 0; i < 3; ++i) // a member may refuse a process until its record is corrected
+      pass_time();
     int processes = 0;
     for (int h = 0; h < hosts; ++h)
       processes += member(h) == 0 && is_active(h) ? 1 : 0;

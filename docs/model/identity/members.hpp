@@ -29,6 +29,7 @@ struct process {
   role is = role::follower;
   byte votes = 0;
   byte peers = 0;                  ///< hosts to which it has a connection
+  byte lasting = 0;                ///< those of `peers` that have been connected for a while
   std::array<byte, 3> stored = {}; ///< entries that each member has acknowledged
   std::array<few<letter, 3>, hosts> inbox = {};
 };
@@ -62,6 +63,9 @@ protected:
     if (!accepted)
       refuse(a, b);
     if (accepts && accepted) {
+      disks_[a].others[member(b)].list = disks_[b].list;
+      if (applies(rule::both))
+        disks_[b].others[member(a)].list = disks_[a].list;
       memory_[a].peers |= bit(b);
       memory_[b].peers |= bit(a);
     }
@@ -93,6 +97,8 @@ protected:
   void disconnect(int a, int b) {
     memory_[a].peers &= ~bit(b);
     memory_[b].peers &= ~bit(a);
+    memory_[a].lasting &= ~bit(b);
+    memory_[b].lasting &= ~bit(a);
     memory_[a].inbox[b] = {};
     memory_[b].inbox[a] = {};
   }
@@ -106,6 +112,8 @@ protected:
             connect(a, b);
           else
             inform(a, b);
+    for (auto& p : memory_)
+      p.lasting = p.peers;
   }
 
   // -- identity -----------------------------------------------------------------------------------
@@ -123,7 +131,7 @@ protected:
   bool judge(int y, int x) {
     auto& known = disks_[y].others[member(x)];
     const auto& shown = disks_[x].list;
-    if (known.dead)
+    if (known.dead || known.is_outlived(shown))
       return false;
     switch (compare(shown, known.list)) {
     case relation::same:
@@ -135,10 +143,7 @@ protected:
     case relation::continues:
       break;
     }
-    if (is_old_copy(shown, known.list, known.confirmed) || !replaces_older(y, member(x), shown))
-      return false;
-    known.list = shown;
-    return true;
+    return !is_old_copy(shown, known.list, known.confirmed) && replaces_older(y, member(x), shown);
   }
 
   /// Returns true if a start that is only in the longer list found less than was confirmed before.
@@ -161,10 +166,19 @@ protected:
     return true;
   }
 
-  /// The process on host `h` stops, because `by` has refused it.
+  /// Member `by` refuses the process on host `h`. An original continues if another member has been
+  /// accepting it. Any other process stops.
   void refuse(int h, int by) {
     if (!copied_)
       fault = "a restart is taken for a copy";
+    disconnect(h, by);
+    const auto& known = disks_[by].others[member(h)];
+    const auto& shown = disks_[h].list;
+    const bool is_original = !known.is_outlived(shown)
+                             && (precedes(shown, known.list) || !first_own(shown, known.list));
+    for (int o = 0; o < hosts && is_original && applies(rule::objection); ++o)
+      if ((memory_[h].lasting & bit(o)) != 0 && answers(o, h))
+        return;
     if (calm_ && h < 3)
       fault = "a copy displaces the original";
     share_facts(by, h);
@@ -172,32 +186,44 @@ protected:
     disks_[h].dead = applies(rule::dead);
   }
 
+  /// Returns the record of the original if two records contradict each other; null otherwise.
+  static const record* original_of(const record& own, const record& received) {
+    if (own.is_outlived(own.list) != own.is_outlived(received.list))
+      return own.is_outlived(own.list) ? &received : &own;
+    switch (compare(received.list, own.list)) {
+    case relation::differs:
+      return precedes(received.list, own.list) ? &received : &own;
+    case relation::continues:
+      return is_old_copy(received.list, own.list, own.confirmed) ? &own : nullptr;
+    case relation::ends_before:
+      return is_old_copy(own.list, received.list, received.confirmed) ? &received : nullptr;
+    default:
+      return nullptr;
+    }
+  }
+
   /// Member `y` receives a record of member `m`.
   void learn(int y, int m, const record& received) {
     auto& own = disks_[y].others[m];
-    bool dead = received.dead;
-    switch (compare(received.list, own.list)) {
-    case relation::same:
-      add(own.confirmed, received.confirmed);
-      break;
-    case relation::ends_before:
-      dead = dead || is_old_copy(own.list, received.list, received.confirmed);
-      break;
-    case relation::differs:
-      dead = true;
-      break;
-    case relation::continues:
-      dead = dead || is_old_copy(received.list, own.list, own.confirmed)
-             || !replaces_older(y, m, received.list);
-      own.list = received.list;
+    const bool continues = compare(received.list, own.list) == relation::continues;
+    own.outlived = std::max(own.outlived, received.outlived);
+    if (continues && !replaces_older(y, m, received.list) && own.covers(received)
+        && applies(rule::outlive))
+      own.outlived = std::max(own.outlived, first_own(received.list, own.list)->number);
+    if (const record* original = original_of(own, received)) {
+      if (!applies(rule::conflict))
+        return;
+      own.dead = own.dead || !original->covers(original == &own ? received : own);
+      own.list = original->list;
+      own.confirmed = original->confirmed;
+    } else {
+      own.list = continues ? received.list : own.list;
       add(own.confirmed, received.confirmed);
     }
-    if (!dead || own.dead || !applies(rule::conflict))
-      return;
-    own.dead = true;
+    own.dead = own.dead || received.dead;
     for (int h = 0; h < hosts; ++h)
-      if (member(h) == m && answers(h, y))
-        refuse(h, y);
+      if (member(h) == m && are_connected(h, y) && !judge(y, h))
+        answers(h, y) ? refuse(h, y) : disconnect(h, y);
   }
 
   /// A new process takes part once it is connected to each member that it reaches.
@@ -213,6 +239,7 @@ protected:
 
   /// The process on host `h` votes for a candidate with this log.
   void promise_vote(int h, const log_of_terms& log) {
+    calm_ = calm_ && h < 3;
     if (member(h) != 0)
       return;
     const auto& d = disks_[h];
@@ -260,6 +287,7 @@ protected:
 
   /// Host `h` receives a message, which shows the promises of its sender.
   void witness(int h, int from, const letter& what) {
+    calm_ = calm_ && h < 3 && from < 3;
     promise shown{.term = what.term};
     if (what.what == kind::stored)
       shown.last = what.log.last() == what.term ? what.log.size : byte{0};
@@ -282,5 +310,5 @@ protected:
   fact stored_ = {};                   ///< newest acknowledgement
   byte started_ = 0;
   bool copied_ = false;
-  bool calm_ = true; ///< nothing but copies has happened to the members
+  bool calm_ = true; ///< member 0 has had contact with member 1, and no copy has taken part
 };

@@ -35,6 +35,7 @@ struct network_wish {
   bytes records = {};        ///< the node's stored records of other members' starts
   std::function<void(const bytes&)> store_records = {}; ///< may block
   std::vector<member_place> voters = {};                ///< the other voters, if the node resumes
+  std::string former_address = {}; ///< the node's address in its own log, if it resumes
 };
 
 /// The open network of one node or client.

@@ -109,6 +109,11 @@ struct start_list {
                : nullptr;
   }
 
+  /// Returns true if the start with this number is listed.
+  [[nodiscard]] bool lists(std::uint64_t number) const {
+    return std::ranges::find(listed, number, &process_start::number) != listed.end();
+  }
+
   friend bool operator==(const start_list&, const start_list&) = default;
 
   template <class Archive> void serialize(Archive& archive) { archive(forgotten, listed); }
@@ -152,6 +157,31 @@ enum class lineage : std::uint8_t {
   if (known.count() == shown.count())
     return lineage::same;
   return known.count() < shown.count() ? lineage::continued : lineage::past;
+}
+
+/// Returns the first start of `of` that certainly is not one of `other`; null if there is none.
+[[nodiscard]] inline const process_start* first_own(const start_list& of, const start_list& other) {
+  for (auto place = std::max(of.forgotten, other.forgotten); place < of.count(); ++place)
+    if (place >= other.count() || other.at(place)->number != of.at(place)->number)
+      return of.at(place);
+  return nullptr;
+}
+
+/// Returns true if the process with the starts `a` counts as the original, and `b` as its copy.
+///
+/// A copy of a running node has one more start. If both have started since the copy was made, the
+/// original has found more. If both have found the same, the original has started first.
+[[nodiscard]] inline bool precedes(const start_list& a, const start_list& b) {
+  if (a.listed.empty() || b.listed.empty())
+    return false;
+  if (a.count() <= b.forgotten || b.count() <= a.forgotten) // the lists do not overlap
+    return a.listed.back().number < b.listed.back().number;
+  const auto* of_a = first_own(a, b);
+  const auto* of_b = first_own(b, a);
+  if (!of_a || !of_b)
+    return of_b != nullptr;
+  const bool has_all = includes(of_a->found, of_b->found);
+  return has_all != includes(of_b->found, of_a->found) ? has_all : of_a->number < of_b->number;
 }
 
 /// Returns true if all starts that `shown` has beyond `known` found everything that the node had

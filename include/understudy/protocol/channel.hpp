@@ -64,7 +64,7 @@ public:
 
   /// See `connection::accept`, `refuse`, `ask` and `answers`.
   void accept(channel_outbox& out) { end_.accept(out.said); }
-  void refuse(const failure& why) { end_.refuse(why); }
+  void refuse(const failure& why, refusal_force force) { end_.refuse(why, force); }
   [[nodiscard]] std::uint64_t ask() { return end_.ask(); }
   [[nodiscard]] std::uint64_t answers() const { return end_.answers(); }
 

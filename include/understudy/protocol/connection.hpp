@@ -41,12 +41,14 @@ namespace understudy::protocol {
 
 /// Requests to the driver, to carry out in this order.
 struct connection_outbox {
-  std::optional<start_report> starts = {}; ///< of the peer; reply with `accept` or `refuse`
-  std::optional<hello> introduced = {};    ///< the peer, once identified and authenticated
-  std::vector<peer_message> messages = {}; ///< from the peer
-  std::vector<peer_news> news = {};        ///< from the peer
-  std::vector<frame> write = {};           ///< the next write; report its progress to `written`
-  std::optional<failure> end = {};         ///< close the connection after the write
+  std::optional<start_report> starts = {};      ///< of the peer; reply with `accept` or `refuse`
+  std::optional<hello> introduced = {};         ///< the peer, once identified and authenticated
+  std::vector<peer_message> messages = {};      ///< from the peer
+  std::vector<peer_news> news = {};             ///< from the peer
+  std::vector<outlived_start> outlived = {};    ///< from the peer; take these before `news`
+  refusal_force force = refusal_force::verdict; ///< if `end` is the peer's refusal of the starts
+  std::vector<frame> write = {};   ///< the next write; report its progress to `written`
+  std::optional<failure> end = {}; ///< close the connection after the write
   std::optional<instant> wake_at = {};
 };
 
@@ -90,10 +92,13 @@ public:
       begin_messages(out);
   }
 
-  /// Refuses the starts of the peer, and closes the connection.
-  void refuse(const failure& why) {
+  /// Refuses the starts of the peer, and closes the connection. An older peer gets a verdict in
+  /// place of an objection.
+  void refuse(const failure& why, refusal_force force = refusal_force::verdict) {
+    if (!introduction_.peer_knows(frame_kind::start_objection))
+      force = refusal_force::verdict;
     if (!ended_)
-      queue_.push(encode_verdict(why));
+      queue_.push(encode_verdict(why, force));
     close(why);
   }
 
@@ -189,6 +194,8 @@ private:
       out.end = failure{errc::stopped, std::string{what.body.text().substr(0, reason_bytes_max)}};
       return;
     }
+    if (what.kind == frame_kind::start_objection)
+      out.force = refusal_force::objection;
     if (!is_introduced())
       return introduce(what, out);
     if (what.kind == frame_kind::ping) {
@@ -207,7 +214,9 @@ private:
                      out);
     if (what.kind == frame_kind::peer_news)
       return add(decode_peer_news(what), out.news, out);
-    if (what.kind == frame_kind::start_verdict) // the peer has detected a copy in the meantime
+    if (what.kind == frame_kind::outlived_starts)
+      return add_all(decode_outlived(what), out.outlived, out);
+    if (is_verdict(what.kind)) // the peer has detected a copy in the meantime
       if (auto good = decode_verdict(what); !good)
         return give_up(std::move(good.error()), out);
     add(decode(what), out.messages, out);
@@ -217,6 +226,13 @@ private:
     if (!read)
       return give_up(std::move(read.error()), out);
     to.push_back(std::move(*read));
+  }
+
+  template <class T>
+  void add_all(expected<std::vector<T>> read, std::vector<T>& to, connection_outbox& out) {
+    if (!read)
+      return give_up(std::move(read.error()), out);
+    to.insert(to.end(), read->begin(), read->end());
   }
 
   /// Counts every ping, so that `ask` can tell which ping a pong belongs to.

@@ -32,7 +32,7 @@ public:
   /// Keeps one dispute for each newer connection, and one for each member's record.
   bool open(line_table& lines, line_id id, const start_list& newer, dispute one) {
     auto& older = lines.at(id);
-    if (!older.starts || older.starts->starts.count() >= newer.count())
+    if (!has_fewer_starts(older, newer))
       return false;
     one.older = id;
     one.reply = older.end.ask();

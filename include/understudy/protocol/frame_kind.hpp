@@ -26,6 +26,8 @@ enum class frame_kind : std::uint8_t {
   start_report = 7,
   start_verdict = 8,
   peer_news = 9,
+  start_objection = 10,
+  outlived_starts = 11,
 };
 
 template <is_peer_message M>
@@ -66,6 +68,9 @@ inline constexpr auto message_indexes = index_messages();
   if (const auto index = message_index(kind))
     return message_table[*index].since;
   switch (kind) {
+  case frame_kind::start_objection:
+  case frame_kind::outlived_starts:
+    return 6;
   case frame_kind::start_report:
   case frame_kind::start_verdict:
   case frame_kind::peer_news:

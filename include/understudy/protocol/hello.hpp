@@ -109,7 +109,11 @@ namespace detail {
 /// | `version_unsupported` | no version is supported by both; the text has both ranges |
 /// | `cluster_mismatch` | the clusters differ; versions 3 and later check this after the service |
 /// | `duplicate_id` | the peer is this process itself, or uses its id (T6) |
-[[nodiscard]] inline expected<std::uint32_t> agree(const hello& own, const hello& theirs) {
+///
+/// A node that `has_starts` continues with a peer that may run on a copy of its directory. Their
+/// starts show whether it does.
+[[nodiscard]] inline expected<std::uint32_t> agree(const hello& own, const hello& theirs,
+                                                   bool has_starts = false) {
   const auto newest = std::min(own.protocol_max, theirs.protocol_max);
   if (newest < std::max(own.protocol_min, theirs.protocol_min))
     return fail(errc::version_unsupported, "the peer supports versions " + detail::range_of(theirs)
@@ -118,7 +122,9 @@ namespace detail {
   if (newest < version_of(frame_kind::service))
     if (auto same = check_cluster(own.cluster, theirs.cluster); !same)
       return tl::unexpected<failure>{std::move(same.error())};
-  if (own.id == theirs.id)
+  const bool may_be_copy = has_starts && newest >= version_of(frame_kind::start_report)
+                           && theirs.role == peer_role::node && theirs.start == own.start;
+  if (own.id == theirs.id && !may_be_copy)
     return fail(errc::duplicate_id, "the peer has the same id as this process");
   return newest;
 }

@@ -158,6 +158,9 @@ public:
     return *theirs_;
   }
 
+  /// Returns true if the peer's hello has a protocol version with frames of this kind.
+  [[nodiscard]] bool peer_knows(frame_kind kind) const { return version_ >= version_of(kind); }
+
   /// Returns the protocol version of the connection; 0 until the peer is identified.
   [[nodiscard]] std::uint32_t version() const { return is_complete() ? version_ : 0; }
 
@@ -169,7 +172,7 @@ private:
     auto theirs = decode_hello(first);
     if (!theirs)
       return tl::unexpected<failure>{std::move(theirs.error())};
-    const auto version = agree(own_, *theirs);
+    const auto version = agree(own_, *theirs, starts_.starts.count() > 0);
     if (!version)
       return tl::unexpected<failure>{version.error()};
     if (auto good = check_certificate(*theirs); !good)

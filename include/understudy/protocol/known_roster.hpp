@@ -12,6 +12,7 @@
 #include <understudy/protocol/hello.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -59,6 +60,8 @@ public:
   [[nodiscard]] bool may_have(member_id who) const {
     return members_.empty() || members_.contains(who);
   }
+
+  [[nodiscard]] std::size_t size() const { return members_.size(); }
 
   /// Checks a peer that has introduced itself to `own`. If it fails, the connection has to end. The
   /// last check is that of the cluster, with `cluster_mismatch`.

@@ -38,6 +38,11 @@ struct line {
          && older.dialed.has_value() == is_smaller;
 }
 
+/// Returns true if the peer has shown fewer starts than `newer`.
+[[nodiscard]] inline bool has_fewer_starts(const line& l, const start_list& newer) {
+  return l.starts && l.starts->starts.count() < newer.count();
+}
+
 /// Returns a human-readable name of the peer.
 [[nodiscard]] inline std::string describe(const line& l, const known_roster& roster) {
   if (l.peer || l.starts)

@@ -17,7 +17,8 @@
 /// | fewer starts, or other ones | has a copied directory |
 ///
 /// Members send their records to each other. Records that contradict each other show that two
-/// processes were accepted with one identity. The identity is void then, and both processes stop.
+/// processes were accepted with one identity. The original keeps the identity if it has everything
+/// that the copy has confirmed. Otherwise the identity is void, and both processes stop.
 ///
 /// A copy is detected only if a reachable member knows more of the node than the copy does.
 
@@ -87,8 +88,27 @@ public:
 
   /// Fails with `directory_copied` or `directory_outdated` if the node `who` must not take part.
   [[nodiscard]] expected<void> check(member_id who, const start_list& shown) const {
-    const auto* known = find(who);
-    return known ? judge(*known, shown) : expected<void>{};
+    const auto found = known_.find(who);
+    if (found == known_.end())
+      return {};
+    if (found->second.is_outlived(shown))
+      return tl::unexpected<failure>{copied_directory_of(who)};
+    return judge(found->second.what, shown);
+  }
+
+  /// Returns the force with which `check` refuses these starts.
+  [[nodiscard]] refusal_force force_against(member_id who, const start_list& shown) const {
+    const auto& known = known_.at(who);
+    return known.is_outlived(shown) ? refusal_force::verdict : force_of(known.what, shown);
+  }
+
+  /// Returns the force with which a record refuses these starts. A node that has accepted a copy
+  /// refuses the original, and may be a copy itself. So it can only object to an original.
+  [[nodiscard]] static refusal_force force_of(const peer_record& known, const start_list& shown) {
+    const auto how = compare(known.starts, shown);
+    const bool is_original
+        = how == lineage::same || (how != lineage::continued && precedes(shown, known.starts));
+    return is_original ? refusal_force::objection : refusal_force::verdict;
   }
 
   /// Records the starts and the address of a node that passed `check`.
@@ -116,31 +136,52 @@ public:
     touch(found->second);
   }
 
-  /// Takes a record of another member. Do not call this while a process with an older start still
-  /// answers: see `declare_void`.
+  /// Takes a record of another member. Call `outlive` first if a process with an older start still
+  /// answers.
   void learn(const peer_record& told) {
     if (told.who == self_)
       return;
-    auto& known = record(told.who).what;
-    const auto how = compare(known.starts, told.starts);
-    const bool has_accepted_old_copy = !has_kept(told.starts, told.confirmed, known.starts);
-    if (has_accepted_old_copy && how == lineage::past) { // keeps the record that shows it
-      known.starts = told.starts;
-      known.confirmed = told.confirmed;
-    } else if (how == lineage::same) {
+    auto& known = record(told.who);
+    const auto how = compare(known.what.starts, told.starts);
+    if (const auto* original = original_of(known, told)) {
+      const bool is_told = original == &told;
+      if (!covers(*original, is_told ? known.what : told))
+        declare_void(told.who);
+      if (is_told)
+        replace(known, told, told.confirmed);
+    } else if (how == lineage::continued) {
+      replace(known, told, both(known.what.confirmed, told.confirmed));
+    } else {
       confirm(told.who, told.confirmed);
     }
-    if (told.is_void || known.is_void || how == lineage::other || has_accepted_old_copy
-        || !has_kept(known.starts, known.confirmed, told.starts))
-      return declare_void(told.who);
-    if (how == lineage::continued) {
-      const auto most = both(known.confirmed, told.confirmed);
-      known = told;
-      known.confirmed = most;
-      restarted(record(told.who));
-    } else if (how == lineage::past) {
-      confirm(told.who, told.confirmed);
-    }
+    if (told.is_void)
+      declare_void(told.who);
+  }
+
+  /// The recorded process has answered although `rival` has a later start. The rival is refused
+  /// from now on, unless it has confirmed something that the recorded process lacks.
+  void outlive(const peer_record& rival) {
+    const auto& known = record(rival.who).what;
+    if (const auto* start = first_own(rival.starts, known.starts); start && covers(known, rival))
+      learn(outlived_start{rival.who, start->number});
+  }
+
+  /// Refuses a start from now on. Only the latest outlived start of each node is kept.
+  void learn(const outlived_start& told) {
+    const auto found = known_.find(told.who);
+    if (found == known_.end() || told.number <= found->second.outlived)
+      return;
+    found->second.outlived = told.number;
+    restarted(found->second);
+  }
+
+  /// Returns the outlived starts of the nodes in `news`.
+  [[nodiscard]] std::vector<outlived_start> outlived_in(const peer_news& news) const {
+    std::vector<outlived_start> all;
+    for (const auto& one : news.others)
+      if (const auto number = known_.at(one.who).outlived; number != 0)
+        all.push_back({one.who, number});
+    return all;
   }
 
   /// Refuses the identity `who` from now on, because two processes were accepted with it.
@@ -155,7 +196,7 @@ public:
     return known && known->is_void;
   }
 
-  /// Checks the record that another member has of this node. Fails if this node must stop.
+  /// Checks the record that another member has of this node. Fails if it refuses this node.
   [[nodiscard]] expected<void> check_own(const peer_record& told) const {
     UNDERSTUDY_ASSERT(told.who == self_, "this is the record of the node itself");
     return judge(told, own_.starts);
@@ -250,10 +291,40 @@ private:
     peer_record what = {};
     std::uint64_t changed = 0;           ///< the value of `changes_` after the last change
     std::optional<instant> expires = {}; ///< none: the record is needed
+    std::uint64_t outlived = 0;          ///< see `outlived_start`; 0: none
+
+    [[nodiscard]] bool is_outlived(const start_list& starts) const {
+      return outlived != 0 && starts.lists(outlived);
+    }
   };
 
-  /// An old copy is reported as outdated even if a member has accepted it, which voids the
-  /// identity.
+  /// Returns the record of the original if two records contradict each other; null otherwise.
+  [[nodiscard]] static const peer_record* original_of(const entry& own, const peer_record& told) {
+    const auto& known = own.what;
+    if (const bool is_copy = own.is_outlived(told.starts); is_copy != own.is_outlived(known.starts))
+      return is_copy ? &known : &told;
+    if (compare(known.starts, told.starts) == lineage::other)
+      return precedes(told.starts, known.starts) ? &told : &known;
+    if (!has_kept(known.starts, known.confirmed, told.starts))
+      return &known;
+    return has_kept(told.starts, told.confirmed, known.starts) ? nullptr : &told;
+  }
+
+  /// Returns true if the original has everything that its copy has confirmed. A log with an entry
+  /// of a newer term has all entries that were committed before (§5.4.3).
+  [[nodiscard]] static bool covers(const peer_record& original, const peer_record& copy) {
+    const auto* start = first_own(copy.starts, original.starts);
+    return (start && includes(start->found, copy.confirmed))
+           || (original.confirmed.last != log_index{}
+               && includes(original.confirmed, copy.confirmed));
+  }
+
+  void replace(entry& known, const peer_record& told, confirmed_state confirmed) {
+    known.what = {told.who, told.starts, confirmed, told.address, known.what.is_void};
+    restarted(known);
+  }
+
+  /// An old copy is reported as outdated even if the identity is void.
   [[nodiscard]] static expected<void> judge(const peer_record& known, const start_list& shown) {
     const auto how = compare(known.starts, shown);
     if (how == lineage::other || how == lineage::past)

@@ -31,6 +31,7 @@ enum class when_full : std::uint8_t { drop, keep };
   case frame_kind::service:
   case frame_kind::start_report:
   case frame_kind::start_verdict:
+  case frame_kind::start_objection:
     return when_full::keep;
   default:
     return has_flag(kind, message_info::never_dropped) ? when_full::keep : when_full::drop;

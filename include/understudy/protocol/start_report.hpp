@@ -12,6 +12,7 @@
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -56,16 +57,41 @@ struct peer_news {
   template <class Archive> void serialize(Archive& archive) { archive(confirmed, others); }
 };
 
+/// A start of a copy, beside which the original has still answered. It is refused from then on.
+struct outlived_start {
+  member_id who = {};
+  std::uint64_t number = 0;
+
+  friend bool operator==(const outlived_start&, const outlived_start&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(who, number); }
+};
+
+/// The effect of a refusal on the refused process.
+enum class refusal_force : std::uint8_t {
+  objection, ///< it stops, unless other members have been accepting it
+  verdict    ///< it stops
+};
+
 [[nodiscard]] inline frame encode(const start_report& what) {
   return {frame_kind::start_report, wire::encode(what)};
 }
 [[nodiscard]] inline frame encode(const peer_news& what) {
   return {frame_kind::peer_news, wire::encode(what)};
 }
+[[nodiscard]] inline frame encode(const std::vector<outlived_start>& what) {
+  return {frame_kind::outlived_starts, wire::encode(what)};
+}
 
 /// Encodes the verdict on the peer's starts. The code `none` accepts them.
-[[nodiscard]] inline frame encode_verdict(const failure& why) {
-  return {frame_kind::start_verdict, wire::encode(why.code, why.detail)};
+[[nodiscard]] inline frame encode_verdict(const failure& why,
+                                          refusal_force force = refusal_force::verdict) {
+  return {force == refusal_force::verdict ? frame_kind::start_verdict : frame_kind::start_objection,
+          wire::encode(why.code, why.detail)};
+}
+
+[[nodiscard]] constexpr bool is_verdict(frame_kind kind) {
+  return kind == frame_kind::start_verdict || kind == frame_kind::start_objection;
 }
 
 [[nodiscard]] inline expected<start_report> decode_start_report(const frame& from) {
@@ -79,7 +105,7 @@ struct peer_news {
 
 /// Fails with the peer's reason if it has refused this node's starts.
 [[nodiscard]] inline expected<void> decode_verdict(const frame& from) {
-  if (from.kind != frame_kind::start_verdict)
+  if (!is_verdict(from.kind))
     return fail(errc::undecodable, "the peer has not replied to the starts of this node");
   failure why;
   if (auto read = wire::decode_into(from.body.view(), "verdict", why.code, why.detail); !read)
@@ -94,6 +120,10 @@ struct peer_news {
       if (one.starts.listed.size() > start_list::listed_max)
         return fail(errc::undecodable, "peer news: lists too many starts");
   return read;
+}
+
+[[nodiscard]] inline expected<std::vector<outlived_start>> decode_outlived(const frame& from) {
+  return wire::decode<std::vector<outlived_start>>(from.body.view(), "outlived starts");
 }
 
 } // namespace understudy::protocol

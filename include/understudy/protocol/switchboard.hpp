@@ -11,7 +11,8 @@
 /// message is the node that the connection belongs to, whatever the message contains (T6).
 ///
 /// A durable node shows its starts before its messages are taken (peer_register.hpp). A connected
-/// process with an older start of that node is pinged first.
+/// process with an older start of that node is pinged first. A node that has moved looks for its
+/// original before it accepts a peer (former_address.hpp).
 ///
 /// Ids such as T6: tests/scenarios/README.md.
 
@@ -29,6 +30,7 @@
 #include <understudy/protocol/disputes.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/first_contacts.hpp>
+#include <understudy/protocol/former_address.hpp>
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/known_roster.hpp>
@@ -40,6 +42,7 @@
 #include <understudy/protocol/switchboard_options.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <span>
@@ -58,9 +61,17 @@ public:
       : own_{std::move(own)}, options_{options}, random_{random}, lines_{options_},
         register_{own_.id, std::move(starts), saved}, plan_{own_.id, options_.dialing} {}
 
+  /// Sets the address that the node's own log has for it. Call this before any connection.
+  void was_at(const std::string& address) {
+    if (address != register_.own().address && register_.own().starts.count() > 0
+        && own_.protocol_max >= starts_shown_since)
+      former_ = former_address{endpoint_of(address)};
+  }
+
   /// Sets the node's cluster and its members. `cluster` is none until the node has entered.
-  void learn(cluster_id cluster, std::map<member_id, known_member> members) {
+  void learn(cluster_id cluster, std::map<member_id, known_member> members, member_id leader = {}) {
     own_.cluster = cluster;
+    leader_ = leader;
     roster_.learn(std::move(members));
   }
 
@@ -96,12 +107,22 @@ public:
   /// The driver has opened the connection `id` to `where`.
   void dialed(const endpoint& where, line_id id, instant now, switchboard_outbox& out) {
     ++lines_.counters.dialed;
-    lines_.add(id, where, own_, register_.own(), now, out);
+    auto own = own_;
+    if (where.who == own_.id) {
+      own.cluster = {}; // another cluster may use the former address now, and must not be disturbed
+      former_.connected();
+    }
+    lines_.add(id, where, std::move(own), register_.own(), now, out);
     lines_.at(id).is_probe = plan_.end_probe(where);
   }
 
   /// The driver could not connect to `where`. `refused` is true if the host refused the connection.
   void unreachable(const endpoint& where, bool refused, instant now, switchboard_outbox& out) {
+    if (where.who == own_.id) {
+      if (!refused)
+        former_.try_again();
+      return former_.ended(now);
+    }
     if (plan_.end_probe(where))
       return;
     const auto was_connected = plan_.failed(where, now, random_);
@@ -142,11 +163,13 @@ public:
 
   /// Writes queued frames, opens due connections, and sets `wake_at`.
   void settle(instant now, switchboard_outbox& out) {
+    if (!former_.is_awaited(now))
+      for (const auto id : std::exchange(unjudged_, {}))
+        judge(id, now, out);
     for (const auto id : lines_.take_touched())
       if (auto* l = lines_.find(id)) {
         if (l->peer && l->starts)
-          if (const auto news = register_.news_for(l->told, now))
-            l->end.send(encode(*news));
+          send_news(*l, now);
         if (const auto why = lines_.write(id, *l, now, out))
           end(id, *l, *why, now, out);
       }
@@ -158,6 +181,8 @@ public:
       } else {
         out.dial.push_back(std::move(call));
       }
+    if (const auto at = former_.due(now, lines_.wake_at))
+      out.dial.push_back({*at, *at});
     out.disowned = disowned_;
     out.wake_at = lines_.wake_at;
     lines_.counters.open = lines_.size();
@@ -185,25 +210,28 @@ private:
     channel_outbox came;
     step(l->end, came);
     lines_.touch(id);
+    if (came.said.starts && l->end.theirs().id == own_.id && came.said.starts == register_.own())
+      return end(id, *l, {errc::duplicate_id, "the peer is this process"}, now, out);
     if (came.said.starts && !came.said.end)
-      return judge(id, *l, *came.said.starts, now, out);
+      return take_starts(id, *l, *came.said.starts, now, out);
     if (came.said.introduced && !introduce(id, *l, *came.said.introduced, now, out))
       return;
-    if (l->peer && register_.is_void(l->peer)) {
-      if (!l->starts || check_starts(id, now, out)) // the starts give the more exact reason
-        refuse_starts(id, copied_directory_of(l->peer), now, out);
+    if (l->peer && l->starts && !check_starts(id, now, out)) // the records may have changed
       return;
-    }
+    if (l->peer && register_.is_void(l->peer))
+      return refuse_starts(id, copied_directory_of(l->peer), refusal_force::verdict, now, out);
     for (auto& m : came.said.messages) {
       if (l->starts) // with an older protocol, the start of the sender is unknown
         register_.note(l->peer, m);
       out.messages.push_back({l->peer, std::move(m)});
     }
+    for (const auto& one : came.said.outlived)
+      register_.learn(one);
     for (const auto& news : came.said.news)
-      take_news(l->peer, news);
+      take_news(l->peer, news, now);
     const auto answers = l->end.answers();
     if (came.said.end)
-      end(id, *l, *came.said.end, now, out);
+      end(id, *l, *came.said.end, now, out, came.said.force);
     for (const auto& one : disputes_.answered(id, answers))
       decide(one, now, out);
   }
@@ -211,6 +239,10 @@ private:
   /// Checks an identified peer. Returns true if the connection continues.
   bool is_welcome(line_id id, line& l, const hello& theirs, instant now, switchboard_outbox& out) {
     lines_.identified(id);
+    if (is_to_former_address(l) && theirs.id != own_.id) {
+      refuse(id, l, "expected another node at this address", now, out);
+      return false;
+    }
     if (const auto good = roster_.check(theirs, own_); !good) {
       if (good.error().code == errc::cluster_mismatch && theirs.role == peer_role::node
           && compare_services(own_, theirs))
@@ -232,11 +264,17 @@ private:
   bool introduce(line_id id, line& l, const hello& theirs, instant now, switchboard_outbox& out) {
     if (l.starts ? !check_starts(id, now, out) : !is_welcome(id, l, theirs, now, out))
       return false;
+    const auto before = line_to({.who = theirs.id});
+    if (l.starts && before && has_fewer_starts(lines_.at(*before), l.starts->starts)) {
+      refuse(id, l, "an older process has connected meanwhile", now, out); // the next try pings it
+      return false;
+    }
+    if (l.starts) // only now, because a copy of another member refuses this node
+      register_.accept(theirs.id, *l.starts);
     if (l.dialed && !l.dialed->who) {
       plan_.answered(*l.dialed, theirs.id);
       out.met.emplace_back(*l.dialed, theirs.id);
     }
-    const auto before = line_to({.who = theirs.id});
     const auto recent = l.since - options_.connection.silence_max;
     if (before && outlives(lines_.at(*before), l, own_.id < theirs.id, recent)) {
       hand_over_held(theirs.id, *before);
@@ -263,36 +301,52 @@ private:
 
   // -- starts -------------------------------------------------------------------------------------
 
-  /// Decides whether the process that has shown its starts may take part.
-  void judge(line_id id, line& l, const start_report& shown, instant now, switchboard_outbox& out) {
+  [[nodiscard]] bool is_to_former_address(const line& l) const {
+    return l.dialed && l.dialed->who == own_.id;
+  }
+
+  /// Takes the starts that the peer of a new connection has shown.
+  void take_starts(line_id id, line& l, const start_report& shown, instant now,
+                   switchboard_outbox& out) {
     const auto theirs = l.end.theirs();
     if (!is_welcome(id, l, theirs, now, out))
       return;
     l.starts = shown;
     contacts_.reached(theirs.id, id);
-    if (l.is_probe) {
+    if (theirs.id == own_.id) { // the copy waits for the refusal of the original
+      if (precedes(register_.own().starts, shown.starts))
+        refuse_copy(id, now, out);
+    } else if (l.is_probe) {
       if (register_.address_of(theirs.id) == shown.address)
         out.reached.push_back({theirs.id, shown.address});
       refuse(id, l, "the address is right", now, out);
-    } else if (!ask_older(shown.starts, {.who = theirs.id, .newer = id}))
-      accept(id, now, out);
+    } else if (former_.is_awaited(now)) {
+      unjudged_.push_back(id);
+    } else {
+      judge(id, now, out);
+    }
   }
 
-  void accept(line_id id, instant now, switchboard_outbox& out) {
+  /// Decides whether the process that has shown its starts may take part.
+  void judge(line_id id, instant now, switchboard_outbox& out) {
     const auto* l = lines_.find(id);
-    if (!l || !check_starts(id, now, out))
-      return;
-    register_.accept(l->end.theirs().id, *l->starts);
-    use(id, now, out, [](channel& end, channel_outbox& came) { end.accept(came); });
+    if (l && !disowned_ && !ask_older(l->starts->starts, {.who = l->end.theirs().id, .newer = id})
+        && check_starts(id, now, out))
+      use(id, now, out, [](channel& end, channel_outbox& came) { end.accept(came); });
   }
 
   /// Refuses a peer whose starts contradict the records. Returns true if the connection continues.
   bool check_starts(line_id id, instant now, switchboard_outbox& out) {
     const auto& l = lines_.at(id);
-    const auto good = register_.check(l.end.theirs().id, l.starts->starts);
-    if (!good)
-      refuse_starts(id, good.error(), now, out);
-    return good.has_value();
+    const auto who = l.end.theirs().id;
+    const auto good = register_.check(who, l.starts->starts);
+    if (good)
+      return true;
+    const auto force = register_.force_against(who, l.starts->starts);
+    if (force == refusal_force::objection) // this node may be a copy among copies
+      former_.try_again();
+    refuse_starts(id, good.error(), force, now, out);
+    return false;
   }
 
   /// If a process with an older start is connected, pings it and returns true.
@@ -301,32 +355,70 @@ private:
     return older && disputes_.open(lines_, *older, newer, std::move(about));
   }
 
-  /// Ends a dispute whose older process has replied. If another member has accepted the newer
-  /// process, both may have voted.
+  /// Ends a dispute whose older process has replied.
   void decide(const dispute& about, instant now, switchboard_outbox& out) {
-    if (about.newer == 0)
-      register_.declare_void(about.who);
-    refuse_starts(about.newer == 0 ? about.older : about.newer, copied_directory_of(about.who), now,
-                  out);
+    if (about.newer != 0)
+      return refuse_copy(about.newer, now, out);
+    register_.outlive(about.told);
+    register_.learn(about.told);
   }
 
-  /// Refuses the starts of a process, which stops then.
-  void refuse_starts(line_id id, const failure& why, instant now, switchboard_outbox& out) {
-    auto* l = lines_.find(id);
-    if (!l)
+  /// Refuses a process whose original has just answered. A node without a leader only objects,
+  /// because the majority may have replaced the original.
+  void refuse_copy(line_id id, instant now, switchboard_outbox& out) {
+    const bool has_leader = leader_ == own_.id ? roster_.size() == 1 || is_accepted({}, now)
+                                               : has_accepted(leader_, now);
+    if (const auto* l = lines_.find(id))
+      refuse_starts(id, copied_directory_of(l->end.theirs().id),
+                    has_leader ? refusal_force::verdict : refusal_force::objection, now, out);
+  }
+
+  void refuse_starts(line_id id, const failure& why, refusal_force force, instant now,
+                     switchboard_outbox& out) {
+    auto& l = lines_.at(id);
+    lines_.complain(out, describe(l, roster_), why);
+    l.end.refuse(why, force);
+    close(id, l, now, out);
+  }
+
+  /// Returns true if the member `who` has been accepting this node for a while. A node that starts,
+  /// or continues after a pause, has only new connections.
+  [[nodiscard]] bool has_accepted(member_id who, instant now) {
+    const auto at = line_to({.who = who});
+    return at && roster_.may_have(who) && lines_.at(*at).starts
+           && now - lines_.at(*at).since >= options_.connection.silence_max;
+  }
+
+  /// Returns true if any member except `without` has been accepting this node for a while.
+  [[nodiscard]] bool is_accepted(member_id without, instant now) {
+    return std::ranges::any_of(peers_, [&](const auto& peer) {
+      return peer.first != without && has_accepted(peer.first, now);
+    });
+  }
+
+  /// Takes a refusal of this node's starts. `by` is none if it came over a new connection.
+  void take_refusal(member_id by, const failure& why, refusal_force force, instant now) {
+    if (force == refusal_force::verdict || !is_accepted(by, now))
+      disowned_ = why;
+  }
+
+  void send_news(line& to, instant now) {
+    const auto news = register_.news_for(to.told, now);
+    if (!news)
       return;
-    lines_.complain(out, describe(*l, roster_), why);
-    l->end.refuse(why);
-    close(id, *l, now, out);
+    if (const auto outlived = register_.outlived_in(*news); !outlived.empty())
+      to.end.send(encode(outlived));
+    to.end.send(encode(*news));
   }
 
   /// Merges a peer's records of starts into the register.
-  void take_news(member_id from, const peer_news& news) {
+  void take_news(member_id from, const peer_news& news, instant now) {
     register_.confirm(from, news.confirmed);
     for (const auto& one : news.others)
       if (one.who == own_.id) {
         if (const auto good = register_.check_own(one); !good)
-          disowned_ = good.error();
+          take_refusal(from, good.error(), peer_register::force_of(one, register_.own().starts),
+                       now);
       } else if (!ask_older(one.starts, {.who = one.who, .told = one})) {
         register_.learn(one);
       }
@@ -341,7 +433,11 @@ private:
   }
 
   /// Closes a connection that has failed, or that the peer has closed.
-  void end(line_id id, line& l, const failure& why, instant now, switchboard_outbox& out) {
+  void end(line_id id, line& l, const failure& why, instant now, switchboard_outbox& out,
+           refusal_force force = refusal_force::verdict) {
+    if (is_to_former_address(l)
+        && (why.code == errc::timed_out || why.code == errc::directory_copied))
+      former_.try_again();
     if (why.code == errc::duplicate_id && l.dialed && !l.dialed->who) {
       plan_.answered(*l.dialed, own_.id); // the node is one of its own seeds
       out.met.emplace_back(*l.dialed, own_.id);
@@ -349,7 +445,10 @@ private:
                && (lines_.is_calling() || plan_.has_called_itself())) {
       // the node has accepted its own connection
     } else if (why.code == errc::directory_copied || why.code == errc::directory_outdated) {
-      disowned_ = why;
+      take_refusal(l.peer, why, force, now);
+      if (!disowned_)
+        lines_.complain(out, describe(l, roster_) + " refuses this node, but others accept it",
+                        why);
     } else if (why.code != errc::stopped) {
       if (why.code == errc::service_mismatch && l.dialed && !l.dialed->who)
         out.refused.emplace_back(*l.dialed, why);
@@ -367,7 +466,9 @@ private:
   void remove(line_id id, instant now, switchboard_outbox& out) {
     const auto& l = lines_.at(id);
     const auto peer = l.peer;
-    if (!peer && l.dialed && !l.is_probe)
+    if (is_to_former_address(l))
+      former_.ended(now);
+    else if (!peer && l.dialed && !l.is_probe)
       static_cast<void>(plan_.failed(*l.dialed, now, random_));
     contacts_.closed(id);
     lines_.remove(id);
@@ -377,21 +478,19 @@ private:
       plan_.broken(peer, listed ? listed->where : std::nullopt, now, random_);
       out.lost.push_back({peer, false});
     }
-    for (auto& one : disputes_.ended(id)) {
-      const auto* newer = lines_.find(one.newer);
-      if (ask_older(newer ? newer->starts->starts : one.told.starts, one))
-        continue; // the older process has connected again
+    std::erase(unjudged_, id);
+    for (auto& one : disputes_.ended(id)) // the older process may have connected again
       if (one.newer != 0)
-        accept(one.newer, now, out);
-      else
+        judge(one.newer, now, out);
+      else if (!ask_older(one.told.starts, one))
         register_.learn(one.told);
-    }
   }
 
   hello own_;
   switchboard_options options_;
   random_source random_;
   known_roster roster_;
+  member_id leader_ = {};
   line_table lines_;
   std::map<member_id, line_id> peers_; ///< the connection to each identified peer
   peer_register register_;
@@ -399,6 +498,8 @@ private:
   dial_plan plan_;
   first_contacts contacts_;
   move_probes moves_;
+  former_address former_;
+  std::vector<line_id> unjudged_;   ///< connections that wait for `former_`
   std::optional<failure> disowned_; ///< a member has refused this process, which sends no more
 };
 

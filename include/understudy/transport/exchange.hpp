@@ -252,7 +252,7 @@ private:
     use([&](auto& board, outbox& out) { board.wake(now(), out); });
   }
 
-  /// Passes the node's current cluster and members to the switchboard.
+  /// Passes the node's current cluster, members and leader to the switchboard.
   void learn_cluster() {
     if (!shared_)
       return;
@@ -261,7 +261,7 @@ private:
     for (const auto& m : now.members)
       members.emplace(m.id, protocol::known_member{m.name, protocol::endpoint_of(m.address),
                                                    m.protocol_version});
-    parts_.board.learn(now.cluster, std::move(members));
+    parts_.board.learn(now.cluster, std::move(members), now.leader);
   }
 
   // -- requests of the switchboard ----------------------------------------------------------------

@@ -80,6 +80,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
       .store_records = std::move(wish.store_records),
       .voters = std::move(wish.voters),
       .certificates = o.certificates});
+  parts->board.was_at(wish.former_address);
   const auto exchange = forget_type(system.middleman().spawn_broker(run_exchange, parts));
   return opened_network{.address
                         = wish.is_client ? std::string{} : protocol::to_address(places->advertise),

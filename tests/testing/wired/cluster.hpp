@@ -34,12 +34,16 @@ public:
     process* now = nullptr; ///< its newest process
   };
 
-  /// Starts a process, with the ports of all nodes as its seeds.
-  process& start(data_directory in, port_number port,
-                 std::uint32_t version = protocol::hello{}.protocol_max) {
+  static constexpr std::uint32_t newest_protocol = protocol::version_max;
+
+  /// Starts a process, with the ports of all nodes and `more_seeds` as its seeds.
+  process& start(data_directory in, port_number port, std::uint32_t version = newest_protocol,
+                 const std::vector<port_number>& more_seeds = {}) {
     start_order how{.expect = static_cast<std::uint32_t>(nodes.size())};
     for (const auto& n : nodes)
       how.contacts.push_back({n.port});
+    for (const auto seed : more_seeds)
+      how.contacts.push_back({seed});
     const bool resumes
         = !in.life.retired && find_own_record(in.life.disk->recover(), in.life.self.id);
     const auto before = resumes ? std::nullopt : draw_identity(in);

@@ -71,13 +71,10 @@ public:
     for (const auto seed : how.contacts)
       links_[seed] = {"host", static_cast<port_number>(seed.value)};
     net_.listen(*this);
-    std::vector<member_place> voters;
     if (how.returning)
-      for (const auto& m : core().newest().content->members)
-        if (m.id != self().id && has_vote(*core().newest().content, m.id))
-          voters.push_back({m.id, m.address});
+      board_.was_at(how.returning->self.address);
     step([&](auto&) {
-      board_.begin(voters, now());
+      board_.begin(how.voters, now());
       node_.start(now(), *this);
     });
   }
@@ -210,6 +207,7 @@ private:
       tell(one);
     if (out.disowned && !data.life.retired) {
       rules_.refused(*this, *out.disowned);
+      data.life.refused = true;
       retire();
     }
   }
@@ -249,12 +247,13 @@ private:
     board_.records().confirm_own(view.confirmed, view.led_from);
     if (std::exchange(newest_, view.newest.content) != view.newest.content)
       link(newest_);
-    if (std::exchange(committed_, view.committed.content) == view.committed.content)
+    const std::pair known{view.committed.content, view.leader};
+    if (std::exchange(known_, known) == known || !known.first)
       return;
     std::map<member_id, protocol::known_member> members;
-    for (const auto& m : committed_->members)
+    for (const auto& m : known.first->members)
       members[m.id] = {m.name, protocol::endpoint_of(m.address), m.protocol_version};
-    board_.learn(committed_->cluster, std::move(members));
+    board_.learn(known.first->cluster, std::move(members), view.leader);
   }
 
   /// Keeps the first address of each member, as `directory` does.
@@ -276,7 +275,7 @@ private:
   std::map<member_id, endpoint> links_;
   std::vector<letter> letters_;
   configuration_ptr newest_;
-  configuration_ptr committed_;
+  std::pair<configuration_ptr, member_id> known_; ///< the committed roster, and the leader
   std::optional<instant> node_alarm_;
   std::optional<instant> board_alarm_;
   instant disk_free_ = {};

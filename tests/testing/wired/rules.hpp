@@ -39,6 +39,7 @@ public:
 
   std::set<const process*> suspects;  ///< members may refuse only these processes
   std::set<const process*> impostors; ///< a reachable voter must refuse these processes
+  std::set<const process*> forks; ///< may have a history of their own, but only among themselves
   tally_ledger writes;
 
   /// Returns the ticket for the next write.
@@ -71,6 +72,10 @@ public:
     if (!letters_.contains(key_of(from, by.self().id, frame))
         && !letters_.contains(key_of(from, {}, frame)))
       throw rule_broken{label(by) + " took a message for another member"};
+    if (forks.contains(&from) != forks.contains(&by))
+      throw rule_broken{label(by) + " took a message of " + label(from) + " across a fork"};
+    if (forks.contains(&by))
+      return;
     auto& known = contacts_[{&by, from.self().id}];
     if (known.last && known.last != &from)
       check_successor(by, known, from);
@@ -84,6 +89,8 @@ public:
   }
 
   void stepped(const process& who) override {
+    if (forks.contains(&who))
+      return;
     const auto& core = who.core();
     if (core.leads() && leaders_.try_emplace(core.vote().term, &who).first->second != &who)
       throw raft_broken{"I1: " + label(who) + " is the second leader of its term"};
@@ -130,9 +137,13 @@ private:
     return {};
   }
 
+  /// A node takes messages of a restart, or of an original that has all promises of its copy.
   static void check_successor(const process& by, const contact& known, const process& next) {
     const auto& before = known.last->data.history;
     const auto& after = next.data.history;
+    if ((after.back().number < before.back().number || known.last->data.life.refused)
+        && includes(state_at(next.core().vote(), next.core().log().last()), known.promised))
+      return;
     if (after.size() < before.size() || after[before.size() - 1] != before.back())
       throw rule_broken{label(by) + " took messages from two copies of " + next.self().name};
     if (!includes(after.back().found, known.promised))

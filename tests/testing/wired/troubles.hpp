@@ -43,11 +43,15 @@ public:
 
 private:
   void make_troubles() {
-    constexpr std::array kinds{
-        &troubled_run::honest_faults,        &troubled_run::honest_faults,
-        &troubled_run::older_protocol,       &troubled_run::clone_beside_original,
-        &troubled_run::clone_after_original, &troubled_run::clone_behind_partition,
-        &troubled_run::restore_backup,       &troubled_run::restore_after_promise};
+    constexpr std::array kinds{&troubled_run::honest_faults,
+                               &troubled_run::honest_faults,
+                               &troubled_run::older_protocol,
+                               &troubled_run::clone_beside_original,
+                               &troubled_run::clone_after_original,
+                               &troubled_run::clone_behind_partition,
+                               &troubled_run::restore_backup,
+                               &troubled_run::restore_after_promise,
+                               &troubled_run::clone_all};
     pause();
     restart(random.pick(nodes)); // often while the nodes found their cluster
     come_to_rest();
@@ -156,18 +160,36 @@ private:
       n = {clone.port, &clone};
   }
 
-  /// A member without a connection to the original may accept the clone. Then both processes stop.
+  /// The clone finds the original at its address in the roster, before any member accepts it.
   void clone_beside_original(node& n) {
     note("clones the running " + label(*n.now));
-    is_blind_ = !std::ranges::all_of(nodes, [&](const node& other) {
-      return &other == &n || other.now->is_connected(n.now->self().id);
-    });
     auto& clone = start_copy(n.now->data.copy(random), free_port());
-    if (is_blind_)
-      rules.suspects.insert(n.now);
-    else
-      rules.impostors.insert(&clone);
+    rules.impostors.insert(&clone);
     expect_one(n, clone);
+  }
+
+  /// Starts copies of all directories. Behind a partition they may elect a leader of their own.
+  void clone_all(node&) {
+    const bool is_apart = random.chance(0.5);
+    note(is_apart ? "clones all nodes behind a partition" : "clones all nodes");
+    run_for(2s);
+    std::vector<port_number> ports;
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      ports.push_back(static_cast<port_number>(20 + i));
+    if (is_apart)
+      net.partition(ports);
+    std::vector<const process*> clones;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      clones.push_back(&start(nodes[i].now->data.copy(random), ports[i], newest_protocol, ports));
+      rules.suspects.insert(clones.back());
+      rules.forks.insert(clones.back());
+    }
+    run_for(random.between(500ms, 3s));
+    net.partition({});
+    const auto runs = [](const process* one) { return one->runs; };
+    net.run_until([&] { return std::ranges::none_of(clones, runs); }, 20s);
+    if (const auto left = std::ranges::find_if(clones, runs); left != clones.end())
+      throw rule_broken{"two processes keep the identity of " + label(**left)};
   }
 
   void clone_after_original(node& n) {
