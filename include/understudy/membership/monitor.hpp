@@ -286,7 +286,8 @@ public:
   // -- for status ------------------------------------------------------------------------------
   [[nodiscard]] membership_status status() const {
     membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
-    result.cut_off = probe_.is_cut_off(settled_);
+    if (settled_ != instant{}) // a monitor that a part has replaced never runs
+      result.cut_off = probe_.is_cut_off(settled_);
     if (leadership_)
       result.plan = leadership_->plan();
     if (undecided())
