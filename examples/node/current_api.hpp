@@ -59,7 +59,7 @@ public:
       return api->answer(asked);
     if (asked.path == "/livez")
       return {.body = dump(nlohmann::ordered_json{{"live", true}})};
-    return error_answer("not_ready", loading_.text());
+    return error_answer("not_ready", loading_.text(), may_be_retry(asked));
   }
 
 private:

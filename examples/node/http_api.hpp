@@ -152,7 +152,7 @@ private:
                                 });
                           });
     if (!done)
-      return error_answer(done.error());
+      return error_answer(done.error(), may_be_retry(asked));
     const auto& [verdict_of, number] = done->value;
     http_answer answer;
     if (verdict_of > verdict::created) {
@@ -252,7 +252,10 @@ private:
               .and_then([&](understudy::interval limit) { return service_.open_session(limit); });
     if (!opened)
       return error_answer(opened.error());
-    const auto token = session_token(service_.status().cluster, opened->value);
+    const auto cluster = service_.status().cluster;
+    if (const auto known = check_known(cluster); !known)
+      return error_answer(known.error()); // the session has no token, and expires
+    const auto token = session_token(cluster, opened->value);
     const auto index = opened->receipt.index.value;
     http_answer answer{.status = 201,
                        .body = dump(nlohmann::ordered_json{{"session", token}, {"index", index}})};
@@ -262,10 +265,9 @@ private:
   }
 
   http_answer close_session(const http_request& asked, const std::string& token) {
-    const auto session = read_session_token(service_.status().cluster, token);
+    const auto session = session_of(token, service_.status().cluster);
     if (!session)
-      return error_answer("session_unknown",
-                          "'" + token.substr(0, 80) + "' is not a session of this cluster");
+      return error_answer(session.error());
     const auto closed = only_parameters(asked, {"timeout"})
                             .and_then([&] { return limit_of(asked); })
                             .and_then([&](understudy::interval limit) {

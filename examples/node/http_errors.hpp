@@ -167,6 +167,14 @@ template <class Use> void each_http_error(Use use) {
   return result;
 }
 
+/// Returns the certainty of an error for a write that may have been sent before. Most errors only
+/// show that the latest attempt has failed.
+[[nodiscard]] inline certainty certainty_of_retry(const http_error& line) {
+  constexpr std::array<std::string_view, 5> for_every_attempt{
+      "invalid_option", "rejected", "sequence_reused", "not_applied", "reply_too_large"};
+  return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
+}
+
 /// Returns all errors as the table in docs/operating.md.
 [[nodiscard]] inline std::string http_errors_as_markdown() {
   std::string text

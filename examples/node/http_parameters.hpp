@@ -138,6 +138,27 @@ freshness_of(const http_request& asked) {
       });
 }
 
+/// Fails with `no_leader` while the node knows no cluster. Until then it can neither make nor check
+/// the token of a session.
+[[nodiscard]] inline understudy::expected<void> check_known(understudy::cluster_id cluster) {
+  if (cluster)
+    return {};
+  return understudy::fail(
+      understudy::errc::no_leader,
+      "this node does not know its cluster yet; try again, or use another node");
+}
+
+/// Returns the session of a token. Fails with `session_unknown` unless it is from `cluster`.
+[[nodiscard]] inline understudy::expected<understudy::session_id>
+session_of(const std::string& token, understudy::cluster_id cluster) {
+  if (auto known = check_known(cluster); !known)
+    return tl::unexpected{std::move(known.error())};
+  if (const auto session = read_session_token(cluster, token))
+    return *session;
+  return understudy::fail(understudy::errc::session_unknown,
+                          "'" + token.substr(0, 80) + "' is not a session of this cluster");
+}
+
 /// Reads the three headers that name a write.
 ///
 /// A caller that sends one write of a session at a time can omit `Understudy-Answered-Below`.
@@ -150,10 +171,9 @@ write_name_of(const http_request& asked, understudy::cluster_id cluster) {
     return std::optional<write_name>{};
   if (!token || !number)
     return detail::bad_parameter("Understudy-Session and Understudy-Number must be sent together");
-  const auto session = read_session_token(cluster, *token);
+  const auto session = session_of(*token, cluster);
   if (!session)
-    return understudy::fail(understudy::errc::session_unknown,
-                            "'" + token->substr(0, 80) + "' is not a session of this cluster");
+    return tl::unexpected{session.error()};
   const auto own = detail::number_of("Understudy-Number", *number);
   if (!own)
     return tl::unexpected{own.error()};

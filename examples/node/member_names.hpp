@@ -26,6 +26,9 @@ namespace node_program {
 /// Members with the same name are usually a restarted node and its previous incarnation.
 [[nodiscard]] inline tl::expected<understudy::member_id, http_answer>
 member_called(const std::string& text, const understudy::node_status& now) {
+  if (now.members.empty())
+    return tl::unexpected{error_answer(
+        "no_leader", "this node does not know the members yet; try again, or use another node")};
   std::string ids;
   std::vector<std::string> names;
   std::vector<understudy::member_id> found;

@@ -45,11 +45,13 @@ TEST_CASE("only the first answer counts") {
   CHECK(future.get().error() == failure{errc::rejected, "no"});
 }
 
-TEST_CASE("a reply that cannot be read is an error") {
-  auto one = std::make_shared<slot>(true);
-  auto future = one->future();
-  one->answer(reply{.body = bytes{"?"}});
-  CHECK(future.get().error().code == errc::undecodable);
+TEST_CASE("a reply that cannot be read is an error, which never denies an applied command") {
+  for (const bool changes_data : {false, true}) {
+    auto one = std::make_shared<slot>(changes_data);
+    auto future = one->future();
+    one->answer(reply{.body = bytes{"?"}});
+    CHECK(future.get().error().code == (changes_data ? errc::outcome_unknown : errc::undecodable));
+  }
 }
 
 TEST_CASE("a slot that is let go of answers by itself, and says no more than is known") {

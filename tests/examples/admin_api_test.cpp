@@ -398,4 +398,9 @@ TEST_CASE("the documentation has the admin routes and the settings of this build
   CHECK_MESSAGE(says(text.str(), rows + '\n'), rows);
 }
 
+TEST_CASE_FIXTURE(fixture, "a node without a roster does not report a member as unknown") {
+  node.now.members.clear();
+  CHECK(error_of(ask("POST", "/admin/pin", {{"member", "bob"}})) == "503 no_leader not_applied");
+}
+
 } // namespace admin_api_test

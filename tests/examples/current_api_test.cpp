@@ -52,4 +52,12 @@ TEST_CASE("requests go to the API of the node that runs") {
   CHECK(api.answer({.method = "GET", .path = "/a"}).status == 503);
 }
 
+TEST_CASE("a node that reads its data does not know whether a retried write was applied") {
+  const load_state loading;
+  const current_api<named_api> api{loading};
+  const auto answer
+      = api.answer({.method = "PUT", .path = "/kv/a", .headers = {{"Understudy-Session", "1-a"}}});
+  CHECK(nlohmann::json::parse(answer.body).at("certainty") == "unknown");
+}
+
 } // namespace current_api_test

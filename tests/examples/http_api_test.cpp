@@ -302,7 +302,7 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
   };
   const auto token = session_token({5}, {17});
   const std::string bad = "400 invalid_option not_applied";
-  const std::string unknown = "404 session_unknown not_applied";
+  const std::string unknown = "404 session_unknown unknown";
   CHECK(put({{"Understudy-Session", token}}) == bad);
   CHECK(put({{"Understudy-Number", "1"}}) == bad);
   CHECK(put({{"Understudy-Answered-Below", "1"}}) == bad);
@@ -315,7 +315,34 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
   CHECK(put({{"Understudy-Session", "17"}, {"Understudy-Number", "1"}}) == unknown);
   CHECK(put({{"Understudy-Session", session_token({6}, {17})}, {"Understudy-Number", "1"}})
         == unknown);
-  CHECK(error_of(ask("DELETE", "/sessions/0-0")) == unknown);
+  CHECK(error_of(ask("DELETE", "/sessions/0-0")) == "404 session_unknown not_applied");
+}
+
+TEST_CASE_FIXTURE(fixture, "a node that knows no cluster neither judges nor makes a session") {
+  const auto token = session_token({5}, {17});
+  store.now.cluster = {};
+  const auto retry
+      = ask("PUT", "/kv/a", "1", {}, {{"Understudy-Session", token}, {"Understudy-Number", "1"}});
+  CHECK(error_of(retry) == "503 no_leader unknown");
+  CHECK(retry.header("Retry-After") == "1");
+  CHECK(ask("DELETE", "/sessions/" + token).status == 503);
+  CHECK(ask("POST", "/sessions").status == 503);
+}
+
+TEST_CASE_FIXTURE(fixture, "a write in a session is not_applied only if no attempt was applied") {
+  const auto put = [&](errc code) {
+    store.wanted = {code, ""};
+    const auto answer
+        = ask("PUT", "/kv/a", "1", {},
+              {{"Understudy-Session", session_token({5}, {17})}, {"Understudy-Number", "1"}});
+    return json_of(answer).at("certainty").get<std::string>();
+  };
+  for (const auto code : {errc::session_unknown, errc::no_leader, errc::overloaded, errc::stopped,
+                          errc::storage_full, errc::machine_stopped, errc::too_large})
+    CHECK_MESSAGE(put(code) == "unknown", code);
+  for (const auto code : {errc::rejected, errc::sequence_reused, errc::not_applied})
+    CHECK_MESSAGE(put(code) == "not_applied", code);
+  CHECK(put(errc::reply_too_large) == "applied");
 }
 
 TEST_CASE_FIXTURE(fixture, "each failure has its status, its certainty and a text") {

@@ -738,4 +738,19 @@ TEST_CASE("requests that name absurd times do no harm") {
   CHECK(s.sent<answers>(outsider).size() == 1);
 }
 
+TEST_CASE("an uncommitted admission does not make a client's session unknown") {
+  fixture s;
+  const member own{.id = self, .entered = {4}};
+  s.notice(core_view{.committed = placed(5, {own}),
+                     .newest = placed(9, {own, {.id = b, .entered = {9}}})});
+  s.request_from(outsider, from_client({{{1}, portable(9, 1), 1s}}));
+  CHECK(code_of(s.sent<answers>(outsider).at(0).batch.at(0).result) == errc::busy);
+}
+
+TEST_CASE("a node without a roster does not call a command too large for its cluster") {
+  fixture s;
+  s.call(1, command{.body = bytes{std::string(settings{}.command_bytes_max + 1, 'x')}});
+  CHECK(code_of(s.answer_to(1)) == errc::no_leader);
+}
+
 } // namespace forwarder_test

@@ -269,4 +269,19 @@ TEST_CASE("a node that was evicted, or has left, refuses admin requests") {
   CHECK(b.outcome_at(3) == errc::stopped);
 }
 
+TEST_CASE("a refusal by a later leader does not deny what an earlier leader has executed") {
+  drill b{5, 3};
+  b.loses = is_reply;
+  b.evict(5, 4);
+  b.run(2s);
+  REQUIRE_FALSE(b.listed(5));
+  b.loses = {};
+  b.lead(2);
+  b.run(200ms);
+  CHECK(b.outcome_at(4) == errc::outcome_unknown);
+  b.evict(5, 4);
+  b.run(200ms);
+  CHECK(b.outcome_at(4) == errc::removed);
+}
+
 } // namespace orders_test

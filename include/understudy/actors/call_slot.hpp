@@ -118,6 +118,19 @@ private:
   bool has_future_ = false;
 };
 
+namespace detail {
+
+/// Returns the error for a reply that the caller cannot decode. The command has been applied, so
+/// its error must not be one that means "not applied".
+[[nodiscard]] inline failure unreadable_reply(failure why, bool changes_data) {
+  if (!changes_data)
+    return why;
+  return {errc::outcome_unknown,
+          "the command was applied, but its reply cannot be decoded: " + why.detail};
+}
+
+} // namespace detail
+
 /// A call from outside of any actor.
 struct outside_call {
   request_body body = {};

@@ -6,6 +6,7 @@
 
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
 #include <understudy/actors/public_messages.hpp>
 #include <understudy/core/bytes_pool.hpp>
@@ -82,19 +83,20 @@ template <class M, class Q>
   return query_with(how, [&] { return encode_query<M>(what); });
 }
 
-template <class Reply> void deliver_reply(caf::response_promise& to, expected<reply>&& answer) {
+template <class Reply, bool ChangesData>
+void deliver_reply(caf::response_promise& to, expected<reply>&& answer) {
   if (!answer)
     return to.deliver(as_caf_error(answer.error()));
   if (auto value = decode_reply_as<Reply>(answer->body))
     to.deliver(std::move(*value));
   else
-    to.deliver(as_caf_error(value.error()));
+    to.deliver(as_caf_error(unreadable_reply(std::move(value.error()), ChangesData)));
 }
 
 template <class M, class... Cs>
 [[nodiscard]] caf::message_handler command_handlers(request_taker& to, commands<Cs...>) {
   return chain([&to](const Cs& what) -> caf::result<typename Cs::reply> {
-    return to.take_request(command_request<M>(what), true, deliver_reply<typename Cs::reply>);
+    return to.take_request(command_request<M>(what), true, deliver_reply<typename Cs::reply, true>);
   }...);
 }
 
@@ -102,12 +104,12 @@ template <class M, class... Qs>
 [[nodiscard]] caf::message_handler query_handlers(request_taker& to, queries<Qs...>) {
   return chain([&to](const Qs& what) -> caf::result<typename Qs::reply> {
            return to.take_request(query_request<M>(what, {}), false,
-                                  deliver_reply<typename Qs::reply>);
+                                  deliver_reply<typename Qs::reply, false>);
          }...)
       .or_else(
           chain([&to](const Qs& what, const read_options& how) -> caf::result<typename Qs::reply> {
             return to.take_request(query_request<M>(what, how), false,
-                                   deliver_reply<typename Qs::reply>);
+                                   deliver_reply<typename Qs::reply, false>);
           }...));
 }
 

@@ -25,14 +25,14 @@ namespace detail {
 
 /// Returns the `Reply`, as it is or with its receipt.
 template <class Reply, class Result>
-[[nodiscard]] expected<Result> read_result(expected<reply>&& from) {
+[[nodiscard]] expected<Result> read_result(expected<reply>&& from, bool changes_data) {
   if (!from)
     return tl::unexpected<failure>{std::move(from.error())};
   auto value = decode_reply_as<Reply>(from->body);
+  if (!value)
+    return tl::unexpected<failure>{unreadable_reply(std::move(value.error()), changes_data)};
   if constexpr (std::is_same_v<Result, Reply>)
     return value;
-  else if (!value)
-    return tl::unexpected<failure>{std::move(value.error())};
   else
     return Result{std::move(*value), receipt{from->index, from->copies, from->age}};
 }
@@ -40,8 +40,8 @@ template <class Reply, class Result>
 /// Returns a slot that calls `then(expected<Result>)`.
 template <class Reply, class Result, class Then>
 [[nodiscard]] call_slot slot_for(bool changes_data, Then then) {
-  return {changes_data, [then = std::move(then)](expected<reply>&& result) mutable {
-            then(read_result<Reply, Result>(std::move(result)));
+  return {changes_data, [then = std::move(then), changes_data](expected<reply>&& result) mutable {
+            then(read_result<Reply, Result>(std::move(result), changes_data));
           }};
 }
 

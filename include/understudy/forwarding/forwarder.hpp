@@ -251,7 +251,7 @@ private:
     if (draining_.begun())
       return calls_.refuse(c, errc::stopped, "");
     if (roster() && uses_anothers_session(*roster(), c.origin, c.body))
-      return calls_.refuse(c, errc::session_unknown, "the session belongs to another node");
+      return refuse_anothers_session(c);
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
@@ -265,6 +265,15 @@ private:
     calls_.take(std::move(c));
   }
 
+  /// Refuses a call in the session of another member. If the entry that admits that member is not
+  /// committed, its index may be that of a client's session in the leader's log.
+  void refuse_anothers_session(const call& c) {
+    const auto& committed = view().committed.content;
+    if (committed && uses_anothers_session(*committed, c.origin, c.body))
+      return calls_.refuse(c, errc::session_unknown, "the session belongs to another node");
+    calls_.refuse(c, errc::busy, "this node does not know yet whose session this is");
+  }
+
   /// Returns why a command cannot be proposed; `errc::none` if it can.
   [[nodiscard]] failure complaint(const command& c, const call& from) const {
     if (from.own && membership_.removed())
@@ -272,6 +281,8 @@ private:
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
         return std::move(good.error());
+    if (c.body.size() > rules_.command_bytes_max && !roster())
+      return {errc::no_leader, "this node does not know command_bytes_max of its cluster yet"};
     if (c.body.size() > rules_.command_bytes_max)
       return {errc::too_large, "the command has " + std::to_string(c.body.size())
                                    + " bytes, but command_bytes_max is "

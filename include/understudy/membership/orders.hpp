@@ -70,14 +70,21 @@ public:
     results_.erase(id);
   }
 
-  /// Takes the reply of a node that received the request as the leader.
+  /// Takes the reply of a node that received the request as the leader. A refusal proves nothing
+  /// about other terms: a repeated eviction is refused because the first one has succeeded.
   void answered(member_id from, ticket id, const expected<log_index>& outcome, monitor_context s) {
     const auto found = std::ranges::find(open_, id, &open_order::id);
     if (found == open_.end() || std::ranges::find(found->asked, from) == found->asked.end())
       return;
     if (!outcome && outcome.error().code == errc::not_leader)
       return; // the request is sent again, or to the next leader
-    finish(*found, outcome, s);
+    if (!outcome && found->crossed_terms && !found->own)
+      finish(*found,
+             fail(errc::outcome_unknown,
+                  outcome.error().detail + ". An earlier leader may have executed the request"),
+             s);
+    else
+      finish(*found, outcome, s);
     open_.erase(found);
   }
 
@@ -120,11 +127,13 @@ private:
     std::vector<member_id> asked = {}; ///< newest last; any of them may still reply
     term_number term = {};
     instant next = {};
+    bool crossed_terms = false; ///< was sent in more than one term
 
     [[nodiscard]] member_id sent_to() const { return asked.empty() ? member_id{} : asked.back(); }
   };
 
   void send(open_order& one, monitor_context& s, admin_handler& handler) {
+    one.crossed_terms = one.crossed_terms || (one.sent_to() && one.term != s.view.term);
     if (one.sent_to() != s.view.leader)
       one.asked.push_back(s.view.leader);
     one.term = s.view.term;
