@@ -10,7 +10,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <set>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -96,8 +95,11 @@ const std::vector<std::string>& notes_in(const replica& r) {
   return machine_in<diary>(r.machine()).notes;
 }
 
-recovered_state refounded(const remains& from) {
-  auto made = refound(from, founder, {55}, make_port<diary>());
+constexpr std::chrono::sys_days some_day = std::chrono::year{2027} / 1 / 1;
+
+recovered_state refounded(const remains& from,
+                          std::chrono::system_clock::time_point now = some_day) {
+  auto made = refound(from, founder, {55}, make_port<diary>(), now);
   REQUIRE_MESSAGE(made, made.error().detail);
   return *made;
 }
@@ -178,29 +180,38 @@ TEST_CASE("sessions end: a request is not taken again, and its fate can be asked
   CHECK(table.find({state.applied().value})->open); // the founder's
 }
 
-TEST_CASE("no session of another history can be taken for one of this") {
+TEST_CASE("a later recovery begins above all that an earlier one can have appended") {
   old_log log;
-  const auto last = log.left.last().index;
-  std::set<log_index> begins;
-  for (std::uint64_t cluster = 1; cluster <= 100; ++cluster)
-    begins.insert(begin_of_history(last, {cluster * 7919}));
-  CHECK(begins.size() == 100);
-  CHECK(*begins.begin() - last >= std::uint64_t{1} << 40); // headroom for the old history
-  CHECK(*begins.rbegin() - last <= std::uint64_t{1} << 56);
-  CHECK(refounded(log.left).base->at.index > begin_of_history(last, {55}));
+  SUBCASE("from a cluster that was never recovered") {}
+  SUBCASE("from a cluster with the large indexes of an earlier release") {
+    log.left.kept = refounded(log.left, some_day + std::chrono::years{200});
+  }
+  auto before = log.left.last().index;
+  for (int seconds = 0; seconds < 8; ++seconds) {
+    const auto begin = refounded(log.left, some_day + std::chrono::seconds{seconds}).base->at.index;
+    CHECK(begin - before >= 1'000'000);
+    before = begin;
+  }
 }
 
-TEST_CASE("a recovered cluster can be lost and recovered again") {
+TEST_CASE("a host whose clock is not set recovers nothing") {
+  const auto made = refound(old_log{}.left, founder, {55}, make_port<diary>(), {});
+  REQUIRE_FALSE(made);
+  CHECK(made.error().detail.starts_with("the system clock shows"));
+}
+
+TEST_CASE("a recovered cluster can be recovered a hundred times with indexes below 2^53") {
   old_log log;
   log.note(1, "a");
   remains left = log.left;
-  for (std::uint64_t i = 0; i < 20; ++i) {
+  for (std::uint64_t i = 0; i < 100; ++i) {
     const member next{.id = {100 + i}, .name = "i", .start = 4};
-    auto made = refound(left, next, {1'000 + i}, make_port<diary>());
+    auto made = refound(left, next, {1'000 + i}, make_port<diary>(), some_day);
     REQUIRE_MESSAGE(made, made.error().detail);
     left = {.node = next.id, .kept = *made};
   }
   CHECK(notes_in(state_of(left.kept)) == std::vector<std::string>{"a"});
+  CHECK(left.last().index.value < std::uint64_t{1} << 53);
 }
 
 TEST_CASE("a core that starts with it leads by itself, and knows nobody of the old cluster") {
@@ -236,7 +247,7 @@ TEST_CASE("a machine that is frozen for its snapshots leaves the same behind") {
   old_log log;
   log.note(1, "a");
   const auto plain = refounded(log.left);
-  const auto frozen = refound(log.left, founder, {55}, make_port<frozen_diary>());
+  const auto frozen = refound(log.left, founder, {55}, make_port<frozen_diary>(), some_day);
   REQUIRE(frozen);
   CHECK(frozen->base->image == plain.base->image);
   CHECK(frozen->base->intact());

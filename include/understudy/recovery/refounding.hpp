@@ -15,8 +15,7 @@
 /// cluster.
 ///
 /// A session is identified by the index at which it was opened. The new log therefore skips many
-/// indexes, so that old and new sessions never share an id. If two clusters are founded with the
-/// same data, their sessions can share ids with a probability of 1 in 65,536.
+/// indexes, so that old and new sessions never share an id (`begin_of_history`).
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
@@ -32,6 +31,7 @@
 #include <understudy/storage/snapshot_writer.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -67,23 +67,28 @@ namespace detail {
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
 /// `version_unsupported` if the state machine is older than the version that the cluster used.
-/// Fails with `invalid_option` if `from` does not name a cluster.
-[[nodiscard]] inline expected<recovered_state> refound(const remains& from, member founder,
-                                                       cluster_id cluster,
-                                                       std::unique_ptr<machine_port> machine) {
+/// Fails with `invalid_option` if `from` does not name a cluster, or if `now` is too early.
+[[nodiscard]] inline expected<recovered_state>
+refound(const remains& from, member founder, cluster_id cluster,
+        std::unique_ptr<machine_port> machine,
+        std::chrono::system_clock::time_point now = std::chrono::system_clock::now()) {
   const auto old = from.members().content;
   if (!old)
     return fail(errc::invalid_option,
                 "the survivor's data does not name a cluster; choose another survivor");
   if (auto good = detail::knows_enough(*old, founder.id, machine->kind().version); !good)
     return tl::unexpected<failure>{std::move(good.error())};
+  if (begin_of_history({}, now) == begin_of_history({}, {}))
+    return fail(errc::invalid_option,
+                "the system clock shows a time before 14 January 2025: set it, because the indexes "
+                "of a recovered cluster depend on it");
   replica state{std::move(machine)};
   replay(from, state);
 
   const auto term = std::max(from.kept.vote.term, from.last().term).next();
   const auto stamp
       = from.kept.entries.empty() ? from.kept.base->stamp : from.kept.entries.back().stamp;
-  auto at = begin_of_history(from.last().index, cluster);
+  auto at = begin_of_history(from.last().index, now);
   if (!state.stopped())
     state.skip_to({at, from.last().term});
   std::vector<entry> last;

@@ -10,6 +10,8 @@
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/seam.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <string>
 
@@ -41,12 +43,20 @@ struct remains {
 /// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path);
 
-/// Returns the index at which the history of `cluster` begins after `last`. It is one of 65,536
-/// places that are 2^40 to 2^56 further on.
-[[nodiscard]] inline log_index begin_of_history(log_index last, cluster_id cluster) {
-  constexpr int least = 40;
-  constexpr std::uint64_t choices = 1 << 16;
-  return last + ((1 + cluster.value % choices) << least);
+/// Minimum number of indexes that a recovery skips. No cluster reaches this index without one.
+inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;
+
+/// Returns the index at which a cluster begins that is recovered at `now` from a log up to `last`.
+///
+/// The log skips one index for each microsecond since 2025, and at least `recovery_jump_min`. A
+/// cluster appends less than one entry in a microsecond, so it stays below each later recovery from
+/// the same data. In 2027, 100 recoveries in a row stay below 2^53, from where JavaScript rounds.
+[[nodiscard]] inline log_index begin_of_history(log_index last,
+                                                std::chrono::system_clock::time_point now) {
+  constexpr std::chrono::sys_days origin = std::chrono::year{2025} / 1 / 1;
+  const auto since = std::chrono::floor<std::chrono::microseconds>(now) - origin;
+  return last
+         + static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), recovery_jump_min));
 }
 
 } // namespace understudy
