@@ -248,6 +248,18 @@ const admin_request rows[]{
                          "of an update; this cannot be undone",
                  .sentence = "version {version} is used (entry {index})"}},
 
+    {.method = "POST", .name = "use-protocol",
+     .parameters = {{parameter_kind::number, "version", "VERSION",
+                     "a protocol version that every member supports"}},
+     .help = "makes the cluster use a newer protocol version for good; fails if a member does not "
+             "support it",
+     .serve = [](const admin_call& call) {
+       return execute(call, understudy::use_protocol_version{call["version"].number});
+     },
+     .command = {.help = "make the cluster use a newer protocol version, as the last\n"
+                         "step of an update; this cannot be undone",
+                 .sentence = "protocol version {version} is used (entry {index})"}},
+
     {.method = "GET", .name = "settings",
      .help = "returns the settings of the cluster, as known to this node",
      .serve = get_settings,

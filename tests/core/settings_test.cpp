@@ -54,4 +54,13 @@ TEST_CASE("version 0 of the state machine is refused") {
   CHECK_FALSE(wire::decode<configuration>(wire::encode(invalid).view()));
 }
 
+TEST_CASE("a configuration decodes only with a protocol version that this release can use") {
+  for (std::uint32_t version = 0; version <= protocol_newest + 1; ++version) {
+    const configuration written{.cluster = {1}, .protocol_version = version};
+    const auto read = wire::decode<configuration>(wire::encode(written).view(), "configuration");
+    const bool usable = version == 1 || (version >= 6 && version <= protocol_newest);
+    CHECK_MESSAGE((usable ? read == written : !read), version);
+  }
+}
+
 } // namespace core_settings_test

@@ -216,9 +216,10 @@ TEST_CASE("the help has every command and what the exit status means") {
   const auto help = read({"--help"});
   CHECK(help.status == exit_code::done);
   for (const auto* part :
-       {"status",      "journal",  "leave",   "evict",        "pin",      "unpin",      "transfer",
-        "use-version", "settings", "plan",    "safe-to-stop", "snapshot", "save",       "recover",
-        "backup",      "verify",   "restore", "top",          "events",   "EXIT STATUS"})
+       {"status",   "journal",      "leave",      "evict",  "pin",          "unpin",
+        "transfer", "use-version",  "settings",   "plan",   "safe-to-stop", "snapshot",
+        "save",     "recover",      "backup",     "verify", "restore",      "top",
+        "events",   "use-protocol", "EXIT STATUS"})
     CHECK(says(help.text, part));
   CHECK(says(read({"plan", "--help"}).text, "--dies"));
 }

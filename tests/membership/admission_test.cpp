@@ -181,4 +181,26 @@ TEST_CASE("a newcomer's entry is its log index, whatever it claims") {
   CHECK(find(d.b.content(), {2})->status == standing::present);
 }
 
+TEST_CASE("an old release is refused with the reason, and receives no configuration") {
+  bench b;
+  auto founder = bench::founder(1);
+  founder.self.protocol_version = 6;
+  b.start(founder);
+  b.run(0ms);
+  REQUIRE(b.content().protocol_version == 6);
+  auto old = bench::options(2, {1});
+  old.self.protocol_version = 5;
+  b.start(old);
+  b.run(1s);
+  CHECK(b.state(2) == membership::failed);
+  CHECK(b.obstacle(2)
+        == failure{errc::version_unsupported, "the cluster uses version 6 of the protocol, but "
+                                              "member 2 knows it only up to version 5: update the "
+                                              "node"});
+  CHECK(std::ranges::none_of(b.sent, [](const letter& l) {
+    const auto* reply = l.what.as<enter_reply>();
+    return reply && reply->roster.content;
+  }));
+}
+
 } // namespace admission_test

@@ -113,4 +113,13 @@ TEST_CASE("B2: lost voters are replaced as long as a majority is left, whoever r
   CHECK(three.make().error().code == errc::no_leader);
 }
 
+TEST_CASE("the cluster uses a new protocol version only if all founders know it") {
+  founders three{3};
+  for (auto& founder : three.all)
+    founder.self.protocol_version = 6;
+  CHECK(three.make()->content->protocol_version == 6);
+  three.all[2].self.protocol_version = 5;
+  CHECK(three.make()->content->protocol_version == 1);
+}
+
 } // namespace first_roster_test

@@ -16,11 +16,12 @@ using membership_test::drill;
 namespace {
 
 /// Restarts node `id` at once, with its log, as a build that supports `version`.
-void come_back(drill& b, std::uint64_t id, std::uint32_t version) {
+void come_back(drill& b, std::uint64_t id, std::uint32_t version, std::uint32_t protocol = 1) {
   auto o = drill::options(id);
   o.returning = own_record{b.content().cluster, *find(b.content(), {id})};
   o.self = o.returning->self;
   o.self.machine_version = version;
+  o.self.protocol_version = protocol;
   b.start(o);
   b.node(id).log = &b.log();
   b.show_all();
@@ -83,6 +84,29 @@ TEST_CASE("a node that restarts with too old a build does not ask in vain") {
   b.run(25s);
   CHECK(shown(b, 3) == 2);
   CHECK(b.count_sent<order_request>(3) == asked);
+}
+
+TEST_CASE("a new protocol version begins at an operator's request, after the last update") {
+  drill b{3};
+  const auto request = [&] {
+    b.order_at(2, use_protocol_version{6});
+    b.run(200ms);
+    return b.outcome_at(2);
+  };
+  come_back(b, 2, 1, 6);
+  b.run(200ms);
+  const auto sent = b.count_sent<order_request>(2);
+  CHECK(request() == errc::version_unsupported);
+  CHECK(b.count_sent<order_request>(2) == sent); // the leader could not decode it
+
+  come_back(b, 1, 1, 6);
+  b.run(200ms);
+  CHECK(request() == errc::version_unsupported);
+  come_back(b, 3, 1, 6);
+  b.run(1min);
+  CHECK(b.content().protocol_version == 1);
+  CHECK(request() == errc::none);
+  CHECK(b.content().protocol_version == 6);
 }
 
 } // namespace version_watch_test

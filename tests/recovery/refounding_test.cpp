@@ -268,4 +268,21 @@ TEST_CASE("remains without a cluster cannot found a new cluster") {
   CHECK(made.error().code == errc::invalid_option);
 }
 
+TEST_CASE("the new cluster keeps the protocol version in use, which its founder must know") {
+  auto updated = founder;
+  updated.protocol_version = 6;
+  old_log log;
+  const auto in_use = [&](const member& who) {
+    return refound(log.left, who, {55}, make_port<diary>()).map([](const recovered_state& made) {
+      return made.base->members.content->protocol_version;
+    });
+  };
+  CHECK(in_use(updated) == 1u);
+  auto members = *log.left.members().content;
+  members.protocol_version = 6;
+  log.add(std::make_shared<const configuration>(members));
+  CHECK(in_use(updated) == 6u);
+  CHECK(in_use(founder).error().code == errc::version_unsupported);
+}
+
 } // namespace refounding_test

@@ -338,4 +338,30 @@ TEST_CASE("a member keeps its place when its address changes") {
         == errc::invalid_option);
 }
 
+TEST_CASE("a protocol version is used once every member knows it, and for good") {
+  configuration base{.cluster = {1},
+                     .members = {{.id = {1}, .protocol_version = 6},
+                                 {.id = {2}, .status = standing::evicted, .protocol_version = 5}},
+                     .voters = {{1}, {2}}};
+  CHECK(apply(base, use_protocol_version{6}, {9}).error()
+        == failure{errc::version_unsupported, "member 2 knows the protocol only up to version 5, "
+                                              "not 6: update the node first"});
+  CHECK(*apply(base, use_protocol_version{5}, {9}) == base);
+
+  base = *apply(base, declare_versions{{2}, 6, 1}, {9});
+  CHECK(apply(base, declare_versions{{2}, 5, 1}, {10}));
+  const auto next = *apply(base, use_protocol_version{6}, {10});
+  CHECK(next.protocol_version == 6);
+  CHECK(*apply(next, use_protocol_version{6}, {11}) == next);
+  CHECK(code_of(apply(next, use_protocol_version{5}, {11})) == errc::invalid_option);
+  CHECK(code_of(apply(next, declare_versions{{2}, 5, 1}, {11})) == errc::version_unsupported);
+  CHECK(code_of(apply(next, enter_member{{.id = {3}, .protocol_version = 5}}, {11}))
+        == errc::version_unsupported);
+
+  for (auto& m : base.members)
+    m.protocol_version = protocol_newest + 1;
+  CHECK(code_of(apply(base, use_protocol_version{protocol_newest + 1}, {10}))
+        == errc::version_unsupported);
+}
+
 } // namespace roster_test

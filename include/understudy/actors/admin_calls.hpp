@@ -58,6 +58,13 @@ public:
     return send_to_leader(understudy::use_machine_version{version});
   }
 
+  /// Switches the cluster to the entries and snapshots of a newer release of understudy
+  /// (core/protocol_version.hpp). This cannot be undone. Fails with `version_unsupported` while a
+  /// member lacks that version, and names the member.
+  auto use_protocol_version(std::uint32_t version) const {
+    return send_to_leader(understudy::use_protocol_version{version});
+  }
+
   /// Takes a snapshot of this node's state machine, and compacts the log, except for the entries
   /// kept for lagging members. Completes with the snapshot's last index once it is stored. Fails
   /// with `machine_stopped` if the state machine has failed, and with `storage_full` if the disk is

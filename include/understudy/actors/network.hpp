@@ -8,6 +8,7 @@
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/network_opener.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/random.hpp>
 
 #include <cstdint>
@@ -21,7 +22,8 @@ namespace understudy {
 [[nodiscard]] inline expected<opened_network> open_local_network(caf::actor_system& system,
                                                                  const network_wish& wish) {
   return opened_network{.address = local_links::new_address(random_source{wish.seed}.next()),
-                        .links = std::make_unique<local_links>(system)};
+                        .links = std::make_unique<local_links>(system),
+                        .protocol_version = protocol_newest};
 }
 
 } // namespace understudy

@@ -83,18 +83,24 @@ struct configuration {
   /// at least 1 and never decreases.
   std::uint32_t machine_version = 1;
 
+  /// The protocol version whose entries and snapshots may be used (core/protocol_version.hpp).
+  /// Every member supports it, and it never decreases.
+  std::uint32_t protocol_version = 1;
+
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
 
   friend bool operator==(const configuration&, const configuration&) = default;
 
   template <class Archive> void save(Archive& archive) const {
     archive(cluster);
-    rules.write(archive, machine_version);
+    rules.write(archive, {machine_version, protocol_version});
     archive(members, voters, outgoing, departed, forgotten);
   }
   template <class Archive> void load(Archive& archive) {
     archive(cluster);
-    machine_version = rules.read(archive);
+    const auto versions = rules.read(archive);
+    machine_version = versions.machine;
+    protocol_version = versions.protocol;
     archive(members, voters, outgoing, departed, forgotten);
   }
 };

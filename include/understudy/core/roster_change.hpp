@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/protocol_version.hpp>
 
 #include <cstdint>
 #include <string>
@@ -79,10 +80,17 @@ struct use_machine_version {
   void fields(auto visit) { visit(version); }
 };
 
+/// Enables the entries and snapshots of a newer protocol version. This cannot be undone.
+struct use_protocol_version {
+  std::uint32_t version = protocol_newest;
+
+  void fields(auto visit) { visit(version); }
+};
+
 /// Any change of a configuration that keeps the voters.
 using roster_change
     = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules, declare_versions,
-                   use_machine_version, reinstate_member, move_member>;
+                   use_machine_version, reinstate_member, move_member, use_protocol_version>;
 
 /// Transfers leadership to `to`, if it is caught up (thesis §3.10). Without `to`, the leader
 /// chooses the voter with the newest log.
@@ -95,6 +103,6 @@ struct transfer_leadership {
 /// An admin request to the leader, from an operator at any node or from a node itself. The order of
 /// the alternatives and their `fields` are part of the wire format: append only.
 using order = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
-                           declare_versions, use_machine_version>;
+                           declare_versions, use_machine_version, use_protocol_version>;
 
 } // namespace understudy

@@ -7,6 +7,7 @@
 /// A setting is a field and a row in this file. Its encoding follows from the row. Validation, the
 /// admin API, nodectl and the page read the row through setting_table.hpp.
 
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/time.hpp>
 
 #include <algorithm>
@@ -21,6 +22,15 @@ inline constexpr std::uint32_t voters_limit = 63;
 
 /// Maximum lease in milliseconds. A group that loses its leader has none for twice the lease.
 inline constexpr std::uint32_t lease_ms_limit = 60'000;
+
+/// The versions that a cluster uses. They are encoded with the settings, whose format keeps older
+/// releases from reading on.
+struct versions_in_use {
+  std::uint32_t machine = 1;
+  std::uint32_t protocol = 1;
+
+  friend bool operator==(versions_in_use, versions_in_use) = default;
+};
 
 /// The settings that all nodes share. They are set at founding, and change only through the log.
 struct settings {
@@ -46,8 +56,8 @@ struct settings {
   /// must be positive.
   ///
   /// `format` is the first format of the encoding that has the setting. A new row takes a format
-  /// above all other rows and above `version_format`. Its default must keep the behavior of earlier
-  /// releases, and never changes.
+  /// above all other rows and above `protocol_format`. Its default must keep the behavior of
+  /// earlier releases, and never changes.
   static constexpr void for_each_row(auto row) {
     // format, name, field, help, minimum, maximum
     row(0, "max_voters", &settings::max_voters, "maximum number of voters", 1, voters_limit);
@@ -73,27 +83,47 @@ struct settings {
 
   friend bool operator==(const settings&, const settings&) = default;
 
-  template <class Archive> void save(Archive& archive) const { write(archive, 1); }
+  template <class Archive> void save(Archive& archive) const { write(archive, {}); }
   template <class Archive> void load(Archive& archive) {
-    if (read(archive) != 1)
-      throw std::range_error{"contains a version of the state machine, which is not a setting"};
+    if (read(archive) != versions_in_use{})
+      throw std::range_error{"contains a version in use, which is not a setting"};
+  }
+
+  /// Writes the settings together with `versions`.
+  template <class Archive> void write(Archive& archive, versions_in_use versions) const {
+    auto format = oldest_format(versions);
+    serialize_fields(archive, *this, format, versions);
+  }
+
+  /// Reads the settings, and returns the versions that were written with them.
+  template <class Archive> versions_in_use read(Archive& archive) {
+    *this = {};
+    std::uint8_t format = 0;
+    versions_in_use versions;
+    serialize_fields(archive, *this, format, versions);
+    if (versions.machine == 0 || versions.protocol > protocol_newest
+        || versions.protocol != protocol_to_use(versions.protocol)
+        || (format != unused_format && format != oldest_format(versions)))
+      throw std::range_error{"has settings in an invalid format, or in that of a newer release"};
+    return versions;
   }
 
 private:
-  friend struct configuration;
-
   /// Limits a duration to about thirty years, so that sums of times cannot overflow.
   static interval duration_of(std::int64_t ms) {
     return std::chrono::milliseconds{std::clamp<std::int64_t>(ms, 0, 1'000'000'000'000)};
   }
 
-  static constexpr int unused_format = 1;  ///< adds no field; only old releases write it
-  static constexpr int version_format = 3; ///< adds the version of the state machine
+  static constexpr int unused_format = 1;   ///< adds no field; only old releases write it
+  static constexpr int version_format = 3;  ///< adds the version of the state machine
+  static constexpr int protocol_format = 4; ///< adds the version of the protocol
 
   /// Returns the oldest format that has every value which differs from its default. So only a
   /// release that supports these values can read them.
-  [[nodiscard]] std::uint8_t oldest_format(std::uint32_t machine_version) const {
-    int oldest = machine_version == 1 ? 0 : version_format;
+  [[nodiscard]] std::uint8_t oldest_format(versions_in_use versions) const {
+    int oldest = versions.protocol != 1  ? protocol_format
+                 : versions.machine != 1 ? version_format
+                                         : 0;
     for_each_row([&](int format, auto, auto field, auto...) {
       if (this->*field != settings{}.*field)
         oldest = std::max(oldest, format);
@@ -103,7 +133,7 @@ private:
 
   /// Writes or reads the fields of format 0, then `format`, then the fields added up to `format`.
   static void serialize_fields(auto& archive, auto& self, std::uint8_t& format,
-                               std::uint32_t& machine_version) {
+                               versions_in_use& versions) {
     for (int next = 0; next <= format; ++next) {
       for_each_row([&](int since, auto, auto field, auto...) {
         if (since == next)
@@ -112,26 +142,10 @@ private:
       if (next == 0)
         archive(format);
       if (next == version_format)
-        archive(machine_version);
+        archive(versions.machine);
+      if (next == protocol_format)
+        archive(versions.protocol);
     }
-  }
-
-  /// Writes the settings and the version of the state machine.
-  template <class Archive> void write(Archive& archive, std::uint32_t machine_version) const {
-    auto format = oldest_format(machine_version);
-    serialize_fields(archive, *this, format, machine_version);
-  }
-
-  /// Reads the settings. Returns the version of the state machine.
-  template <class Archive> std::uint32_t read(Archive& archive) {
-    *this = {};
-    std::uint8_t format = 0;
-    std::uint32_t machine_version = 1;
-    serialize_fields(archive, *this, format, machine_version);
-    if (machine_version == 0
-        || (format != unused_format && format != oldest_format(machine_version)))
-      throw std::range_error{"has settings in an invalid format, or in that of a newer release"};
-    return machine_version;
   }
 };
 

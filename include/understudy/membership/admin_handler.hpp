@@ -55,6 +55,9 @@ struct order_text {
   std::string operator()(const use_machine_version& v) const {
     return "use version " + std::to_string(v.version) + " of the state machine";
   }
+  std::string operator()(const use_protocol_version& v) const {
+    return "use version " + std::to_string(v.version) + " of the protocol";
+  }
 };
 
 } // namespace detail

@@ -60,6 +60,8 @@ public:
                         + ", but reached cluster " + std::to_string(known.cluster.value)
                         + ": check its seeds",
                     view, out);
+    if (auto good = detail::knows_protocol(known, newcomer); !good)
+      return refuse_old_release(newcomer.id, std::move(good.error()), view, out);
     if (const auto* present = find(known, newcomer.id))
       return answer(newcomer.id, newcomer.start, *present, view, out);
     if (may_have_departed(known, newcomer.id, asked.since))
@@ -149,6 +151,14 @@ private:
     newcomer.entered = {};
     out.tell(change_roster{.what = enter_member{std::move(newcomer), asked.since},
                            .id = pending_.back().change});
+  }
+
+  /// Refuses a node that cannot decode the configuration. A former member ignores all refusals but
+  /// `removed`. It gets the reason when it asks again under a new id.
+  static void refuse_old_release(member_id to, failure why, const core_view& view, outbox& out) {
+    const bool has_left = has_departed(*view.committed.content, to);
+    out.send(to, enter_reply{.code = has_left ? errc::removed : why.code,
+                             .detail = std::move(why.detail)});
   }
 
   /// Sends a refusal. With `removed`, it contains the configuration as proof.

@@ -66,6 +66,7 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     next.cluster = {random.next()};
   std::ranges::sort(founders, {}, [](const founding_report* r) { return r->self.name; });
   next.machine_version = options.self.machine_version;
+  next.protocol_version = protocol_to_use(options.self.protocol_version);
   for (const auto* founder : founders) {
     auto ruling = founder->self.id == options.self.id
                       ? admission_ruling{}
@@ -79,6 +80,8 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     added.status = standing::present;
     added.pinned = ruling.verdict == admission_verdict::as_listener;
     next.machine_version = std::min(next.machine_version, added.machine_version);
+    next.protocol_version
+        = std::min(next.protocol_version, protocol_to_use(added.protocol_version));
   }
   for (const auto& place : seats(next).places)
     if (place.claim == claim::voter)

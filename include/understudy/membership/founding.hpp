@@ -34,7 +34,7 @@
 namespace understudy {
 
 /// Returns the first configuration of a new cluster, with `self` as the only member and voter. The
-/// cluster starts with the newest version of the state machine that its founder knows.
+/// cluster starts with the newest versions that its founder knows.
 [[nodiscard]] inline configuration first_configuration(const monitor_options& options,
                                                        random_source& random) {
   configuration first{.cluster = {}, .rules = options.rules, .members = {options.self}};
@@ -44,6 +44,7 @@ namespace understudy {
   first.members.front().status = standing::present;
   first.voters = {options.self.id};
   first.machine_version = options.self.machine_version;
+  first.protocol_version = protocol_to_use(options.self.protocol_version);
   return first;
 }
 

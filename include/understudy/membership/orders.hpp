@@ -25,6 +25,19 @@
 
 namespace understudy {
 
+/// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`.
+[[nodiscard]] inline expected<order> readable_by(member_id leader, const order& what,
+                                                 const configuration& roster) {
+  if (!std::holds_alternative<use_protocol_version>(what))
+    return what;
+  const auto* shown = find(roster, leader);
+  if (!shown)
+    return fail(errc::no_leader, "this node has no roster with the leader yet: try again");
+  if (shown->protocol_version >= protocol_in_use_since)
+    return what;
+  return tl::unexpected{lacks_protocol(roster, *shown, protocol_in_use_since)};
+}
+
 /// Sends the admin requests of an operator at this node, and of the node itself.
 class admin_sender {
 public:
@@ -78,26 +91,17 @@ public:
       return;
     if (!outcome && outcome.error().code == errc::not_leader)
       return; // the request is sent again, or to the next leader
-    if (!outcome && found->crossed_terms && !found->own)
-      finish(*found,
-             fail(errc::outcome_unknown,
-                  outcome.error().detail + ". An earlier leader may have executed the request"),
-             s);
-    else
-      finish(*found, outcome, s);
+    finish(*found, found->crossed_terms ? in_doubt(*found, outcome) : outcome, s);
     open_.erase(found);
   }
 
   /// Sends the due requests, to `handler` if this node leads, and ends those that are out of time.
   void pump(monitor_context s, admin_handler& handler) {
-    std::erase_if(open_, [&](open_order& one) { return is_over(one, s); });
-    for (auto& one : open_) {
+    std::erase_if(open_,
+                  [&](open_order& one) { return is_over(one, s) || !send(one, s, handler); });
+    for (const auto& one : open_) {
       s.out.wake(one.deadline);
-      if (!s.view.leader)
-        continue;
-      if (one.sent_to() != s.view.leader || one.term != s.view.term || s.now >= one.next)
-        send(one, s, handler);
-      if (!s.view.leads)
+      if (s.view.leader && !s.view.leads)
         s.out.wake(one.next);
     }
   }
@@ -132,16 +136,37 @@ private:
     [[nodiscard]] member_id sent_to() const { return asked.empty() ? member_id{} : asked.back(); }
   };
 
-  void send(open_order& one, monitor_context& s, admin_handler& handler) {
+  /// Sends the request if it is due. Returns false if it has ended, because the leader is too old.
+  [[nodiscard]] bool send(open_order& one, monitor_context& s, admin_handler& handler) {
+    const auto leader = s.view.leader;
+    if (!leader || (one.sent_to() == leader && one.term == s.view.term && s.now < one.next))
+      return true;
+    auto what = s.view.leads ? one.what : readable_by(leader, one.what, s.roster());
+    if (!what) {
+      const expected<log_index> refusal = tl::unexpected{std::move(what.error())};
+      finish(one, one.sent_to() ? in_doubt(one, refusal) : refusal, s);
+      return false;
+    }
     one.crossed_terms = one.crossed_terms || (one.sent_to() && one.term != s.view.term);
-    if (one.sent_to() != s.view.leader)
-      one.asked.push_back(s.view.leader);
+    if (one.sent_to() != leader)
+      one.asked.push_back(leader);
     one.term = s.view.term;
     one.next = s.now + options_->seat_retry;
     if (s.view.leads)
-      handler.take(s.self, one.id, one.what, s);
+      handler.take(s.self, one.id, std::move(*what), s);
     else
-      s.out.send(s.view.leader, order_request{one.id, one.what});
+      s.out.send(leader, order_request{one.id, std::move(*what)});
+    return true;
+  }
+
+  /// Returns the result of a request that an earlier attempt may have executed. The node's own
+  /// tasks get the refusal, because they read the effect from the roster.
+  [[nodiscard]] static expected<log_index> in_doubt(const open_order& one,
+                                                    const expected<log_index>& last) {
+    if (last || one.own)
+      return last;
+    return fail(errc::outcome_unknown,
+                last.error().detail + ". An earlier leader may have executed the request");
   }
 
   /// Returns true if the request is done. A transfer is done when another node leads, and every

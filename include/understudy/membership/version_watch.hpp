@@ -28,7 +28,8 @@ public:
     const auto& shown = *find(known, s.self);
     if (own.machine_version < known.machine_version
         || (shown.protocol_version == own.protocol_version
-            && shown.machine_version == own.machine_version))
+            && shown.machine_version == own.machine_version)
+        || own.protocol_version < known.protocol_version)
       return order_.withdraw(requests);
     static_cast<void>(
         order_.pump(declare_versions{own.id, own.protocol_version, own.machine_version},

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/messages.hpp>
+#include <understudy/core/protocol_version.hpp>
 
 #include <cstdint>
 
@@ -12,6 +13,8 @@ namespace understudy::protocol {
 /// `message_table` has the version that added each message. `version_of` in frame_kind.hpp has the
 /// versions of the frames that control a connection.
 inline constexpr std::uint32_t version_min = 1;
-inline constexpr std::uint32_t version_max = message_table.back().since;
+inline constexpr std::uint32_t version_max = protocol_newest;
+
+static_assert(message_table.back().since <= version_max, "a new version needs `protocol_newest`");
 
 } // namespace understudy::protocol

@@ -63,10 +63,10 @@ namespace detail {
 
 /// Returns the state with which the founder of the new cluster starts, as if it had recovered from
 /// a crash. `machine` is a new state machine. `cluster` is a random id. The new cluster keeps the
-/// settings and the machine version of the old one.
+/// settings and the versions of the old one.
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
-/// `version_unsupported` if the state machine is older than the version that the cluster used.
+/// `version_unsupported` if the founder lacks a version that the cluster used.
 /// Fails with `invalid_option` if `from` does not name a cluster, or if `now` is too early.
 [[nodiscard]] inline expected<recovered_state>
 refound(const remains& from, member founder, cluster_id cluster,
@@ -77,6 +77,8 @@ refound(const remains& from, member founder, cluster_id cluster,
     return fail(errc::invalid_option,
                 "the survivor's data does not name a cluster; choose another survivor");
   if (auto good = detail::knows_enough(*old, founder.id, machine->kind().version); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (auto good = detail::knows_protocol(*old, founder); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (begin_of_history({}, now) == begin_of_history({}, {}))
     return fail(errc::invalid_option,
@@ -105,7 +107,8 @@ refound(const remains& from, member founder, cluster_id cluster,
                     .rules = old->rules,
                     .members = {founder},
                     .voters = {founder.id},
-                    .machine_version = old->machine_version});
+                    .machine_version = old->machine_version,
+                    .protocol_version = old->protocol_version});
   add(configuration_ptr{first});
   apply_entries end{std::move(last)};
   outbox out;

@@ -62,6 +62,15 @@ inline constexpr std::size_t member_text_limit = 255;
   return found == in.members.end() ? nullptr : &*found;
 }
 
+/// Returns the error for a request that needs `version` of the protocol, which `who` lacks.
+[[nodiscard]] inline failure lacks_protocol(const configuration& in, const member& who,
+                                            std::uint32_t version) {
+  return {errc::version_unsupported, label_of(in, who.id)
+                                         + " knows the protocol only up to version "
+                                         + std::to_string(who.protocol_version) + ", not "
+                                         + std::to_string(version) + ": update the node first"};
+}
+
 /// Returns true if `id` votes in either half.
 [[nodiscard]] inline bool has_vote(const configuration& in, member_id id) {
   return std::ranges::find(in.voters, id) != in.voters.end()
@@ -103,6 +112,17 @@ namespace detail {
                   + ": update the node");
 }
 
+/// Returns an error if the release of `who` cannot read the entries that the cluster uses.
+[[nodiscard]] inline expected<void> knows_protocol(const configuration& in, const member& who) {
+  if (who.protocol_version >= in.protocol_version)
+    return {};
+  return fail(errc::version_unsupported,
+              "the cluster uses version " + std::to_string(in.protocol_version)
+                  + " of the protocol, but " + label_of(in, who.id, who.name)
+                  + " knows it only up to version " + std::to_string(who.protocol_version)
+                  + ": update the node");
+}
+
 [[nodiscard]] inline expected<configuration> changed(configuration next, const enter_member& what,
                                                      log_index at) {
   const auto& newcomer = what.newcomer;
@@ -118,6 +138,8 @@ namespace detail {
     return fail(errc::removed, label_of(next, newcomer.id, newcomer.name)
                                    + " may have left before: restart it to rejoin (M12)");
   if (auto good = knows_enough(next, newcomer.id, newcomer.machine_version, newcomer.name); !good)
+    return tl::unexpected{good.error()};
+  if (auto good = knows_protocol(next, newcomer); !good)
     return tl::unexpected{good.error()};
   if (next.members.size() >= members_limit)
     return fail(errc::overloaded,
@@ -234,6 +256,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   (*who)->machine_version = what.machine_version;
   if (auto good = acceptable_member(**who); !good)
     return tl::unexpected{good.error()};
+  if (auto good = knows_protocol(next, **who); !good)
+    return tl::unexpected{good.error()};
   return next;
 }
 
@@ -253,6 +277,25 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   return next;
 }
 
+/// Evicted members count too. Their votes may still be needed, and they could store no more
+/// entries.
+[[nodiscard]] inline expected<configuration> changed(configuration next,
+                                                     const use_protocol_version& what, log_index) {
+  if (what.version < next.protocol_version)
+    return fail(errc::invalid_option, "the cluster uses version "
+                                          + std::to_string(next.protocol_version)
+                                          + " of the protocol and cannot return to version "
+                                          + std::to_string(what.version));
+  for (const auto& m : next.members)
+    if (m.protocol_version < what.version)
+      return tl::unexpected{lacks_protocol(next, m, what.version)};
+  if (what.version > protocol_newest) // the roster may still show the leader's previous release
+    return fail(errc::version_unsupported, "the leader knows the protocol only up to version "
+                                               + std::to_string(protocol_newest));
+  next.protocol_version = protocol_to_use(what.version);
+  return next;
+}
+
 } // namespace detail
 
 /// Returns `base` with the change `what`, appended at index `at`.
@@ -265,7 +308,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 /// - `overloaded`: the roster is full.
 /// - `version_unsupported`: the member's build is too old.
 /// - `invalid_option`: the change would remove a mark or drop a voter, the settings are invalid, or
-///   the version of the state machine is older than the current one.
+///   a version is older than the one in use.
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
                                                    const roster_change& what, log_index at) {
   return std::visit([&](const auto& one) { return detail::changed(base, one, at); }, what);
@@ -328,6 +371,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   for (const auto& m : in.members) {
     if (!m.id)
       found.push_back("a member has no id");
+    if (auto good = detail::knows_protocol(in, m); !good)
+      found.push_back(std::move(good.error().detail));
     if (std::ranges::count(in.members, m.id, &member::id) > 1)
       found.push_back(label_of(in, m.id) + " is in the roster twice");
   }

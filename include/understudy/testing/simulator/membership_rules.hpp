@@ -77,7 +77,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
 }
 
 /// I6: there is at least one voter, all voters are in the roster, and no member is listed twice.
-/// Every member that is not evicted supports the state machine version in use (U1).
+/// Every member that is not evicted supports the state machine version in use (U1). Every member
+/// supports the protocol version in use.
 [[nodiscard]] inline complaint wrong_by_itself(const configuration& in) {
   if (in.voters.empty())
     return "the configuration has no voters";
@@ -88,6 +89,9 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   for (const auto& m : in.members)
     if (m.status != standing::evicted && m.machine_version < in.machine_version)
       return "a member does not know the state machine version in use";
+  for (const auto& m : in.members)
+    if (m.protocol_version < in.protocol_version)
+      return "a member does not know the protocol version in use";
   for (const auto* half : {&in.voters, &in.outgoing}) {
     std::set<member_id> once;
     for (const auto id : *half)
@@ -177,6 +181,8 @@ template <class Predicate>
                                                    const std::set<member_id>& ever) {
   if (to.machine_version < from.machine_version)
     return "the state machine version in use goes back";
+  if (to.protocol_version < from.protocol_version)
+    return "the protocol version in use goes back";
   auto next = from.members.begin();
   bool newcomers = false;
   for (const auto& m : to.members) {

@@ -70,6 +70,9 @@ public:
   /// disk. If unset, the version is 1.
   std::function<std::uint32_t(member_id, const recovered_state&)> build = {};
 
+  /// Returns the newest protocol version that a starting node knows. If unset, it knows all.
+  std::function<std::uint32_t(const member&)> protocol = {};
+
   // -- nodes and clients -----------------------------------------------------------------------
 
   /// Starts a node that founds a cluster.
@@ -421,6 +424,7 @@ private:
     auto machine = make_machine_(id);
     if (build)
       own.self.machine_version = build(id, before ? before->kept : own.disk->recover());
+    own.self.protocol_version = protocol ? protocol(own.self) : protocol_newest;
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
       auto host
           = make_node(options_, own, own.plan(std::move(how), before), std::move(machine), random_);

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Draws the state machine version that each process knows, and the version that the cluster is
-/// asked to use.
+/// Draws the build of each process, and the versions that the cluster is asked to use. A build is
+/// named by its state machine version. Build 1 also has an older protocol version.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -30,11 +30,15 @@ public:
   /// cluster can do without a node, which may then start as an outdated build.
   random_updates(bool wanted, typed_cluster<tally>& run, random_stream random,
                  std::function<bool(member_id)> may_lag)
-      : run_{run}, random_{random}, may_lag_{std::move(may_lag)} {
-    if (wanted)
-      run_.build = [this](member_id id, const recovered_state& kept) {
-        return next_build(id, newest_configuration(kept).content.get());
-      };
+      : run_{run}, random_{random}, may_lag_{std::move(may_lag)}, wanted_{wanted} {
+    if (!wanted)
+      return;
+    run_.build = [this](member_id id, const recovered_state& kept) {
+      return next_build(id, newest_configuration(kept).content.get());
+    };
+    run_.protocol = [](const member& m) {
+      return m.machine_version > 1 ? protocol_newest : protocol_in_use_since - 1;
+    };
   }
 
   random_updates(const random_updates&) = delete;
@@ -46,12 +50,13 @@ public:
   /// Requests a newer version, even if some nodes do not know it.
   void order_one(member_id at) {
     run_.give_order(at, use_machine_version{random_.between(2u, newest)});
+    if (random_.chance(0.5))
+      run_.give_order(at, use_protocol_version{});
   }
 
-  /// Returns true if a running node does not know the version in use, which stops its state
-  /// machine.
+  /// Returns true if a running node does not know a version in use.
   [[nodiscard]] bool is_outdated(member_id id) const {
-    return run_.runs(id) && known_to(id) < used();
+    return wanted_ && run_.runs(id) && known_to(id) < used();
   }
 
   /// Returns true if the roster shows the wrong state machine version for a running node.
@@ -66,13 +71,18 @@ private:
     return run_.part<replica>(id).knows();
   }
 
-  /// Returns the committed version of the first cluster.
+  /// Returns the oldest build that knows the versions in use.
+  [[nodiscard]] static std::uint32_t needed_for(const configuration& in) {
+    return std::max(in.machine_version, in.protocol_version > 1 ? 2u : 1u);
+  }
+
+  /// Returns the oldest build for the committed configuration of the first cluster.
   [[nodiscard]] std::uint32_t used() const {
     const auto& clusters = run_.rules().clusters();
     if (clusters.empty())
       return 1;
     const auto& committed = run_.rules().past(clusters.front()).configurations();
-    return committed.empty() ? 1 : committed.back().content->machine_version;
+    return committed.empty() ? 1 : needed_for(*committed.back().content);
   }
 
   [[nodiscard]] std::uint32_t next_build(member_id id, const configuration* remembered) {
@@ -82,7 +92,7 @@ private:
       return newest;
     std::uint32_t least = 1;
     const auto raise
-        = [&](const configuration* in) { least = std::max(least, in ? in->machine_version : 1); };
+        = [&](const configuration* in) { least = std::max(least, in ? needed_for(*in) : 1); };
     raise(remembered);
     if (!may_lag_(id))
       for (const auto other : run_.nodes())
@@ -93,6 +103,7 @@ private:
   typed_cluster<tally>& run_;
   random_stream random_;
   std::function<bool(member_id)> may_lag_;
+  bool wanted_;
   bool over_ = false;
 };
 

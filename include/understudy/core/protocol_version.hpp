@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The protocol version of this release, and the versions that changed replicated data.
+///
+/// Two peers agree on a version for each connection. That is not enough for log entries and
+/// snapshots, because every member must read them and derive the same state. So the configuration
+/// has a protocol version in use. A new kind of entry, a new snapshot format or a new rule of the
+/// roster applies only if `configuration::protocol_version` is at least its constant in this file.
+///
+/// A new cluster uses the newest version that all its founders know. Later, only the admin request
+/// `use_protocol_version` raises it. Until then a member can return to its previous release.
+
+#include <cstdint>
+
+namespace understudy {
+
+/// The newest protocol version that this release knows.
+inline constexpr std::uint32_t protocol_newest = 6;
+
+/// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
+inline constexpr std::uint32_t protocol_in_use_since = 6;
+/// The first version in which a stored reply has the index of its command.
+inline constexpr std::uint32_t reply_indexes_since = 6;
+/// The first version with the entry `resume_session`.
+inline constexpr std::uint32_t resumed_sessions_since = 6;
+
+/// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
+/// entries and snapshots of version 1.
+[[nodiscard]] constexpr std::uint32_t protocol_to_use(std::uint32_t known) {
+  return known < protocol_in_use_since ? 1 : known;
+}
+
+} // namespace understudy
