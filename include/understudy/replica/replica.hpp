@@ -247,7 +247,7 @@ private:
     }
     applied_command change{e.index, e.stamp, c.session, c.number, {}, std::move(*reply)};
     publish(change, c.body);
-    const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply));
+    const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply), e.index);
     return answers_ ? stored.result() : bytes{};
   }
 

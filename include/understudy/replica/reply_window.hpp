@@ -35,6 +35,7 @@ struct stored_reply {
   kind what = kind::none;
   std::uint64_t command = 0; ///< digest of the command that had this number; 0: it was settled
   bytes reply = {};          ///< the state machine's reply, or the reason for its refusal
+  log_index index = {};      ///< the entry that applied the command; 0: unknown
 
   /// Returns true if the state machine refused the command. Releases without refusals correctly
   /// read the number as used up.
@@ -52,6 +53,7 @@ struct stored_reply {
 
   friend bool operator==(const stored_reply&, const stored_reply&) = default;
 
+  /// Leaves out `index`, which older snapshots lack.
   template <class Archive> void serialize(Archive& archive) { archive(what, command, reply); }
 };
 
@@ -123,6 +125,13 @@ public:
         throw wire::malformed{"replies that no session can hold"};
       store(number, std::move(stored));
     }
+  }
+
+  /// Writes or reads the indexes of the replies that `save` has written or `load` has read.
+  static void serialize_indexes(auto& archive, auto& self) {
+    for (auto number = self.below_; number < self.end_; ++number)
+      if (self.find(number))
+        archive(self.ring_[self.place(number)].index);
   }
 
 private:

@@ -19,6 +19,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/replica/reply_window.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -90,10 +91,13 @@ public:
     return std::move(*d.answer);
   }
 
-  /// Completes an applied command: stores its reply. The result is valid until the next change.
-  const stored_reply& record(const decision& d, const command& c, log_time stamp, bytes&& reply) {
+  /// Completes an applied command: stores its reply, and the index `at` of its entry. The result is
+  /// valid until the next change.
+  const stored_reply& record(const decision& d, const command& c, log_time stamp, bytes&& reply,
+                             log_index at = {}) {
     return store(d, c, stamp, std::move(reply), stored_reply::kind::applied,
-                 stored_reply::kind::too_large);
+                 stored_reply::kind::too_large,
+                 protocol_ >= reply_indexes_since ? at : log_index{});
   }
 
   /// Completes a command that the state machine refused, and returns the result for the caller.
@@ -167,6 +171,7 @@ public:
   /// of removed nodes.
   void follow(const configuration& next, log_time stamp) {
     rules_ = next.rules;
+    protocol_ = next.protocol_version;
     std::set<session_id> present;
     for (const auto& m : next.members) {
       const session_id own{m.entered.value};
@@ -189,6 +194,13 @@ public:
   [[nodiscard]] const session_record* find(session_id id) const {
     const auto found = sessions_.find(id);
     return found == sessions_.end() ? nullptr : &found->second;
+  }
+
+  /// Returns the index of the entry that applied a command; 0 if the table does not have it.
+  [[nodiscard]] log_index index_of(session_id id, request_number number) const {
+    const auto* s = find(id);
+    const auto* stored = s ? s->replies.find(number) : nullptr;
+    return stored ? stored->index : log_index{};
   }
 
   /// Returns the open portable sessions, oldest first.
@@ -214,18 +226,20 @@ public:
     for (const auto& [id, s] : sessions_)
       ids.push_back(id);
     std::sort(ids.begin(), ids.end());
-    archive(rules_, closed_, ids);
+    rules_.write(archive, {.protocol = protocol_});
+    archive(closed_, ids);
     for (const auto id : ids)
-      archive(sessions_.at(id));
+      serialize_session(archive, sessions_.at(id));
   }
 
   template <class Archive> void load(Archive& archive) {
     *this = {};
     std::vector<session_id> ids;
-    archive(rules_, closed_, ids);
+    protocol_ = rules_.read(archive).protocol;
+    archive(closed_, ids);
     for (const auto id : ids) {
       auto& s = sessions_[id];
-      archive(s);
+      serialize_session(archive, s);
       if (s.open && s.what == session_record::kind::node)
         members_.insert(id);
     }
@@ -234,13 +248,20 @@ public:
   }
 
 private:
+  void serialize_session(auto& archive, auto& s) const {
+    archive(s);
+    if (protocol_ >= reply_indexes_since)
+      reply_window::serialize_indexes(archive, s.replies);
+  }
+
   /// Stores a result of kind `what`, or of kind `without` if the session has no space for `reply`.
   const stored_reply& store(const decision& d, const command& c, log_time stamp, bytes&& reply,
-                            stored_reply::kind what, stored_reply::kind without) {
+                            stored_reply::kind what, stored_reply::kind without,
+                            log_index at = {}) {
     UNDERSTUDY_ASSERT(d.of && !d.answer, "only a new command has a result to store");
     touch(*d.of, c, stamp);
     auto& replies = d.of->replies;
-    stored_reply stored{.what = what, .command = d.digest};
+    stored_reply stored{.what = what, .command = d.digest, .index = at};
     if (replies.stored_bytes() + reply.size() > rules_.session_bytes_max)
       stored.what = without;
     else
@@ -296,6 +317,7 @@ private:
   }
 
   settings rules_;
+  std::uint32_t protocol_ = 1; ///< the protocol version in use, which selects the encoding
   std::unordered_map<session_id, session_record> sessions_;
   std::set<session_id> members_;  ///< open sessions of nodes, derived from `sessions_`
   std::deque<session_id> closed_; ///< in the order in which they were closed
