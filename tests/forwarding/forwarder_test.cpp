@@ -753,4 +753,27 @@ TEST_CASE("a node without a roster does not call a command too large for its clu
   CHECK(code_of(s.answer_to(1)) == errc::no_leader);
 }
 
+TEST_CASE("a restarted node replaces its session once the cluster uses protocol version 6") {
+  fixture s{.life = node_life::resumed};
+  s.follows(a);
+  s.request_from(b, from_client({{{1}, resume_session{{2}, {80}}, 1s}}));
+  CHECK(code_of(s.sent<answers>(b).at(0).batch.at(0).result) == errc::busy);
+  CHECK(s.silent());
+
+  auto updated = *placed(6, {{.id = self, .entered = {4}}}).content;
+  updated.protocol_version = 6;
+  s.view({.term = {3}, .leader = a, .committed = {{6}, std::make_shared<configuration>(updated)}});
+  s.answer_from(a, s.forwarded(a).id, fail(errc::too_many_sessions));
+  CHECK(s.silent());
+  s.pass(1s);
+  s.answer_from(a, s.forwarded(a).id, reply{.index = {90}});
+  s.answer_from(a, s.forwarded(a).id, fail(errc::session_unknown)); // it has expired
+  s.answer_from(a, s.forwarded(a).id, reply{.index = {95}});
+  const auto resuming = s.forwarded(a);
+  CHECK(resuming.body == request_body{resume_session{{4}, {95}}});
+  s.answer_from(a, resuming.id, reply{});
+  s.pass(1min);
+  CHECK(s.silent());
+}
+
 } // namespace forwarder_test

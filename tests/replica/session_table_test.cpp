@@ -591,4 +591,32 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("a member's resumed session closes the previous one, and ends with the member") {
+  auto roster = roster_of({1, 2});
+  session_table table;
+  table.follow(roster, {});
+  for (const std::uint64_t id : {7u, 8u, 9u})
+    REQUIRE(table.open({id}, {}));
+  CHECK(code_of(table.resume({{1}, {7}}, {})) == errc::rejected); // snapshots cannot hold it yet
+  roster.protocol_version = 6;
+  table.follow(roster, {});
+
+  CHECK(table.resume({{1}, {7}}, {}));
+  CHECK(table.resume({{1}, {8}}, {}));
+  CHECK(table.resume({{1}, {8}}, {}));
+  CHECK(code_of(table.resume({{1}, {7}}, {})) == errc::rejected); // from the previous process
+  CHECK(code_of(table.resume({{2}, {8}}, {})) == errc::rejected);
+  CHECK(code_of(table.resume({{3}, {9}}, {})) == errc::rejected);
+  CHECK(table.take_ended() == std::vector<session_id>{{1}, {7}});
+
+  table = wire::decode<session_table>(wire::encode(table).view(), "sessions").value();
+  table.follow(roster, {});
+  table.expire(at_ms(settings{}.session_expiry_ms));
+  CHECK(table.take_ended() == std::vector<session_id>{{9}});
+  CHECK(code_of(table.resume({{1}, {9}}, {})) == errc::session_unknown);
+  roster.members.erase(roster.members.begin());
+  table.follow(roster, {});
+  CHECK(table.take_ended() == std::vector<session_id>{{8}});
+}
+
 } // namespace session_table_test

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <utility>
 #include <vector>
 
 namespace time_and_watch_test {
@@ -37,7 +38,8 @@ struct watched {
 };
 
 template <class M = alarms> struct cluster : testing::simulation<M> {
-  explicit cluster(std::uint64_t seed = 1) : testing::simulation<M>{{}, seed} {
+  explicit cluster(std::uint64_t seed = 1, testing::simulation_options chosen = {})
+      : testing::simulation<M>{std::move(chosen), seed} {
     this->found("a");
     for (const auto* name : {"b", "c", "d", "e"})
       this->enter(name);
@@ -237,6 +239,33 @@ TEST_CASE("an idle session ends although each leader leads for less than a sweep
     run.run_for(2'300ms);
   }
   CHECK(run.data().ended == std::vector{session});
+}
+
+TEST_CASE("each restart of a durable node ends the session of its previous process, and no other") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    cluster run{seed, {.rules = {.session_expiry_ms = 5'000}, .durable = 1}};
+    const auto node = run.nodes().at(seed % 5);
+    const auto session = [&] {
+      const auto got = run.wait(run.submit(node, alarms::own_session{}));
+      return decode_reply<alarms::own_session>(got.value().body).value();
+    };
+    std::vector<session_id> previous;
+    for (int i = 0; i < 3; ++i) {
+      previous.push_back(session());
+      run.restart(node);
+      run.run_for(2s);
+      CHECK(run.data().ended == previous);
+      run.snapshot_now(node);
+    }
+    run.run_for(15s); // a member's session does not expire
+    CHECK(run.data().ended == previous);
+    previous.push_back(session());
+    run.leave(node);
+    run.run_for(5s);
+    CHECK(run.data().ended == previous);
+    run.check_all();
+  }
 }
 
 } // namespace time_and_watch_test

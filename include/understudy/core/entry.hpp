@@ -76,9 +76,17 @@ struct expire_sessions {
   friend bool operator==(expire_sessions, expire_sessions) = default;
 };
 
+/// Makes the portable session `successor` the session of a member that has restarted, and closes
+/// the member's previous session. Needs `resumed_sessions_since` (core/protocol_version.hpp).
+struct resume_session {
+  session_id session = {}; ///< the member's first session, which its enter entry opened
+  session_id successor = {};
+  friend bool operator==(resume_session, resume_session) = default;
+};
+
 /// The content of an entry. The order is part of the wire format: append only.
 using payload = std::variant<no_op, command, configuration_ptr, open_session, close_session, settle,
-                             expire_sessions>;
+                             expire_sessions, resume_session>;
 
 /// One entry. Copies are cheap, because they share the payload.
 struct entry {

@@ -104,10 +104,22 @@ public:
 
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
-    if (window_.open() || opening_ || waiting_.empty())
-      return;
-    opening_ = true;
-    take({.body = open_session{}, .deadline = now + options_.deadline_default, .internal = true});
+    if (!window_.open() && internal_open_ == 0 && !waiting_.empty())
+      take_internal(open_session{}, now);
+  }
+
+  /// Takes the next step to make the session in use that of the member whose first session is
+  /// `first`. Opens a session if there is none. Returns the time at which to repeat a failed step.
+  [[nodiscard]] std::optional<instant> want_resumed(session_id first, instant now) {
+    const auto current = window_.session();
+    if (internal_open_ > 0 || (current && (current == first || current == resumed_)))
+      return std::nullopt;
+    if (current == resuming_ && now < resume_again_)
+      return resume_again_;
+    resuming_ = current;
+    resume_again_ = now + resume_pause;
+    take_internal(current ? request_body{resume_session{first, current}} : open_session{}, now);
+    return std::nullopt;
   }
 
   /// Numbers as many waiting commands as the session and `limit` allow, and queues them to be sent.
@@ -351,6 +363,13 @@ private:
   /// Minimum time between two passes over the due calls, so that each pass handles many.
   static constexpr interval look_pause = std::chrono::milliseconds{1};
 
+  /// Minimum time between two equal steps of `want_resumed`, each of which may append an entry.
+  static constexpr interval resume_pause = std::chrono::seconds{1};
+
+  void take_internal(request_body body, instant now) {
+    take({.body = std::move(body), .deadline = now + options_.deadline_default, .internal = true});
+  }
+
   /// Returns true if `c` still needs a session and a number from this component.
   [[nodiscard]] static bool needs_number(const call& c) {
     return c.own && !std::get<command>(c.body).session;
@@ -388,12 +407,24 @@ private:
     hold(id);
   }
 
+  void end_internal(const call& c, const expected<reply>& result) {
+    if (const auto* resuming = std::get_if<resume_session>(&c.body))
+      end_resuming(resuming->successor, result ? errc::none : result.error().code);
+    else if (std::holds_alternative<open_session>(c.body))
+      end_opening(result);
+  }
+
+  /// Takes the result of `resume_session`. A rejected session stays portable.
+  void end_resuming(session_id successor, errc code) {
+    if (code == errc::session_unknown)
+      window_.lost(successor);
+    else if (code == errc::none || code == errc::rejected)
+      resumed_ = successor;
+  }
+
   /// Takes the result of `open_session`. Without a reply, the next `want_session` tries again. If
   /// the first request succeeded anyway, its session stays unused and expires.
-  void end_internal(const call& c, const expected<reply>& result) {
-    if (!std::holds_alternative<open_session>(c.body))
-      return;
-    opening_ = false;
+  void end_opening(const expected<reply>& result) {
     if (result)
       window_.opened(session_id{result->index.value});
     else if (meaning_of(result.error().code) == attempt_meaning::final_word
@@ -419,7 +450,9 @@ private:
   std::deque<ticket> waiting_;  ///< commands that need a number
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
-  bool opening_ = false;
+  session_id resumed_ = {};  ///< the last session for which `resume_session` has a final result
+  session_id resuming_ = {}; ///< the session in use at the last step of `want_resumed`
+  instant resume_again_ = {};
   instant next_look_ = {};
   std::uint64_t retries_ = 0;
   call_counters counters_;

@@ -210,7 +210,7 @@ public:
         finder_.silent(c.at);
     });
     reconcile_offline();
-    number_own(now);
+    number_own(now, out);
     send_held(now, out);
     serving_.flush(out);
     deliver(out);
@@ -247,11 +247,19 @@ private:
   /// Returns the newest configuration in the log, or null.
   [[nodiscard]] const configuration* roster() const { return view().newest.content.get(); }
 
+  /// Returns true if every member can apply `resume_session`.
+  [[nodiscard]] bool resumes_sessions() const {
+    const auto& committed = view().committed.content;
+    return committed && committed->protocol_version >= resumed_sessions_since;
+  }
+
   void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
       return calls_.refuse(c, errc::stopped, "");
     if (roster() && uses_anothers_session(*roster(), c.origin, c.body))
       return refuse_anothers_session(c);
+    if (std::holds_alternative<resume_session>(c.body) && !resumes_sessions())
+      return calls_.refuse(c, errc::busy, "this node does not use protocol version 6 yet");
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
@@ -329,7 +337,8 @@ private:
   }
 
   /// Completes the open calls through the remaining members, as a client would. The cluster closes
-  /// the session of the node's enter entry. A portable session that the node opened stays valid.
+  /// the session of the node's enter entry. The calls in a later session learn of its end from
+  /// their replies.
   void end_membership(const std::vector<member_id>& to_ask) {
     if (calls_.window().open() && calls_.window().session() == membership_.session())
       calls_.leave_session();
@@ -345,10 +354,14 @@ private:
   }
 
   /// Numbers this node's commands. Opens a portable session if the session of its enter entry was
-  /// lost or belongs to a previous incarnation.
-  void number_own(instant now) {
+  /// lost or belongs to a previous incarnation. That session then replaces the previous one, even
+  /// if there is no command, so that the state machine releases what the previous one held.
+  void number_own(instant now, outbox& out) {
     if (membership_.session())
       calls_.want_session(now);
+    if (membership_.session() && !membership_.removed() && !draining_.begun() && resumes_sessions())
+      if (const auto later = calls_.want_resumed(membership_.session(), now))
+        out.wake(*later);
     calls_.number_waiting(rules_.session_window);
   }
 

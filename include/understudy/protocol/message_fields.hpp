@@ -96,6 +96,9 @@ template <class Archive> void serialize(Archive& archive, close_session& c) {
 template <class Archive> void serialize(Archive& archive, settle& s) {
   archive(s.session, s.number);
 }
+template <class Archive> void serialize(Archive& archive, resume_session& r) {
+  archive(r.session, r.successor);
+}
 
 namespace detail {
 

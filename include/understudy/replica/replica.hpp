@@ -268,6 +268,10 @@ private:
     return sessions_.close(c.session, e.stamp);
   }
 
+  expected<bytes> carry_out(const resume_session& r, const entry& e, outbox&) {
+    return sessions_.resume(r, e.stamp);
+  }
+
   expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox&) {
     return sessions_.settle(s, e.stamp);
   }

@@ -12,6 +12,9 @@
 /// and closes a portable session. An `expire_sessions` entry closes idle portable sessions. A
 /// closed session applies no commands, but still serves `settle` for a while.
 ///
+/// A node that restarts does not know which numbers it has used. So it opens a portable session,
+/// and makes that its own with `resume_session`. A member always has exactly one open session.
+///
 /// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
@@ -28,6 +31,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -150,6 +154,26 @@ public:
     return bytes{};
   }
 
+  /// Replaces the session of a member with a later portable session. Idempotent. A late request of
+  /// the member's previous process names an earlier session, and is refused.
+  [[nodiscard]] expected<bytes> resume(const resume_session& asked, log_time stamp) {
+    const auto member = members_.find(asked.session);
+    if (protocol_ < resumed_sessions_since || member == members_.end()
+        || asked.successor < member->second)
+      return fail(errc::rejected, "the node has left the roster, or has a later session");
+    if (asked.successor == member->second)
+      return bytes{};
+    const auto found = sessions_.find(asked.successor);
+    if (found == sessions_.end() || !found->second.open)
+      return fail(errc::session_unknown);
+    if (found->second.what == session_record::kind::node)
+      return fail(errc::rejected, "the session belongs to another node");
+    found->second.what = session_record::kind::node;
+    const auto previous = std::exchange(member->second, asked.successor);
+    shut(previous, sessions_.at(previous), stamp);
+    return bytes{};
+  }
+
   /// Closes every portable session without a request for `session_expiry_ms`, and forgets those
   /// that were closed that long ago.
   void expire(log_time now) {
@@ -172,18 +196,21 @@ public:
   void follow(const configuration& next, log_time stamp) {
     rules_ = next.rules;
     protocol_ = next.protocol_version;
-    std::set<session_id> present;
+    std::map<session_id, session_id> present;
     for (const auto& m : next.members) {
       const session_id own{m.entered.value};
       if (!own)
         continue;
-      UNDERSTUDY_ASSERT(present.insert(own).second, "each member has its own enter entry");
-      if (!members_.contains(own))
+      const auto known = members_.find(own);
+      const bool is_new = known == members_.end();
+      UNDERSTUDY_ASSERT(present.emplace(own, is_new ? own : known->second).second,
+                        "each member has its own enter entry");
+      if (is_new)
         insert(own, session_record::kind::node, stamp);
     }
-    for (const auto own : members_)
-      if (!present.contains(own))
-        shut(own, sessions_.at(own), stamp);
+    for (const auto& [first, current] : members_)
+      if (!present.contains(first))
+        shut(current, sessions_.at(current), stamp);
     members_ = std::move(present);
   }
 
@@ -230,6 +257,8 @@ public:
     archive(closed_, ids);
     for (const auto id : ids)
       serialize_session(archive, sessions_.at(id));
+    if (protocol_ >= resumed_sessions_since)
+      archive(members_);
   }
 
   template <class Archive> void load(Archive& archive) {
@@ -237,13 +266,19 @@ public:
     std::vector<session_id> ids;
     protocol_ = rules_.read(archive).protocol;
     archive(closed_, ids);
+    std::set<session_id> of_nodes;
     for (const auto id : ids) {
       auto& s = sessions_[id];
       serialize_session(archive, s);
       if (s.open && s.what == session_record::kind::node)
-        members_.insert(id);
+        of_nodes.insert(id);
     }
-    if (!consistent(ids.size()))
+    if (protocol_ >= resumed_sessions_since)
+      archive(members_);
+    else
+      for (const auto id : of_nodes)
+        members_.emplace(id, id);
+    if (!consistent(ids.size()) || !belong_to_members(std::move(of_nodes)))
       throw wire::malformed{"sessions that do not fit together"};
   }
 
@@ -316,10 +351,20 @@ private:
               });
   }
 
+  /// Returns true if each of `sessions` is the current session of one member, and no member lacks
+  /// one.
+  [[nodiscard]] bool belong_to_members(std::set<session_id> sessions) const {
+    for (const auto& [first, current] : members_)
+      if (sessions.erase(current) == 0)
+        return false;
+    return sessions.empty();
+  }
+
   settings rules_;
   std::uint32_t protocol_ = 1; ///< the protocol version in use, which selects the encoding
   std::unordered_map<session_id, session_record> sessions_;
-  std::set<session_id> members_;  ///< open sessions of nodes, derived from `sessions_`
+  std::map<session_id, session_id>
+      members_;                   ///< the open session of each member, by its first session
   std::deque<session_id> closed_; ///< in the order in which they were closed
   std::vector<session_id> ended_; ///< for `take_ended`
 };

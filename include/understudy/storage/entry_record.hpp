@@ -41,6 +41,7 @@ enum class content_tag : std::uint8_t {
   close_session = 5,
   settle = 6,
   expire_sessions = 7,
+  resume_session = 8,
 };
 
 namespace detail {
@@ -82,6 +83,9 @@ private:
   void take(const expire_sessions&) { tag_ = content_tag::expire_sessions; }
   void take(const close_session& c) { encode(content_tag::close_session, c.session); }
   void take(const settle& s) { encode(content_tag::settle, s.session, s.number); }
+  void take(const resume_session& r) {
+    encode(content_tag::resume_session, r.session, r.successor);
+  }
   void take(const configuration_ptr& c) { encode(content_tag::configuration, *c); }
   void take(const command& c) {
     tag_ = content_tag::command;
@@ -159,6 +163,8 @@ template <class T, class... Parts>
     return content_of(rest, "settle", &settle::session, &settle::number);
   case content_tag::expire_sessions:
     return content_of<expire_sessions>(rest, "expire_sessions");
+  case content_tag::resume_session:
+    return content_of(rest, "resume_session", &resume_session::session, &resume_session::successor);
   }
   return unknown_kind(static_cast<std::uint64_t>(tag));
 }

@@ -53,6 +53,9 @@ struct payload_digest {
   std::uint64_t operator()(const settle& p) const {
     return mixed(mixed(5, p.session.value), p.number.value);
   }
+  std::uint64_t operator()(const resume_session& p) const {
+    return mixed(mixed(8, p.session.value), p.successor.value);
+  }
   std::uint64_t operator()(const command& p) const {
     const auto name = mixed(mixed(6, p.session.value), p.number.value);
     return mixed(mixed(name, p.answered_below.value), digest_of(p.body.view()));
