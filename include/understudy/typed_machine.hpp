@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <span>
@@ -36,6 +37,26 @@ template <class M, class... Cs> [[nodiscard]] constexpr bool has_any_check(comma
 }
 
 template <class M> inline constexpr bool reads_time = queries_traits<M>::template timed_by<M>;
+
+template <class M, class C>
+inline constexpr bool sees_session
+    = requires(M machine, const C& what, const applied_at& at) { machine.apply(what, at); };
+
+/// Returns `M::sessions_since`. The default is the version of the first command that receives its
+/// session, because earlier commands cannot give a session anything to release.
+template <class M, class... Cs>
+[[nodiscard]] constexpr std::uint32_t sessions_since_of(commands<Cs...>) {
+  if constexpr (requires { M::sessions_since; }) {
+    static_assert(M::sessions_since >= 1 && M::sessions_since <= version_of<M>,
+                  "`sessions_since` must be from 1 to `machine_version`");
+    return M::sessions_since;
+  } else {
+    for (const auto since : {(sees_session<M, Cs> ? since_of<Cs> : 0U)...})
+      if (since > 0)
+        return since;
+    return 1;
+  }
+}
 
 /// Returns `M::time_step`, or its default.
 template <class M> [[nodiscard]] constexpr interval time_step_of() {
@@ -79,7 +100,9 @@ template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
                                  .time_step = detail::time_step_of<M>(),
                                  .since_in = since_in<M>,
                                  .check = check_command<M>,
-                                 .name_of = command_name<M>};
+                                 .name_of = command_name<M>,
+                                 .sessions_since
+                                 = detail::sessions_since_of<M>(typename M::commands{})};
   return kind;
 }
 

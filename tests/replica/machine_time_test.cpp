@@ -45,6 +45,45 @@ struct fixture {
   }
 };
 
+/// Version 2 adds the first command that receives its session.
+struct adds_locks {
+  static constexpr std::uint32_t machine_version = 2;
+  struct bump {
+    using reply = int;
+    template <class Archive> void serialize(Archive&) {}
+  };
+  struct lock : bump {
+    static constexpr std::uint32_t since = 2;
+  };
+  using commands = understudy::commands<bump, lock>;
+  int apply(const bump&) { return 0; }
+  int apply(const lock&, applied_at) { return 0; }
+  void end_session(session_id, applied_at) {}
+  template <class Archive> void serialize(Archive&) {}
+};
+
+struct had_locks : test_support::alarms {
+  static constexpr std::uint32_t machine_version = 2;
+};
+
+struct declares_locks : had_locks {
+  static constexpr std::uint32_t sessions_since = 2;
+};
+
+/// Returns the number of changes that the end of a session publishes while `version` is in use.
+template <class M> int ends_published(std::uint32_t version) {
+  int published = 0;
+  replica state{make_port<M>(), [&](const applied_command&) { ++published; }};
+  const auto roster = std::make_shared<const configuration>(
+      configuration{.cluster = {1}, .machine_version = version});
+  apply_entries log{std::vector<entry>{{{1}, {1}, {}, share(roster)},
+                                       {{2}, {1}, {}, share(open_session{})},
+                                       {{3}, {1}, {}, share(close_session{{2}})}}};
+  outbox out;
+  state.on(log, {}, out);
+  return published;
+}
+
 } // namespace
 
 TEST_CASE_FIXTURE(fixture, "a replica asks for a tick at the deadline, or after one step") {
@@ -82,6 +121,14 @@ TEST_CASE("an exception at a deadline or at a session's end stops the replica be
     CHECK(f.state.digest() == before);
     CHECK(f.seen.size() == 1);
   }
+}
+
+TEST_CASE("watchers learn of ended sessions only once the version with end_session is in use") {
+  CHECK(ends_published<adds_locks>(1) == 0);
+  CHECK(ends_published<adds_locks>(2) == 1);
+  CHECK(ends_published<had_locks>(1) == 1);
+  CHECK(ends_published<declares_locks>(1) == 0);
+  CHECK(ends_published<declares_locks>(2) == 1);
 }
 
 } // namespace machine_time_test

@@ -59,6 +59,7 @@ struct machine_kind {
   expected<void> (*check)(const bytes& command) = nullptr;
   /// Returns the human-readable name of an encoded command's type.
   std::string (*name_of)(const bytes& command) = nullptr;
+  std::uint32_t sessions_since = 1; ///< the version that added `end_session`
 };
 
 /// A state machine. Its functions pass on the exceptions of the application's code.

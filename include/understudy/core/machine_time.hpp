@@ -9,6 +9,7 @@
 ///   R expire(applied_at);                   // handles that deadline, and removes it
 ///   R end_session(session_id, applied_at);  // releases all that the session holds
 ///   static constexpr interval time_step = 100ms;
+///   static constexpr std::uint32_t sessions_since = 2; // the version that added `end_session`
 /// \endcode
 ///
 /// These functions must be deterministic, like `apply`, and cannot refuse. `R` is `void`, or a

@@ -287,9 +287,15 @@ private:
     return {};
   }
 
+  /// Watchers learn of ended sessions from the version on that has `end_session`. An older watcher
+  /// could not decode the change.
   void end_sessions(const std::vector<session_id>& ended, const entry& e, outbox& out) {
+    const bool in_use = version_ >= machine_->kind().sessions_since;
     notify("end_session", {.body = wire::encode(ended), .cause = change_cause::session_end}, e, out,
-           [&](const applied_at& at) { return machine_->end_sessions(ended, at); });
+           [&](const applied_at& at) {
+             auto results = machine_->end_sessions(ended, at);
+             return in_use ? results : std::nullopt;
+           });
   }
 
   /// Calls the function `name` of the state machine by `step`. Publishes `change` if it has
