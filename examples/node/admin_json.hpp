@@ -72,10 +72,10 @@ journal_as_json(const std::vector<understudy::journal_line>& lines,
   return all;
 }
 
-/// Returns `now` with the changes in `body`, such as `{"max_voters": 7}`. Fails if the result is
-/// invalid.
-[[nodiscard]] inline understudy::expected<understudy::settings>
-read_settings(const std::string& body, understudy::settings now) {
+/// Returns the changes in `body`, such as `{"max_voters": 7}`. The leader validates them, because
+/// this node's settings may be outdated.
+[[nodiscard]] inline understudy::expected<std::vector<understudy::setting_value>>
+read_settings(const std::string& body) {
   const auto fields = json_fields::read(body);
   if (!fields)
     return tl::unexpected{fields.error()};
@@ -83,14 +83,17 @@ read_settings(const std::string& body, understudy::settings now) {
   for (const auto& row : understudy::setting_table)
     known.emplace_back(row.name);
   auto good = fields->only(known);
+  std::vector<understudy::setting_value> values;
   for (const auto& row : understudy::setting_table) {
-    const auto read = [&]<class Value>(Value understudy::settings::* field) {
-      return fields->number<Value>(row.name).map([&](Value wanted) { now.*field = wanted; });
+    const auto read = [&]<class Value>(Value understudy::settings::*) {
+      return fields->number<Value>(row.name).map([&](Value wanted) {
+        values.push_back({std::string{row.name}, wanted});
+      });
     };
     if (good && fields->has(row.name))
       good = std::visit(read, row.field);
   }
-  return good.and_then([&] { return understudy::validate(now); }).map([&] { return now; });
+  return good.map([&] { return values; });
 }
 
 } // namespace node_program

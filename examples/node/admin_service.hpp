@@ -53,9 +53,8 @@ public:
                                                                 interval limit)
       = 0;
   [[nodiscard]] virtual expected<understudy::settings> settings(interval limit) = 0;
-  [[nodiscard]] virtual expected<understudy::log_index> change(const understudy::settings& to,
-                                                               interval limit)
-      = 0;
+  [[nodiscard]] virtual expected<understudy::log_index>
+  change(const std::vector<understudy::setting_value>& values, interval limit) = 0;
 
   // Only the leader replies to these requests. Other nodes return its id.
   [[nodiscard]] virtual expected<understudy::forecast>

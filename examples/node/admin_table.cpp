@@ -114,14 +114,15 @@ response get_settings(const admin_call& call) {
 }
 
 response put_settings(const admin_call& call) {
-  const auto rules = call.node.settings(call.limit).and_then([&](const understudy::settings& now) {
-    return read_settings(call.body, now);
-  });
-  if (!rules)
-    return tl::unexpected{rules.error()};
-  return call.node.change(*rules, call.limit).map([&](log_index at) {
+  const auto values = read_settings(call.body);
+  if (!values)
+    return tl::unexpected{values.error()};
+  return call.node.change(*values, call.limit).map([&](log_index at) {
+    // This node may not have received the change yet.
+    const auto own = call.node.status().rules;
+    const auto rules = amended(own, *values).value_or(own);
     return json_answer(
-        {{"done", call.row.name}, {"index", at.value}, {"settings", settings_as_json(*rules)}});
+        {{"done", call.row.name}, {"index", at.value}, {"settings", settings_as_json(rules)}});
   });
 }
 

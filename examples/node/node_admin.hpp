@@ -75,10 +75,11 @@ public:
     return outcome_of(node_.body().give_order(what), limit);
   }
 
-  expected<log_index> change(const understudy::settings& to, interval limit) override {
+  expected<log_index> change(const std::vector<understudy::setting_value>& values,
+                             interval limit) override {
     const auto end = std::chrono::steady_clock::now() + limit;
-    const auto done = outcome_of(node_.change_settings(to), limit);
-    // The next change starts from this node's settings, so they should include this change.
+    const auto done = outcome_of(node_.amend_settings(values), limit);
+    // The caller may read this node's settings next, so they should include this change.
     if (done)
       static_cast<void>(node_.wait_until([&](const auto& now) { return now.commit >= *done; },
                                          end - std::chrono::steady_clock::now()));

@@ -31,9 +31,7 @@ int main() {
   if (!node.wait_until([](const auto& now) { return now.ready; }, std::chrono::seconds{30}))
     return 1;
 
-  auto rules = node.settings().value();
-  rules.max_voters = 7;
-  const auto changed = node.change_settings(rules).get();
+  const auto changed = node.amend_settings({{"max_voters", 7}}).get();
   if (!changed)
     return std::cerr << changed.error() << '\n', 1;
 
@@ -45,5 +43,5 @@ int main() {
   const auto current = node.settings().value();
   for (const auto& row : understudy::setting_table)
     std::cout << row.name << " = " << row.value_in(current) << " (" << row.help << ")\n";
-  return current == rules ? 0 : 1;
+  return current.max_voters == 7 ? 0 : 1;
 }

@@ -56,9 +56,13 @@ public:
     return note("execute", {}, limit);
   }
   expected<understudy::settings> settings(interval) override { return rules; }
-  expected<log_index> change(const understudy::settings& to, interval limit) override {
-    rules = to;
-    return note("change", {}, limit);
+  expected<log_index> change(const std::vector<understudy::setting_value>& values,
+                             interval limit) override {
+    return apply({.cluster = {1}, .rules = rules}, understudy::amend_rules{values}, {})
+        .and_then([&](const understudy::configuration& next) {
+          rules = next.rules;
+          return note("change", {}, limit);
+        });
   }
   expected<understudy::forecast> plan_if(const std::vector<understudy::supposed>& what,
                                          interval limit) override {

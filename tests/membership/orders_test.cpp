@@ -21,6 +21,10 @@ bool is_order(const letter& l) {
   return l.what.is<order_request>();
 }
 
+bool replaces_settings(const letter& l) {
+  return is_order(l) && std::holds_alternative<set_rules>(l.what.get<order_request>().what);
+}
+
 bool is_reply(const letter& l) {
   return l.what.is<order_reply>();
 }
@@ -282,6 +286,42 @@ TEST_CASE("a refusal by a later leader does not deny what an earlier leader has 
   b.evict(5, 4);
   b.run(200ms);
   CHECK(b.outcome_at(4) == errc::removed);
+}
+
+TEST_CASE("concurrent changes of different settings both take effect") {
+  drill b;
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    auto o = id == 1 ? drill::founder(1) : drill::options(id, {1});
+    o.self.protocol_version = 6;
+    b.start(o);
+    b.run(1s);
+  }
+  b.loses = is_order;
+  b.order_at(2, amend_rules{{{"sessions_max", 7}}});
+  b.order_at(3, amend_rules{{{"session_window", 9}, {"lease_ms", 100}}});
+  b.loses = {};
+  b.run(200ms);
+  CHECK(b.content().rules == settings{.sessions_max = 7, .session_window = 9, .lease_ms = 100});
+  CHECK(b.line(1, decision::instruction).ends_with("session_window=9 lease_ms=100"));
+  CHECK(std::ranges::none_of(b.sent, replaces_settings));
+
+  for (const auto& bad : {setting_value{"max_votrs", 3},
+                          {"min_voters", 9},
+                          {"lease_ms", -1},
+                          {"sessions_max", (std::int64_t{1} << 32) + 1}}) {
+    b.order_at(2, amend_rules{{bad}});
+    b.run(0ms);
+    CHECK_MESSAGE(b.outcome_at(2) == errc::invalid_option, bad.name);
+  }
+}
+
+TEST_CASE("a leader of an older release receives a change of settings as their replacement") {
+  drill b{3};
+  b.order_at(2, amend_rules{{{"sessions_max", 7}}});
+  b.run(0ms);
+  CHECK(b.content().rules == settings{.sessions_max = 7});
+  CHECK(std::ranges::count_if(b.sent, is_order)
+        == std::ranges::count_if(b.sent, replaces_settings));
 }
 
 } // namespace orders_test

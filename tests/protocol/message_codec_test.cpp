@@ -253,4 +253,8 @@ TEST_CASE("the messages of version 5 keep their bytes") {
     CHECK(protocol::version_of(kind_of(m)) == 5);
 }
 
+TEST_CASE("the values that version 6 has added to earlier messages keep their bytes") {
+  check_golden("version_6_values.txt", protocol_samples::values_of_version_6());
+}
+
 } // namespace message_codec_test

@@ -11,6 +11,7 @@
 #include <concepts>
 #include <cstdint>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -48,7 +49,13 @@ public:
     return send_to_leader(understudy::transfer_leadership{to});
   }
 
-  /// Replaces the cluster's settings.
+  /// Changes the named settings, as in `amend_settings({{"max_voters", 7}})`. Concurrent changes of
+  /// other settings stay in effect, unless the leader lacks protocol version 6.
+  auto amend_settings(std::vector<setting_value> values) const {
+    return send_to_leader(amend_rules{std::move(values)});
+  }
+
+  /// Replaces all settings of the cluster.
   auto change_settings(const settings& rules) const { return send_to_leader(set_rules{rules}); }
 
   /// Switches the cluster to a newer version of the state machine (core/machine_version.hpp). This

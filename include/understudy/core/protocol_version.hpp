@@ -21,6 +21,8 @@ inline constexpr std::uint32_t protocol_newest = 6;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
+/// The first version whose leaders take `amend_rules`. Other members need not know it.
+inline constexpr std::uint32_t amendments_since = 6;
 /// The first version in which a stored reply has the index of its command.
 inline constexpr std::uint32_t reply_indexes_since = 6;
 /// The first version with the entry `resume_session`.

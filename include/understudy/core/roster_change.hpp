@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace understudy {
 
@@ -64,6 +65,13 @@ struct set_rules {
   void fields(auto visit) { visit(rules); }
 };
 
+/// Changes some settings. The others keep the values that they have at the leader.
+struct amend_rules {
+  std::vector<setting_value> values = {};
+
+  void fields(auto visit) { visit(values); }
+};
+
 /// Records the versions that the build of a restarted member supports.
 struct declare_versions {
   member_id who = {};
@@ -88,9 +96,9 @@ struct use_protocol_version {
 };
 
 /// Any change of a configuration that keeps the voters.
-using roster_change
-    = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules, declare_versions,
-                   use_machine_version, reinstate_member, move_member, use_protocol_version>;
+using roster_change = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules,
+                                   declare_versions, use_machine_version, reinstate_member,
+                                   move_member, use_protocol_version, amend_rules>;
 
 /// Transfers leadership to `to`, if it is caught up (thesis §3.10). Without `to`, the leader
 /// chooses the voter with the newest log.
@@ -102,7 +110,8 @@ struct transfer_leadership {
 
 /// An admin request to the leader, from an operator at any node or from a node itself. The order of
 /// the alternatives and their `fields` are part of the wire format: append only.
-using order = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
-                           declare_versions, use_machine_version, use_protocol_version>;
+using order
+    = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
+                   declare_versions, use_machine_version, use_protocol_version, amend_rules>;
 
 } // namespace understudy

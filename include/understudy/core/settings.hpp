@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdint>
 #include <stdexcept>
+#include <string>
 
 namespace understudy {
 
@@ -22,6 +23,14 @@ inline constexpr std::uint32_t voters_limit = 63;
 
 /// Maximum lease in milliseconds. A group that loses its leader has none for twice the lease.
 inline constexpr std::uint32_t lease_ms_limit = 60'000;
+
+/// A new value for the setting of that name.
+struct setting_value {
+  std::string name = {};
+  std::int64_t value = 0;
+
+  template <class Archive> void serialize(Archive& archive) { archive(name, value); }
+};
 
 /// The versions that a cluster uses. They are encoded with the settings, whose format keeps older
 /// releases from reading on.

@@ -45,6 +45,14 @@ struct order_text {
   }
   std::string operator()(const drop_member& d) const { return "drop " + label_of(now, d.who); }
   std::string operator()(const set_rules&) const { return "replace the settings"; }
+  std::string operator()(const amend_rules& a) const {
+    std::string values;
+    for (const auto& row : setting_table)
+      if (const auto found = std::ranges::find(a.values, row.name, &setting_value::name);
+          found != a.values.end())
+        values += ' ' + found->name + '=' + std::to_string(found->value);
+    return "change the settings" + values;
+  }
   std::string operator()(const transfer_leadership& t) const {
     return "transfer leadership to " + (t.to ? label_of(now, t.to) : "any voter");
   }

@@ -25,17 +25,23 @@
 
 namespace understudy {
 
-/// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`.
+/// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`. An older
+/// leader can only replace all settings, so an amendment starts from those in `roster`.
 [[nodiscard]] inline expected<order> readable_by(member_id leader, const order& what,
                                                  const configuration& roster) {
-  if (!std::holds_alternative<use_protocol_version>(what))
+  const auto* amendment = std::get_if<amend_rules>(&what);
+  if (!amendment && !std::holds_alternative<use_protocol_version>(what))
     return what;
   const auto* shown = find(roster, leader);
   if (!shown)
     return fail(errc::no_leader, "this node has no roster with the leader yet: try again");
-  if (shown->protocol_version >= protocol_in_use_since)
+  if (shown->protocol_version >= (amendment ? amendments_since : protocol_in_use_since))
     return what;
-  return tl::unexpected{lacks_protocol(roster, *shown, protocol_in_use_since)};
+  if (!amendment)
+    return tl::unexpected{lacks_protocol(roster, *shown, protocol_in_use_since)};
+  return amended(roster.rules, amendment->values).map([](const settings& all) {
+    return order{set_rules{all}};
+  });
 }
 
 /// Sends the admin requests of an operator at this node, and of the node itself.

@@ -245,6 +245,14 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   return next;
 }
 
+[[nodiscard]] inline expected<configuration> changed(configuration next, const amend_rules& what,
+                                                     log_index at) {
+  const auto rules = amended(next.rules, what.values);
+  if (!rules)
+    return tl::unexpected{rules.error()};
+  return changed(std::move(next), set_rules{*rules}, at);
+}
+
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const declare_versions& what, log_index) {
   auto who = subject(next, what.who);

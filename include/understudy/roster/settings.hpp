@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Validates the replicated settings, and compares two sets of them.
+/// Validates, changes and compares the replicated settings.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
@@ -10,6 +10,7 @@
 
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -31,6 +32,22 @@ namespace understudy {
   if (all.empty())
     return {};
   return fail(errc::invalid_option, std::move(all));
+}
+
+/// Returns `base` with `values`, without validating the result. Fails with `invalid_option` for an
+/// unknown name, or a value that its field cannot hold.
+[[nodiscard]] inline expected<settings> amended(settings base,
+                                                const std::vector<setting_value>& values) {
+  for (const auto& wanted : values) {
+    const auto* row = find_setting(wanted.name);
+    if (!row)
+      return fail(errc::invalid_option, "there is no setting '" + wanted.name.substr(0, 80) + "'");
+    std::visit([&]<class T>(T settings::*field) { base.*field = static_cast<T>(wanted.value); },
+               row->field);
+    if (row->value_in(base) != wanted.value)
+      return fail(errc::invalid_option, wanted.name + " cannot be " + std::to_string(wanted.value));
+  }
+  return base;
 }
 
 /// Returns each field in which a node's own settings differ from its cluster's, with both values;

@@ -210,11 +210,27 @@ inline std::vector<peer_message> of_version_5() {
           survey_reply{{1}, std::make_shared<const member_report>(report)}};
 }
 
+/// Returns samples of the values that version 6 has added to earlier messages.
+inline std::vector<peer_message> values_of_version_6() {
+  auto updated = *some_configuration();
+  updated.protocol_version = 6;
+  const resume_session resuming{{3}, {57}};
+  return {
+      order_request{.id = {24}, .what = use_protocol_version{6}},
+      order_request{.id = {25}, .what = amend_rules{{{"max_voters", 7}}}},
+      enter_reply{.roster = {{52}, std::make_shared<const configuration>(std::move(updated))}},
+      requests{.forwarded = true, .batch = {{{26}, resuming, {}}}},
+      pull_reply{.entries = std::vector<entry>{{{58}, {4}, {}, share(resuming)}}},
+  };
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
     some.push_back(std::move(more));
   for (auto& more : of_version_4())
+    some.push_back(std::move(more));
+  for (auto& more : values_of_version_6())
     some.push_back(std::move(more));
   for (auto& more : of_version_5())
     some.push_back(std::move(more));
