@@ -4,6 +4,8 @@
 /// \file
 /// Formats the replies of nodes as human-readable tables and sentences.
 
+#include <understudy/core/protocol_version.hpp>
+
 #include <nlohmann/json.hpp>
 
 #include "json_text.hpp"
@@ -114,6 +116,19 @@ inline void add_remark(std::string& to, const std::string& what) {
   return text.starts_with(tcp) ? text.substr(tcp.size(), text.find('/') - tcp.size()) : text;
 }
 
+/// Returns a line with the last step of an update, if all members know a protocol version that the
+/// cluster does not use yet.
+[[nodiscard]] inline std::string protocol_hint(const nlohmann::json& status) {
+  std::uint64_t known = understudy::protocol_newest;
+  for (const auto& m : items_in(status, "members"))
+    known = std::min(known, number_in(m, "protocol_version"));
+  const auto usable = understudy::protocol_to_use(static_cast<std::uint32_t>(known));
+  const auto used = number_in(status, "protocol_in_use");
+  if (used == 0 || used >= usable || items_in(status, "members").empty())
+    return {};
+  return "all members are updated: finish with use-protocol " + std::to_string(usable) + '\n';
+}
+
 [[nodiscard]] inline std::vector<std::string>
 row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::json& best) {
   return {called(member),
@@ -157,6 +172,7 @@ row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::
   if (const auto version = text_in(best, "version_in_use"); !version.empty())
     text += ", version " + version + " is used";
   text += '\n';
+  text += detail::protocol_hint(best);
   if (detail::is_true(best, "changing"))
     text += "a change of the voters or the roster is in progress\n";
   if (const auto plan = text_in(best, "plan");

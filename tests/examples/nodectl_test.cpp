@@ -585,4 +585,18 @@ TEST_CASE("following prints each event once across reconnections and restarts, a
   CHECK(says(err.str(), "a:1: the node has dropped events 2 to 4"));
 }
 
+TEST_CASE("the status names the last step of an update once all members are updated") {
+  auto status = status_of("11", "ann", "leader");
+  const auto hints
+      = [&] { return nodectl::status_table({status}).find("use-protocol 6") != std::string::npos; };
+  status["protocol_in_use"] = 1;
+  status["members"][0]["protocol_version"] = 6;
+  status["members"][1]["protocol_version"] = 5;
+  CHECK_FALSE(hints());
+  status["members"][1]["protocol_version"] = 6;
+  CHECK(hints());
+  status["protocol_in_use"] = 6;
+  CHECK_FALSE(hints());
+}
+
 } // namespace nodectl_test
