@@ -257,4 +257,16 @@ TEST_CASE("the values that version 6 has added to earlier messages keep their by
   check_golden("version_6_values.txt", protocol_samples::values_of_version_6());
 }
 
+TEST_CASE("the frames about starts that version 6 has added keep their encoding") {
+  const failure why{errc::directory_copied, "a copy"};
+  const std::vector outlived{outlived_start{{0x1f3a}, 9}};
+  const std::vector samples{encode_verdict(why, refusal_force::objection),
+                            protocol::encode(outlived)};
+  check_golden("version_6_starts.txt", samples);
+  CHECK(decode_verdict(samples[0]).error() == why);
+  CHECK(decode_outlived(samples[1]) == outlived);
+  for (const auto& f : samples)
+    CHECK(protocol::version_of(f.kind) == 6);
+}
+
 } // namespace message_codec_test

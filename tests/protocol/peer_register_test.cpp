@@ -100,6 +100,13 @@ TEST_CASE("two members refuse both processes if the original lacks what its copy
   }
 }
 
+TEST_CASE("a longer log of the original does not cover a copy that has led the same term") {
+  peer_register it{self, {}};
+  it.learn(record_of(report_of({1}), {.vote = {{6}, other}, .last = {120}}));
+  it.learn(record_of(report_of({1, 2}), {.vote = {{6}, other}, .last = {110}}));
+  CHECK(it.is_void(other));
+}
+
 TEST_CASE("a node finds out from the others that its own directory is a copy") {
   auto own = report_of({1, 2});
   const peer_register it{other, own};

@@ -123,11 +123,12 @@ struct record {
                        [&](const start& s) { return s.number == outlived; });
   }
 
-  /// Returns true if this process has everything that its copy has confirmed.
+  /// Returns true if this process has everything that its copy has confirmed. Only member 0 has
+  /// copies, and a copy that has voted for itself may have led.
   [[nodiscard]] bool covers(const record& copy) const {
     const start* first = first_own(copy.list, list);
     return (first && !forgets(first->found, copy.confirmed))
-           || (confirmed.last > 0 && !forgets(confirmed, copy.confirmed));
+           || (copy.confirmed.vote != 0 && confirmed.last > 0 && !forgets(confirmed, copy.confirmed));
   }
 };
 

@@ -310,13 +310,15 @@ private:
     return has_kept(told.starts, told.confirmed, known.starts) ? nullptr : &told;
   }
 
-  /// Returns true if the original has everything that its copy has confirmed. A log with an entry
-  /// of a newer term has all entries that were committed before (§5.4.3).
+  /// Returns true if the original has everything that its copy has confirmed. An entry of a newer
+  /// term follows all committed ones (§5.4.3). A copy that has campaigned may have led, and then
+  /// has entries of its own at any index.
   [[nodiscard]] static bool covers(const peer_record& original, const peer_record& copy) {
     const auto* start = first_own(copy.starts, original.starts);
-    return (start && includes(start->found, copy.confirmed))
-           || (original.confirmed.last != log_index{}
-               && includes(original.confirmed, copy.confirmed));
+    if (start && includes(start->found, copy.confirmed))
+      return true;
+    return copy.confirmed.vote.vote != copy.who && original.confirmed.last != log_index{}
+           && includes(original.confirmed, copy.confirmed);
   }
 
   void replace(entry& known, const peer_record& told, confirmed_state confirmed) {
