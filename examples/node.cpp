@@ -75,7 +75,7 @@ std::size_t file_limit() {
 /// The node's reports about its end. The node's threads write them.
 struct fate {
   std::atomic<bool> over = false;     ///< the node has stopped
-  std::atomic<bool> evicted = false;  ///< the cluster has evicted the node
+  std::atomic<bool> evicted = false;  ///< the cluster has evicted the node, which stays out
   std::atomic<bool> outdated = false; ///< the directory is an old copy
   std::atomic<bool> left = false;
 };
@@ -331,7 +331,7 @@ private:
          {"index", text(what.index.value)},
          {"error", std::string{what.code == understudy::errc::none ? "" : to_string(what.code)}},
          {"detail", what.detail}});
-    if (what.what == node_event::kind::evicted)
+    if (what.what == node_event::kind::evicted && !what.enters_again)
       fate_->evicted = true;
     if (what.code == understudy::errc::directory_outdated)
       fate_->outdated = true;
@@ -344,7 +344,6 @@ private:
   /// Waits until the node stops or has to stop. The result is empty if the node must restart.
   std::optional<exit_code> go_on_until_told(const table_node& node, http_api& api,
                                             http_server& server) {
-    bool was_ready = false;
     while (!fate_->over && !fate_->evicted) {
       if (told_ || wish_.is_made())
         return end_in_order(node, api, server);
@@ -353,10 +352,9 @@ private:
         return exit_code::undone;
       }
       const auto now = node.status();
-      was_ready = was_ready || now.ready;
       if (manager_.is_there())
         manager_.tell_status(as_line(now));
-      const auto why = wait(was_ready ? clock::time_point::max() : clock::now() + ready_interval);
+      const auto why = wait(now.ready ? clock::time_point::max() : clock::now() + ready_interval);
       told_ = why == woken_by::signal;
       if (why == woken_by::reload) {
         manager_.tell_reloading();
@@ -367,12 +365,6 @@ private:
     if (fate_->outdated) {
       log_.line(level::warning, "starts_again",
                 {{"detail", "the directory is an old copy; the node enters as a new member"}});
-      return std::nullopt;
-    }
-    if (fate_->evicted && !options_.data.empty() && !was_ready) {
-      log_.line(level::warning, "starts_again",
-                {{"detail",
-                  "the cluster evicted this node while it was away; it enters as a new member"}});
       return std::nullopt;
     }
     api.begin_to_drain();

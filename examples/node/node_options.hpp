@@ -71,7 +71,8 @@ make_node_options(const program_options& from, const trust& trusted) {
                                 .found = from.found,
                                 .expect = static_cast<std::uint32_t>(from.expect),
                                 .directory = from.data,
-                                .log = {}};
+                                .log = {},
+                                .rejoin = true};
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;

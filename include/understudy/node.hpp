@@ -72,9 +72,9 @@ public:
   [[nodiscard]] operator contact() const { return this->body().address(); }
 
   /// Returns the actor around the state machine. It serves only the requests that the application's
-  /// own keeper handles: see `basic_machine_keeper`.
+  /// own keeper handles: see `basic_machine_keeper`. A node that enters again has a new one.
   [[nodiscard]] caf::actor keeper() const {
-    return caf::actor_cast<caf::actor>(this->body().doors.keeper);
+    return caf::actor_cast<caf::actor>(this->body().newest()->doors.keeper);
   }
 
   /// Sends `who` each `node_event` from now on, until it ends.

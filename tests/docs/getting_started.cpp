@@ -54,11 +54,11 @@ int main() {
   understudy::networked_config config; // instead of understudy::config
   caf::actor_system system{config};
   const auto node = understudy::spawn_node<inventory>(
-      system,
-      {.name = "shop-b",
-       .seeds = {*seed},
-       .directory = "/var/lib/shop",
-       .network = understudy::over_tcp({.listen = "10.0.0.8:7000", .certificates = *ours})});
+      system, {.name = "shop-b",
+               .seeds = {*seed},
+               .directory = "/var/lib/shop",
+               .network = understudy::over_tcp({.listen = "10.0.0.8:7000", .certificates = *ours}),
+               .rejoin = true});
   if (!node)
     return std::cerr << node.error() << '\n', 1;
 

@@ -309,25 +309,18 @@ TEST_CASE_FIXTURE(fixture,
   wait(other, [&](const node_status& s) {
     return std::ranges::none_of(s.members, [&](const auto& m) { return m.id == id; });
   });
-  auto back = durable(name);
-  const auto evicted = std::make_shared<std::atomic<bool>>(false);
+  auto back = durable(name); // its directory names the cluster and its members
+  back.found = true;
+  const auto evicted = std::make_shared<std::atomic<member_id>>();
   back.on_event = [evicted](const node_event& e) {
-    if (e.what == node_event::kind::evicted)
-      *evicted = true;
+    if (e.what == node_event::kind::evicted && e.enters_again)
+      *evicted = e.who;
   };
-  auto told = spawn_node<inventory>(system, std::move(back));
-  REQUIRE(told);
-  gone = std::move(*told);
-  CHECK(gone.id() == id);
-  wait(gone, [](const node_status& s) { return s.obstacle.code == errc::removed; });
-  end(gone, true);
-  CHECK(*evicted);
-  auto o = durable(name); // its directory names the cluster and its members
-  o.found = true;
-  auto again = spawn_node<inventory>(system, std::move(o));
+  const auto again = spawn_node<inventory>(system, std::move(back));
   REQUIRE_MESSAGE(again, again.error().detail);
-  CHECK(again->id() != id);
-  wait(*again, [](const node_status& s) { return s.ready && s.members.size() == 4; });
+  wait(*again,
+       [&](const node_status& s) { return s.ready && s.id != id && s.members.size() == 4; });
+  CHECK(evicted->load() == id);
   CHECK(stock(*again) == 1);
   CHECK(again->status().cluster == other.status().cluster);
   CHECK_FALSE(std::filesystem::exists(disk.path(name) + "/aside-1"));

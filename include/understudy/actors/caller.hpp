@@ -33,7 +33,7 @@ public:
 
   /// Returns the actor that takes the commands and queries of `M` as requests, and `subscribe`.
   [[nodiscard]] machine_actor<M> actor() const {
-    return caf::actor_cast<machine_actor<M>>(body_->doors.front);
+    return caf::actor_cast<machine_actor<M>>(body_->newest()->doors.front);
   }
 
   /// Replicates `what` and returns the state machine's reply. The command is applied at most once.

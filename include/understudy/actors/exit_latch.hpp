@@ -3,7 +3,9 @@
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <future>
+#include <utility>
 
 namespace understudy {
 
@@ -17,15 +19,23 @@ public:
   void enter() { ++actors_; }
 
   void leave() {
-    if (--actors_ == 0)
-      over_.set_value();
+    if (--actors_ != 0)
+      return;
+    const auto then = std::exchange(then_, nullptr);
+    over_.set_value();
+    if (then)
+      then();
   }
+
+  /// Makes the last `leave` call `what`. Call it before the first `enter`.
+  void then(std::function<void()> what) { then_ = std::move(what); }
 
   /// Completes with the last `leave`.
   [[nodiscard]] const std::shared_future<void>& over() const { return result_; }
 
 private:
   std::atomic<std::size_t> actors_{0};
+  std::function<void()> then_;
   std::promise<void> over_;
   std::shared_future<void> result_{over_.get_future()};
 };

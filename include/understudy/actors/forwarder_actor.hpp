@@ -8,6 +8,7 @@
 #include <understudy/actors/caf_errors.hpp>
 #include <understudy/actors/call_slot.hpp>
 #include <understudy/actors/calls.hpp>
+#include <understudy/actors/incarnations.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/on_loop.hpp>
 #include <understudy/actors/reservation_queue.hpp>
@@ -39,7 +40,29 @@ public:
 
   [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }
 
+  /// The application may keep this actor's handle. So its messages go on to the newest incarnation,
+  /// even after this actor has ended.
+  using super::enqueue;
+  enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
+    if (this->shared().outgoing && !is_internal(*what))
+      if (const auto next = successor())
+        return next->enqueue(std::move(what), nullptr);
+    return super::enqueue(std::move(what), by);
+  }
+
 private:
+  [[nodiscard]] static bool is_internal(caf::mailbox_element& what) {
+    const auto& content = what.content();
+    return content.match_elements<node_control>() || content.match_elements<from_sibling>()
+           || content.match_elements<from_peer>() || content.match_elements<caf::exit_msg>();
+  }
+
+  [[nodiscard]] any_actor successor() const {
+    const auto lives = this->shared().lives.lock();
+    const auto newest = lives ? lives->newest() : nullptr;
+    return newest && newest->stage.get() != &this->shared() ? newest->doors.front : nullptr;
+  }
+
   caf::message_handler extra_handlers() {
     return machine_.handlers(*this).or_else(chain(
         [this](call_from_outside& call) { take_call(call); },

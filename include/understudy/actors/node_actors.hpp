@@ -48,6 +48,7 @@ public:
       : shared_{std::move(stage)} {
     table_->supervisor = spawn_actor<supervisor>(system, false, shared_, std::move(hooks));
     table_->notices[index_in<node_event, notice_types>].push_back(table_->supervisor);
+    table_->notices[index_in<enter_again, notice_types>].push_back(table_->supervisor);
   }
 
   /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.

@@ -32,6 +32,7 @@
 namespace understudy {
 
 struct node_context;
+class incarnations;
 class node_actors;
 
 /// The actors that handles send to. A client has only `front`.
@@ -44,12 +45,17 @@ struct entry_points {
 
 /// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
 /// destroyed. `node`, `caller` and `cluster_client` document the functions.
+///
+/// The fields belong to the first incarnation, except `over`. The functions act on the newest one.
 struct node_body {
   node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
-            caf::actor_system& in, entry_points open);
+            caf::actor_system& in, entry_points open, std::shared_ptr<incarnations> of_node = {});
   node_body(const node_body&) = delete;
   node_body& operator=(const node_body&) = delete;
   ~node_body();
+
+  /// Returns the body of the newest incarnation, which may be this one.
+  [[nodiscard]] std::shared_ptr<const node_body> newest() const;
 
   [[nodiscard]] member_id id() const;
   [[nodiscard]] contact address() const;
@@ -90,6 +96,7 @@ struct node_body {
   const any_actor supervisor;
   const std::vector<any_actor> actors;
   const entry_points doors;
+  const std::shared_ptr<incarnations> lives; ///< set in the first incarnation of a node
   const std::shared_future<void> over;
   caf::actor_system& system;
 };

@@ -3,6 +3,7 @@
 
 #include <understudy/actors/answer_async.hpp>
 #include <understudy/actors/control.hpp>
+#include <understudy/actors/incarnations.hpp>
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/node_body.hpp>
@@ -26,13 +27,13 @@ namespace detail {
 
 /// Sends `question(slot)` to an actor of the node, and returns the future for its reply.
 template <class Result, class Question>
-[[nodiscard]] std::future<expected<Result>> ask_inside(const node_body& body, const any_actor& whom,
-                                                       failure otherwise, Question question,
-                                                       result_taker<Result> then = {}) {
+[[nodiscard]] std::future<expected<Result>>
+ask_inside(const node_body& body, any_actor entry_points::*whom, failure otherwise,
+           Question question, result_taker<Result> then = {}) {
   auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
   auto result = slot->future();
-  if (!body.stage->closed)
-    post_from_outside(whom, node_control{question(std::move(slot))});
+  if (const auto now = body.newest(); !now->stage->closed)
+    post_from_outside(now->doors.*whom, node_control{question(std::move(slot))});
   return result;
 }
 
@@ -40,30 +41,54 @@ template <class Result, class Question>
 template <class Result, class Look>
 [[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look) {
   return ask_inside<Result>(
-      body, body.doors.back, {errc::stopped, "the node is stopped"}, [&](auto slot) {
+      body, &entry_points::back, {errc::stopped, "the node is stopped"}, [&](auto slot) {
         return look_from_outside{[slot = std::move(slot), look = std::move(look)](
                                      const monitor& m) { slot->answer(look(m)); }};
       });
+}
+
+/// Returns true if the incarnation `now` is about to be replaced.
+[[nodiscard]] inline bool is_between_lives(const node_body& now) {
+  const auto lives = now.stage->outgoing ? now.stage->lives.lock() : nullptr;
+  return lives && !lives->is_ending();
+}
+
+inline void refuse(const node_body& at, std::span<outside_call> calls, errc code,
+                   const char* text) {
+  at.stage->board.count_refused(code, calls.size());
+  const auto why = fail(code, text);
+  for (auto& one : calls)
+    if (one.slot.has_future())
+      one.slot.answer(why);
+    else // a callback that tries again must not block the thread that empties the intake
+      answer_async(at.system, std::move(one.slot), why);
 }
 
 } // namespace detail
 
 UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
                                      const node_actors& all, caf::actor_system& in,
-                                     entry_points open)
+                                     entry_points open, std::shared_ptr<incarnations> of_node)
     : stage{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
-      doors{std::move(open)}, over{all.over()}, system{in} {}
+      doors{std::move(open)}, lives{std::move(of_node)}, over{lives ? lives->over() : all.over()},
+      system{in} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
   stop(false);
 }
 
+UNDERSTUDY_SEAM std::shared_ptr<const node_body> node_body::newest() const {
+  auto later = lives && stage->outgoing ? lives->newest() : nullptr;
+  return later ? later : std::shared_ptr<const node_body>{later, this}; // owns nothing
+}
+
 UNDERSTUDY_SEAM member_id node_body::id() const {
-  return stage->self;
+  return newest()->stage->self;
 }
 
 UNDERSTUDY_SEAM contact node_body::address() const {
-  return {stage->self, stage->address};
+  const auto now = newest();
+  return {now->stage->self, now->stage->address};
 }
 
 UNDERSTUDY_SEAM node_status node_body::status() const {
@@ -77,6 +102,10 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 }
 
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
+  if (const auto now = newest(); now.get() != this)
+    return now->call(calls, deadline);
+  if (detail::is_between_lives(*this))
+    return detail::refuse(*this, calls, errc::removed, "this node enters again: try again later");
   if (stage->closed) // the slots report `stopped` when they are destroyed
     return stage->board.count_refused(errc::stopped, calls.size());
   const auto until
@@ -86,15 +115,8 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
   const auto how = stage->calls.add(calls);
   if (how == call_intake::result::first)
     post_from_outside(doors.front, node_control{calls_wait{}});
-  if (how != call_intake::result::full)
-    return;
-  stage->board.count_refused(errc::overloaded, calls.size());
-  const auto why = fail(errc::overloaded, "too many open calls: calls_max is reached");
-  for (auto& one : calls)
-    if (one.slot.has_future())
-      one.slot.answer(why);
-    else // a callback that tries again must not block the thread that empties the intake
-      answer_async(system, std::move(one.slot), why);
+  if (how == call_intake::result::full)
+    detail::refuse(*this, calls, errc::overloaded, "too many open calls: calls_max is reached");
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
@@ -110,12 +132,15 @@ UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval dea
 UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservation> then) const {
   auto slot = std::make_shared<result_slot<reservation>>(
       failure{errc::stopped, "the node or client is stopped"}, std::move(then));
-  if (!stage->closed)
-    post_from_outside(doors.front, node_control{reserve_calls{count, std::move(slot)}});
+  if (const auto now = newest(); !now->stage->closed)
+    post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
 }
 
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who) const {
-  post_from_outside(supervisor, understudy::subscribe{std::move(who)});
+  const auto now = newest();
+  if (lives && detail::is_between_lives(*now))
+    lives->keep(who);
+  post_from_outside(now->supervisor, understudy::subscribe{std::move(who)});
 }
 
 UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {
@@ -130,51 +155,65 @@ UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) 
 }
 
 UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
-  stage->closed = true;
-  post_from_outside(supervisor, node_control{stop_node{abrupt}});
+  if (lives)
+    lives->end();
+  const auto now = newest();
+  now->stage->closed = true;
+  post_from_outside(now->supervisor, node_control{stop_node{abrupt}});
 }
 
 UNDERSTUDY_SEAM std::future<expected<leave_result>>
 node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then) const {
   const char* const broken = keep_seat ? "the node stopped before its calls were answered"
                                        : "the node stopped before it left the cluster";
+  if (lives)
+    lives->end();
   return detail::ask_inside<leave_result>(
-      *this, doors.back, {errc::stopped, broken},
-      [&](auto slot) { return leave_from_outside{limit, keep_seat, std::move(slot)}; },
+      *this, &entry_points::back, {errc::stopped, broken},
+      [&](auto slot) {
+        return leave_from_outside{limit, keep_seat, std::move(slot)};
+      },
       std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::give_order(order what, result_taker<log_index> then) const {
   const auto otherwise
-      = stage->closed ? failure{errc::stopped, "the node is stopped"}
-                      : failure{errc::outcome_unknown,
-                                "the node stopped before the leader replied to the admin request"};
+      = newest()->stage->closed
+            ? failure{errc::stopped, "the node is stopped"}
+            : failure{errc::outcome_unknown,
+                      "the node stopped before the leader replied to the admin request"};
   return detail::ask_inside<log_index>(
-      *this, doors.back, otherwise,
-      [&](auto slot) { return order_from_outside{std::move(what), {}, std::move(slot)}; },
+      *this, &entry_points::back, otherwise,
+      [&](auto slot) {
+        return order_from_outside{std::move(what), {}, std::move(slot)};
+      },
       std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::snapshot_now(result_taker<log_index> then) const {
   return detail::ask_inside<log_index>(
-      *this, doors.core, {errc::stopped, "the node stopped before the snapshot was stored"},
+      *this, &entry_points::core,
+      {errc::stopped, "the node stopped before the snapshot was stored"},
       [](auto slot) { return snapshot_from_outside{std::move(slot)}; }, std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
   auto slot = std::make_shared<result_slot<void>>(failure{errc::stopped, "the node is stopped"});
   auto result = slot->future();
-  if (stage->closed)
+  const auto now = newest();
+  if (detail::is_between_lives(*now))
+    slot->answer({});
+  if (now->stage->closed || now->stage->outgoing)
     return result;
   const auto count
       = [slot = std::move(slot), missing = std::make_shared<std::atomic<int>>(2)](const auto&) {
           if (--*missing == 0)
             slot->answer({});
         };
-  post_from_outside(doors.core, node_control{core_look_from_outside{count}});
-  post_from_outside(doors.back, node_control{look_from_outside{count}});
+  post_from_outside(now->doors.core, node_control{core_look_from_outside{count}});
+  post_from_outside(now->doors.back, node_control{look_from_outside{count}});
   return result;
 }
 
@@ -185,9 +224,10 @@ node_body::plan_if(std::vector<supposed> what) const {
 }
 
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
-  return detail::ask_inside<cluster_survey>(
-      *this, doors.back, {errc::stopped, "the node is stopped"},
-      [&](auto slot) { return survey_from_outside{without, std::move(slot)}; });
+  return detail::ask_inside<cluster_survey>(*this, &entry_points::back,
+                                            {errc::stopped, "the node is stopped"}, [&](auto slot) {
+                                              return survey_from_outside{without, std::move(slot)};
+                                            });
 }
 
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {
@@ -204,7 +244,7 @@ UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>> node_body::jour
 
 UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() const {
   return detail::ask_inside<remains>(
-      *this, doors.core, {errc::stopped, "the node is stopped"}, [&](auto slot) {
+      *this, &entry_points::core, {errc::stopped, "the node is stopped"}, [&](auto slot) {
         return core_look_from_outside{[slot = std::move(slot), self = id()](const raft_core& core) {
           slot->answer(remains_of(core, self));
         }};
@@ -212,14 +252,15 @@ UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() cons
 }
 
 UNDERSTUDY_SEAM void node_body::crash() const {
-  stage->frozen = true;
+  const auto now = newest();
+  now->stage->frozen = true;
   stop(true);
-  for (const auto& actor : actors)
+  for (const auto& actor : now->actors)
     kill(actor);
 }
 
 UNDERSTUDY_SEAM void node_body::freeze() const {
-  stage->frozen = true;
+  newest()->stage->frozen = true;
 }
 
 } // namespace understudy

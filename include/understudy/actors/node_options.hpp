@@ -61,7 +61,7 @@ struct node_options {
   puller_options puller = {};
   forwarder_options forwarder = {};
   /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules`,
-  /// `contacts` and `election_timeout`.
+  /// `contacts`, `election_timeout` and `rejoin`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
@@ -77,6 +77,10 @@ struct node_options {
 
   /// Components and actors of the application that run inside the node: see docs/parts.md.
   node_parts parts = {};
+
+  /// If the cluster evicts this node while it runs, it enters again under a new id, behind the same
+  /// handles. A node that was evicted while it was stopped always does so.
+  bool rejoin = false;
 };
 
 } // namespace understudy

@@ -3,6 +3,7 @@
 
 #include <understudy/actors/core_actor.hpp>
 #include <understudy/actors/forwarder_actor.hpp>
+#include <understudy/actors/incarnations.hpp>
 #include <understudy/actors/keeper_task.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/log_writer_actor.hpp>
@@ -27,7 +28,9 @@
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/log_writer.hpp>
 
+#include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <utility>
@@ -119,40 +122,40 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
   return keeper;
 }
 
-} // namespace detail
-
-UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
-start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
+/// Starts the actors of one incarnation. The body of the first one owns `lives`.
+[[nodiscard]] inline expected<std::shared_ptr<const node_body>>
+start_incarnation(caf::actor_system& system, node_options options, hosted_machine what,
+                  const std::shared_ptr<incarnations>& lives, bool is_first) {
   const auto& kind = what.machine->kind();
-  random_source random{detail::draw_seed(options.random_seed)};
-  auto start = options.recover
-                   ? detail::begin_recovered(options, random, system, *what.machine)
-                   : detail::begin_node(options, random, system, kind.version, kind.service);
+  random_source random{draw_seed(options.random_seed)};
+  auto start = options.recover ? begin_recovered(options, random, system, *what.machine)
+                               : begin_node(options, random, system, kind.version, kind.service);
   if (!start)
     return tl::unexpected<failure>{std::move(start.error())};
   const auto& self = start->self;
   options.core.volatile_log = !self.durable;
   options.core.asks_to_lead_alone = !options.recover;
   options.monitor.election_timeout = options.core.election_timeout_max;
+  options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
   options.forwarder.since_of = kind.since_in;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;
   auto stage = std::make_shared<node_context>(
-      self.id, self.address, std::move(start->network.links), system.clock().now());
-  stage->board.update([&](status_notes& notes) {
-    notes.name = self.name;
-    notes.pages = options.pages;
-  });
+      self.id, self.address, std::move(start->network.links), lives->board(), lives);
+  stage->board.begin(self.id,
+                     {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
+  stage->exits.then([lives] { lives->ended(); });
   node_actors all{system, stage, {.on_event = options.on_event, .log = options.log}};
+  for (auto& who : lives->take_subscribers())
+    post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 
   stage->calls.allow(options.forwarder.calls.calls_max);
   const workplaces places{options.placement, start->network.loop};
-  const auto actors = detail::start_member_actors(system, all, stage, options, *start, places,
-                                                  random, {&kind, what.handlers});
-  const auto keeper
-      = detail::start_keepers(system, all, stage, options, *start, places, std::move(what));
+  const auto actors = start_member_actors(system, all, stage, options, *start, places, random,
+                                          {&kind, what.handlers});
+  const auto keeper = start_keepers(system, all, stage, options, *start, places, std::move(what));
 
   if (start->network.exchange) {
     all.add_exchange(start->network.exchange);
@@ -162,7 +165,63 @@ start_node(caf::actor_system& system, node_options&& options, hosted_machine wha
   local_links::publish(system, self.address, actors);
   all.connect_and_start(options.seeds);
   return std::make_shared<const node_body>(stage, all, system,
-                                           entry_points{actors[3], actors[2], actors[0], keeper});
+                                           entry_points{actors[3], actors[2], actors[0], keeper},
+                                           is_first ? lives : nullptr);
+}
+
+/// Returns the options with which a node enters its cluster again. `id` is its previous id.
+[[nodiscard]] inline node_options options_to_enter(node_options o, const enter_again& what,
+                                                   member_id id) {
+  start_plan plan{.cluster = what.cluster};
+  if (what.roster)
+    std::ranges::copy_if(what.roster->members, std::back_inserter(plan.contacts),
+                         [&](const member& m) { return m.id != id; });
+  follow(plan, o);
+  o.on_loading = {};
+  if (o.random_seed != 0) // the same seed would draw the same id
+    o.random_seed = id.value;
+  return o;
+}
+
+/// Returns the function that starts the later incarnations of a node, or reports why it cannot.
+[[nodiscard]] inline incarnations::starter
+starter_for(caf::actor_system& system, node_options options, const hosted_machine& first) {
+  return [&system, options = std::move(options),
+          blank = std::shared_ptr<const machine_port>{first.machine->copy()},
+          handlers = first.handlers, spawn = first.spawn_keeper](
+             const enter_again& what, incarnations& lives) -> std::shared_ptr<const node_body> {
+    const auto before = lives.board()->read();
+    const auto next
+        = start_incarnation(system, options_to_enter(options, what, before.id),
+                            {blank->copy(), handlers, spawn}, lives.shared_from_this(), false);
+    if (next)
+      return *next;
+    lives.board()->update([&](status_notes& notes) { notes.trouble = next.error(); });
+    const node_event event{.what = node_event::kind::node_stopped,
+                           .who = before.id,
+                           .code = next.error().code,
+                           .detail = "the node cannot enter again: " + next.error().detail,
+                           .who_name = before.name,
+                           .node_name = before.name};
+    if (options.log)
+      options.log(log_prefix(before.name) + event.detail);
+    if (options.on_event)
+      options.on_event(event);
+    for (const auto& who : lives.take_subscribers())
+      post_from_outside(forget_type(who), event);
+    return nullptr;
+  };
+}
+
+} // namespace detail
+
+UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
+start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
+  auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
+  const auto lives
+      = std::make_shared<incarnations>(system, detail::starter_for(system, options, what));
+  options.recover = std::move(recover);
+  return detail::start_incarnation(system, std::move(options), std::move(what), lives, true);
 }
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>

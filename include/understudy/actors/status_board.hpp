@@ -193,6 +193,14 @@ public:
     changed_.notify_all();
   }
 
+  /// Replaces all notes with those of a new incarnation.
+  void begin(member_id self, status_notes first) {
+    update([&](status_notes& notes) {
+      self_ = self;
+      notes = std::move(first);
+    });
+  }
+
   /// Counts calls that were refused before they reached the request forwarder. Takes no lock.
   void count_refused(errc why, std::uint64_t calls = 1) { refused_early_.add(why, calls); }
 
@@ -204,7 +212,7 @@ public:
 
   [[nodiscard]] node_status read() const {
     std::uint64_t version = 0;
-    return detail::as_status(self_, copy(version));
+    return read(version);
   }
 
   /// Waits until `condition` holds. Fails with `timed_out` after `limit` of real time, or with
@@ -214,7 +222,7 @@ public:
     const auto end = end_of_wait(std::chrono::steady_clock::now(), limit);
     while (true) {
       std::uint64_t seen = 0;
-      auto now = detail::as_status(self_, copy(seen));
+      auto now = read(seen);
       if (condition(std::as_const(now)))
         return now;
       if (!now.stopped && news_after(seen, end))
@@ -226,13 +234,14 @@ public:
   }
 
 private:
-  [[nodiscard]] status_notes copy(std::uint64_t& version) const {
+  [[nodiscard]] node_status read(std::uint64_t& version) const {
     std::unique_lock lock{mutex_};
     version = version_;
+    const auto self = self_;
     auto notes = notes_;
     lock.unlock();
     refused_early_.add_to(notes.measures.calls.refused);
-    return notes;
+    return detail::as_status(self, notes);
   }
 
   /// Waits for a version other than `seen`. Returns true if it appears before `end`.

@@ -9,6 +9,7 @@
 /// supervisor notifies the components. Within one process that happens immediately.
 
 #include <understudy/actors/control.hpp>
+#include <understudy/actors/incarnations.hpp>
 #include <understudy/actors/links.hpp>
 #include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_context.hpp>
@@ -52,6 +53,8 @@ public:
                  [this](from_sibling& notice) {
                    if (auto* event = notice.what.as<node_event>())
                      announce(std::move(*event));
+                   else if (auto* next = notice.what.as<enter_again>())
+                     make_way(std::move(*next));
                  },
                  [this](subscribe& who) { add_subscriber(std::move(who.to)); });
   }
@@ -65,8 +68,11 @@ public:
       local_links::withdraw(system(), shared_->address, table_->actors);
     }
     shared_->peers.close();
-    shared_->board.update([](status_notes& notes) { notes.stopped = true; });
+    show_stopped();
     table_.reset();
+    if (const auto lives = shared_->lives.lock())
+      for (auto& who : subscribers_)
+        lives->keep(std::move(who));
     subscribers_.clear();
     hooks_ = {};
     shared_->exits.leave();
@@ -144,6 +150,8 @@ private:
   void announce(node_event what) {
     if (shared_->frozen)
       return;
+    if (what.enters_again)
+      shared_->outgoing = true;
     context_.complete(what);
     if (is_warning(what.what)) // before the status shows it
       complain(what);
@@ -191,7 +199,23 @@ private:
     give_up(std::move(why));
   }
 
+  /// Stops this incarnation, so that the next one can start.
+  void make_way(enter_again next) {
+    if (const auto lives = shared_->lives.lock(); lives && !stopping_) {
+      lives->plan(std::move(next));
+      stop(false);
+    }
+  }
+
+  /// A node that enters again does not count as stopped.
+  void show_stopped() {
+    if (!shared_->outgoing)
+      shared_->board.update([](status_notes& notes) { notes.stopped = true; });
+  }
+
   void give_up(failure why) {
+    if (const auto lives = shared_->lives.lock())
+      lives->end();
     shared_->board.update([&](status_notes& notes) { notes.trouble = why; });
     broken_ = true;
     announce({.what = node_event::kind::node_stopped,
@@ -207,7 +231,7 @@ private:
       return quit(caf::exit_reason::normal);
     if (std::exchange(stopping_, true) && !abrupt)
       return;
-    shared_->board.update([](status_notes& notes) { notes.stopped = true; });
+    show_stopped();
     for (const auto& actor : table_->actors) {
       if (abrupt) {
         kill(actor);

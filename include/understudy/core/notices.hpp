@@ -156,6 +156,8 @@ struct core_view {
   std::vector<peer_progress> peers = {}; ///< leading: voters and tracked claimants
   std::uint32_t copies = 1;              ///< number of nodes that store a write before its reply
   founding_view founding = {};
+  bool disk_fails = false;          ///< this node's disk is full or hangs
+  bool evicted_by_operator = false; ///< by the last committed roster that lists this node
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -416,6 +418,13 @@ struct sent_away {
   member_id leader = {}; ///< of the cluster that this node belonged to
 };
 
+/// The node has lost its place, and its calls have ended. The driver now replaces it with a new
+/// incarnation, which enters `cluster`.
+struct enter_again {
+  cluster_id cluster = {};
+  configuration_ptr roster = nullptr; ///< the newest in the log, if any; its members are seeds
+};
+
 /// Allows or forbids this node to lead a group in which it is the only voter. A node that resumes
 /// such a group does not lead until it receives this notice.
 struct lead_alone {
@@ -444,7 +453,7 @@ struct notice_types
                 node_event, nodes_known, seed_met, local_order, order_snapshot, order_done,
                 leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
-                peer_connected> {};
+                peer_connected, enter_again> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

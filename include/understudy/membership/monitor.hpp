@@ -26,6 +26,7 @@
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/orders.hpp>
 #include <understudy/membership/own_mark.hpp>
+#include <understudy/membership/reentry.hpp>
 #include <understudy/membership/reinstating.hpp>
 #include <understudy/membership/reminders.hpp>
 #include <understudy/membership/seating.hpp>
@@ -191,6 +192,7 @@ public:
     UNDERSTUDY_ASSERT(!view_.committed.content || view_.newest.content,
                       "a committed configuration is in the log");
     mark_.update(view_);
+    reentry_.update(view_);
     if (is_member()) {
       if (!shown_)
         arrive(out);
@@ -247,7 +249,7 @@ public:
     leaver_.start(what.limit, what.keep_seat, context_at(now, out));
   }
 
-  void on(calls_drained&, instant, outbox&) { leaver_.drained(); }
+  void on(calls_drained&, instant, outbox&) { leaver_.drained(), reentry_.drained(); }
   void wake(instant, outbox&) {}
 
   /// Runs all time-dependent work, once for each batch of messages.
@@ -266,6 +268,8 @@ public:
       entering_.pump(now, random_, view_.newest.content.get(), out);
     }
     leaver_.pump(s, requests_, is_outside(), mark_.has_left_before());
+    if (state_ == membership::failed && !leaver_.has_begun())
+      reentry_.pump(s, known_cluster());
     reminders_.address_to(view_.leads ? member_id{} : leader());
     if (is_member()) {
       probe_.pump(s, reminders_);
@@ -410,11 +414,8 @@ private:
   void note_eviction(const failure& why, instant now, outbox& out) {
     if (!std::exchange(sent_away_, true)) {
       out.tell(understudy::sent_away{why.leader ? why.leader : view_.leader});
-      out.tell(node_event{.what = node_event::kind::evicted,
-                          .who = options_->self.id,
-                          .index = view_.committed.index,
-                          .code = why.code,
-                          .detail = why.detail});
+      announce_end(node_event::kind::evicted, view_.committed.index, why,
+                   reentry_.decide(view_, true), out);
     }
     if (view_.leads || state_ == membership::failed)
       return; // a leader has to transfer leadership first
@@ -428,10 +429,22 @@ private:
       return;
     state_ = membership::failed;
     failure_ = *why;
-    out.tell(node_event{.what = node_event::kind::enter_failed,
-                        .who = options_->self.id,
-                        .code = why->code,
-                        .detail = why->detail});
+    const bool again = why->code == errc::removed && reentry_.decide(view_, entering_.accepted());
+    if (again)
+      out.tell(understudy::sent_away{why->leader});
+    announce_end(node_event::kind::enter_failed, {}, *why, again, out);
+  }
+
+  void announce_end(node_event::kind what, log_index at, const failure& why, bool enters_again,
+                    outbox& out) const {
+    out.tell(node_event{
+        .what = what,
+        .who = options_->self.id,
+        .index = at,
+        .code = why.code,
+        .detail = enters_again ? "the cluster removed this node: it enters again under a new id"
+                               : why.detail,
+        .enters_again = enters_again});
   }
 
   /// Handles the first committed roster that lists this node.
@@ -465,6 +478,7 @@ private:
   version_watch version_watch_;
   ticket_sequence tickets_;
   own_mark mark_;
+  reentry reentry_{options_};
   signs_of_life signs_ = {};
   class journal journal_ = {};
   instant settled_ = {};

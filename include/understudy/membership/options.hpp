@@ -14,6 +14,13 @@
 
 namespace understudy {
 
+/// The cases in which a node that has lost its place enters again: see membership/reentry.hpp.
+enum class rejoin_rule : std::uint8_t {
+  never,
+  if_away, ///< if it was stopped meanwhile, or never learned of its admission
+  always,  ///< also as a running member, unless an operator has evicted it
+};
+
 /// The options of a node's membership monitor.
 ///
 /// Ids such as S8: docs/rows.md. Ids such as B1: tests/scenarios/README.md.
@@ -57,6 +64,7 @@ struct monitor_options {
   std::size_t entering_max = 256;
   /// Decides on newcomers while this node leads. Without a policy, all are admitted.
   admission_policy admission = {};
+  rejoin_rule rejoin = rejoin_rule::never; ///< other values need a driver for `enter_again`
 };
 
 /// Maximum number of seeds.

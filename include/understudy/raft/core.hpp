@@ -402,7 +402,9 @@ private:
             .newest = state_.newest(),
             .peers = leader ? leader->report(state_, now) : std::vector<peer_progress>{},
             .copies = summary.copies,
-            .founding = summary.founding};
+            .founding = summary.founding,
+            .disk_fails = state_.durable.is_full() || state_.disk_stalls(now),
+            .evicted_by_operator = state_.is_evicted_by_operator()};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {

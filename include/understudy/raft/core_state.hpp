@@ -228,6 +228,19 @@ public:
            && ((image && applied < image->at.index) || commit_ - applied > options.catch_up_gap);
   }
 
+  /// Returns true if the last committed roster that lists this node shows an operator's eviction. A
+  /// listener may receive its mark and its removal at once.
+  [[nodiscard]] bool is_evicted_by_operator() const {
+    for (const auto* in = &committed(); in->content;) {
+      if (const auto* own = find(*in->content, self))
+        return own->status == standing::evicted && own->pinned;
+      if (in->index <= std::max(entered, log.base().index))
+        break;
+      in = &log.configuration_at(in->index.previous());
+    }
+    return false;
+  }
+
   /// Returns true if this node has a vote in the newest or in the committed configuration.
   [[nodiscard]] bool holds_seat() const {
     return is_voter() || (committed().content && has_vote(*committed().content, self));

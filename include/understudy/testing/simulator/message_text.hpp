@@ -129,7 +129,8 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "local_order",      "order_snapshot",    "order_done",          "leave_cluster",
     "leave_ended",      "sent_away",         "drain_calls",         "calls_drained",
     "members_heard",    "seed_places",       "cluster_met",         "lead_alone",
-    "seed_refused",     "peer_reached",      "found_together",      "peer_connected"};
+    "seed_refused",     "peer_reached",      "found_together",      "peer_connected",
+    "enter_again"};
 
 } // namespace detail
 

@@ -66,6 +66,9 @@ public:
   /// Returns true if a node whose leave timed out may end now. If unset, it ends at once.
   std::function<bool(member_id)> may_end = {};
 
+  /// Restarts a node that asks to enter again. If unset, `restart` does it.
+  std::function<void(member_id)> replace = {};
+
   /// Returns the newest state machine version that a starting node knows, given the content of its
   /// disk. If unset, the version is 1.
   std::function<std::uint32_t(member_id, const recovered_state&)> build = {};
@@ -351,6 +354,16 @@ private:
       ++(done->result ? counters_.orders : counters_.orders_refused);
     else if (auto* ended = what.as<leave_ended>())
       base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
+    else if (what.is<enter_again>())
+      base::schedule(interval{0}, [this, &p] { renew(p); });
+  }
+
+  /// Replaces a node that asks to enter again with a new incarnation.
+  void renew(party& p) {
+    if (!p.alive)
+      return;
+    lives_.at(p.id).retired = true;
+    replace ? replace(p.id) : static_cast<void>(restart(p.id));
   }
 
   /// Ends the process of a node that has left or stopped, and notifies all other nodes.

@@ -41,6 +41,7 @@ public:
         updates_{plan.faults[fault::update] > 0, run, random.fork("updates"),
                  [this](member_id id) { return can_lose(id); }} {
     run_.may_end = operator_.may_go = [this](member_id id) { return can_lose(id); };
+    run_.replace = [this](member_id id) { start_again(id); };
     run_.prepare = [this](member_id id, tally& machine) {
       broken_[id] = false;
       machine.broken = &broken_[id];

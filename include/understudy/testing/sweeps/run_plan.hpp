@@ -113,6 +113,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
       = std::max<interval>(o.membership.founding_patience, o.links.delay_max * 4 + 50ms);
   o.links.straggle_max = o.core.election_timeout_max * (random.chance(0.1) ? 100 : 10);
   o.links.in_order = random.chance(0.5);
+  o.membership.rejoin = random.chance(0.5) ? rejoin_rule::always : rejoin_rule::if_away;
 }
 
 inline void draw_limits(run_plan& plan, random_stream random) {

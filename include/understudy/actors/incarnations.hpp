@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Replaces the actors behind a node's handles when the node enters its cluster again.
+///
+/// Each incarnation has its own id, actors, store and connections. The next one starts when the
+/// previous one has released all of them. Only the status board and the subscribers stay.
+/// membership/reentry.hpp makes the decision.
+
+#include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/node_body.hpp>
+#include <understudy/actors/status_board.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/core/time.hpp>
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <future>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// The successive incarnations of one node. Thread-safe.
+class incarnations : public std::enable_shared_from_this<incarnations> {
+public:
+  /// Starts an incarnation, and returns null if that fails. It may block.
+  using starter
+      = std::function<std::shared_ptr<const node_body>(const enter_again&, incarnations&)>;
+
+  incarnations(caf::actor_system& system, starter start)
+      : system_{system}, start_{std::move(start)} {}
+
+  [[nodiscard]] const std::shared_ptr<status_board>& board() const { return board_; }
+
+  /// Completes when the last incarnation has ended.
+  [[nodiscard]] const std::shared_future<void>& over() const { return over_; }
+
+  /// Returns the newest incarnation, or null if that is the first.
+  [[nodiscard]] std::shared_ptr<const node_body> newest() const {
+    const std::lock_guard lock{mutex_};
+    return newest_;
+  }
+
+  /// Prevents further incarnations. One that is starting stops at once.
+  void end() {
+    const std::lock_guard lock{mutex_};
+    is_ending_ = true;
+    ending_.notify_all();
+  }
+
+  [[nodiscard]] bool is_ending() const {
+    const std::lock_guard lock{mutex_};
+    return is_ending_;
+  }
+
+  /// Requests an incarnation after the current one.
+  void plan(enter_again what) {
+    const std::lock_guard lock{mutex_};
+    planned_ = std::move(what);
+  }
+
+  /// Keeps a subscriber for the next incarnation.
+  void keep(caf::actor subscriber) {
+    const std::lock_guard lock{mutex_};
+    if (!is_ending_)
+      subscribers_.push_back(std::move(subscriber));
+  }
+
+  [[nodiscard]] std::vector<caf::actor> take_subscribers() {
+    const std::lock_guard lock{mutex_};
+    return std::exchange(subscribers_, {});
+  }
+
+  /// Starts the next incarnation, if one is planned. Call it when an incarnation has ended.
+  void ended() {
+    std::unique_lock lock{mutex_};
+    auto next = std::exchange(planned_, std::nullopt);
+    const bool continues = next && !is_ending_;
+    lock.unlock();
+    if (!continues)
+      return finish();
+    system_.spawn<caf::detached>([self = shared_from_this(), what = std::move(*next)](
+                                     caf::event_based_actor*) { self->start_next(what); });
+  }
+
+private:
+  /// Time between two incarnations. It limits the load if a node is evicted again and again.
+  static constexpr interval pause = std::chrono::milliseconds{250};
+
+  void start_next(const enter_again& what) {
+    std::unique_lock lock{mutex_};
+    const bool is_cancelled = ending_.wait_for(lock, pause, [this] { return is_ending_; });
+    const auto start = start_; // `finish` may run as soon as the incarnation has started
+    lock.unlock();
+    const auto next = is_cancelled ? nullptr : start(what, *this);
+    if (!next)
+      return finish();
+    lock.lock();
+    const auto previous = std::exchange(newest_, next);
+    const bool stops = is_ending_;
+    lock.unlock();
+    for (auto& late : take_subscribers())
+      next->subscribe(std::move(late));
+    if (stops)
+      next->stop(false);
+  }
+
+  /// Releases the callbacks and the state machine of the application, and completes `over`.
+  void finish() {
+    std::unique_lock lock{mutex_};
+    is_ending_ = true;
+    auto start = std::exchange(start_, nullptr);
+    auto subscribers = std::exchange(subscribers_, {});
+    lock.unlock();
+    start = nullptr;
+    subscribers.clear();
+    board_->update([](status_notes& notes) { notes.stopped = true; });
+    done_.set_value();
+  }
+
+  caf::actor_system& system_;
+  const std::shared_ptr<status_board> board_ = std::make_shared<status_board>(member_id{});
+  std::promise<void> done_;
+  const std::shared_future<void> over_{done_.get_future()};
+
+  mutable std::mutex mutex_;
+  std::condition_variable ending_;
+  starter start_;
+  std::shared_ptr<const node_body> newest_;
+  std::optional<enter_again> planned_;
+  std::vector<caf::actor> subscribers_;
+  bool is_ending_ = false;
+};
+
+} // namespace understudy

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides whether a node that has lost its place enters the cluster again, and when.
+///
+/// The node first settles its open calls in its old session. Then the driver replaces it with a new
+/// incarnation, which has a new id and a new session. No call passes from one to the other.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+namespace understudy {
+
+class reentry {
+public:
+  explicit reentry(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)}, was_away_{options_->returning.has_value()} {}
+
+  /// A node that resumes counts as away until it is up to date, and in the roster without a mark.
+  void update(const core_view& view) {
+    if (!was_away_ || !view.committed.content)
+      return;
+    const auto* own = find(*view.committed.content, options_->self.id);
+    const bool is_current = view.leads ? view.term_committed : view.fresh_at != instant{};
+    was_away_ = !(is_current && own && own->status == standing::present);
+  }
+
+  /// Returns true if the node enters again. `admitted` is false if it never learned of its entry.
+  bool decide(const core_view& view, bool admitted) {
+    if (options_->rejoin == rejoin_rule::never || view.unfit || view.disk_fails)
+      return false;
+    is_wanted_ = was_away_ || !admitted
+                 || (options_->rejoin == rejoin_rule::always && !view.evicted_by_operator);
+    return is_wanted_;
+  }
+
+  /// Records that all calls of this node are answered.
+  void drained() { is_drained_ = true; }
+
+  /// Waits up to `leave_limit` for the open calls, and then asks for the next incarnation.
+  void pump(monitor_context s, cluster_id cluster) {
+    if (!is_wanted_)
+      return;
+    if (!until_) {
+      until_ = s.now + options_->leave_limit;
+      s.out.tell(drain_calls{});
+    }
+    if (!is_drained_ && s.now < *until_)
+      return s.out.wake(*until_);
+    is_wanted_ = false;
+    s.out.tell(enter_again{cluster, s.view.newest.content});
+  }
+
+private:
+  std::shared_ptr<const monitor_options> options_;
+  bool was_away_;
+  bool is_wanted_ = false;
+  bool is_drained_ = false;
+  std::optional<instant> until_ = {};
+};
+
+} // namespace understudy

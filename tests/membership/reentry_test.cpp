@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/membership/reentry.hpp>
+
+#include <doctest/doctest.h>
+
+#include "group.hpp"
+
+#include <chrono>
+#include <memory>
+
+namespace reentry_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+
+namespace {
+
+reentry of_node(rejoin_rule rule, bool resumes) {
+  monitor_options options{.self = {.id = {2}}, .rejoin = rule};
+  if (resumes)
+    options.returning = own_record{.self = options.self};
+  return reentry{std::make_shared<const monitor_options>(options)};
+}
+
+} // namespace
+
+TEST_CASE("a running member enters again only with the option, and not after an operator's evict") {
+  CHECK_FALSE(of_node(rejoin_rule::if_away, false).decide({}, true));
+  CHECK(of_node(rejoin_rule::always, false).decide({}, true));
+  CHECK_FALSE(of_node(rejoin_rule::always, false).decide({.evicted_by_operator = true}, true));
+}
+
+TEST_CASE("a node that missed its admission, or that restarted, enters again without the option") {
+  CHECK(of_node(rejoin_rule::if_away, false).decide({}, false));
+  CHECK(of_node(rejoin_rule::if_away, true).decide({.evicted_by_operator = true}, true));
+  CHECK_FALSE(of_node(rejoin_rule::never, true).decide({}, false));
+}
+
+TEST_CASE("a node with a stopped state machine or a failing disk stays out") {
+  CHECK_FALSE(of_node(rejoin_rule::always, true).decide({.unfit = true}, true));
+  CHECK_FALSE(of_node(rejoin_rule::always, true).decide({.disk_fails = true}, true));
+}
+
+TEST_CASE("a restarted node is a running member once a current roster shows it without a mark") {
+  auto roster = membership_test::group(3, {1, 2, 3});
+  const auto enters_after = [&](instant fresh_at) {
+    auto node = of_node(rejoin_rule::if_away, true);
+    node.update(
+        {.fresh_at = fresh_at, .committed = {{9}, std::make_shared<const configuration>(roster)}});
+    return node.decide({}, true);
+  };
+  CHECK(enters_after({})); // its own log may be outdated
+  CHECK_FALSE(enters_after(instant{1h}));
+  membership_test::at(roster, 2).status = standing::evicted;
+  CHECK(enters_after(instant{1h}));
+}
+
+} // namespace reentry_test
