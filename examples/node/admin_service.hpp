@@ -39,6 +39,8 @@ public:
   /// Returns the events of this process. The history outlives the service and the HTTP server.
   [[nodiscard]] virtual const event_history& events() const = 0;
 
+  /// Makes the node a listener for good. Fails with `rejected` if the other voters need its vote.
+  [[nodiscard]] virtual expected<void> give_up_vote() = 0;
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.
   [[nodiscard]] virtual expected<understudy::leave_ended> leave() = 0;
   [[nodiscard]] virtual expected<understudy::log_index> snapshot(interval limit) = 0;

@@ -56,6 +56,14 @@ response get_journal(const admin_call& call) {
 
 response leave(const admin_call& call) {
   using understudy::leave_outcome;
+  if (!call["force"].flag)
+    if (const auto spared = call.node.give_up_vote(); !spared) {
+      if (spared.error().code != understudy::errc::rejected)
+        return tl::unexpected{spared.error()};
+      return error_answer("still_needed", call.before.name
+                                              + " keeps running: " + spared.error().detail
+                                              + ". To leave anyway, force it");
+    }
   return call.node.leave().map([&](const understudy::leave_ended& end) {
     if (end.how == leave_outcome::timed_out)
       return error_answer("not_left", with_names(end.detail, call.node.status()));
@@ -191,9 +199,11 @@ const admin_request rows[]{
                  .view = reply_view::journal}},
 
     {.method = "POST", .name = "leave",
+     .parameters = {{parameter_kind::flag, "force", "--force",
+                     "leave even if the other members lose their majority"}},
      .takes_timeout = false,
      .help = "drains this node, removes it from the cluster for good and stops it; replies when it "
-             "has left",
+             "has left. Refuses if the others need its vote, unless `force=true`",
      .serve = leave,
      .command = {.help = "make a node leave the cluster for good and stop",
                  .at_one_node = true,

@@ -93,7 +93,7 @@ SIGNALS
 
 EXIT STATUS
   0   The node stopped or left the cluster, or the program only printed text.
-  1   The node failed, was evicted, or stopped with an unfinished step. The log has the reason.
+  1   The node failed, stays evicted, or stopped with an unfinished step. The log has the reason.
   2   The options are invalid. Nothing was started.
   3   The node cannot start, because a port is in use, a directory is missing or similar.
 

@@ -120,6 +120,8 @@ inline constexpr std::array admin_errors{
                "`/admin`: no member has this name or id"},
     http_error{"member_ambiguous", 409, not_applied, false,
                "`/admin`: several members have this name; `detail` lists their ids"},
+    http_error{"still_needed", 409, not_applied, false,
+               "`/admin/leave`: the other members need this node's vote; `detail` has the reason"},
     http_error{"not_left", 500, unknown, false,
                "`/admin/leave`: the node stops with an unfinished step; `detail` names the step"},
 };

@@ -9,6 +9,7 @@
 #include <understudy/recovery/remains_image.hpp>
 
 #include "admin_service.hpp"
+#include "give_up_vote.hpp"
 #include "http_api.hpp"
 #include "key_value_messages.hpp"
 #include "leave_wish.hpp"
@@ -16,6 +17,7 @@
 #include <chrono>
 #include <future>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,6 +38,13 @@ public:
 
   expected<std::vector<understudy::journal_line>> journal(interval limit) override {
     return answer_to(node_.journal(), limit);
+  }
+
+  expected<void> give_up_vote() override {
+    const std::lock_guard one_at_a_time{pin_mutex_};
+    if (leaving_.is_made())
+      return {};
+    return node_program::give_up_vote(node_, understudy::monitor_options{}.leave_limit);
   }
 
   expected<understudy::leave_ended> leave() override { return leaving_.make(); }
@@ -116,6 +125,7 @@ private:
   const http_api& api_;
   leave_wish& leaving_;
   const event_history& events_;
+  std::mutex pin_mutex_; ///< a request that fails must not remove the pin of another request
 };
 
 } // namespace node_program

@@ -37,6 +37,7 @@ public:
   expected<std::vector<understudy::journal_line>> journal(interval limit) override {
     return note("journal", {}, limit).map([&](log_index) { return lines; });
   }
+  expected<void> give_up_vote() override { return spared; }
   expected<understudy::leave_ended> leave() override {
     return note("leave", {}, 0s).map([&](log_index) { return end; });
   }
@@ -82,6 +83,7 @@ public:
   event_history history;
   std::vector<understudy::journal_line> lines;
   understudy::leave_ended end;
+  expected<void> spared;
   understudy::settings rules;
   understudy::forecast then;
   bool safe = true;
@@ -302,6 +304,16 @@ TEST_CASE_FIXTURE(fixture, "the journal is told in order, with the time of day a
   CHECK(lines.at(0).at("text") == "bob was silent");
   CHECK(lines.at(0).at("when").get<std::string>() < lines.at(1).at("when").get<std::string>());
   CHECK(lines.at(1).at("who").is_null());
+}
+
+TEST_CASE_FIXTURE(fixture, "a node whose vote is needed leaves only by force") {
+  node.spared = understudy::fail(errc::rejected, "there is no reply from bob");
+  const auto refused = ask("POST", "/admin/leave");
+  CHECK(error_of(refused) == "409 still_needed not_applied");
+  CHECK(says(detail_of(refused), "there is no reply from bob"));
+  CHECK(ask("POST", "/admin/leave", {{"force", "true"}}).status == 200);
+  node.spared = understudy::fail(errc::outcome_unknown, "it may be pinned");
+  CHECK(error_of(ask("POST", "/admin/leave")) == "504 outcome_unknown unknown");
 }
 
 TEST_CASE_FIXTURE(fixture, "leaving is answered with how it ended") {

@@ -84,7 +84,7 @@ public:
     n.told_at = clock::now();
     n.bound = draft_.drain + leave_bound + stop_bound;
     n.away = supervisor_pause;
-    call(i, "/admin/leave", name(i) + ": leaves");
+    call(i, "/admin/leave?force=true", name(i) + ": leaves");
   }
 
   /// Sends an admin request to `at` in the background. Retries while that node starts.
