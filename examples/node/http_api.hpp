@@ -325,7 +325,8 @@ private:
       return get_live({}, {});
     return error_answer("not_ready", state == stopping    ? "the node is stopping"
                                      : !now.cluster       ? now.why_not_voter
-                                     : state == no_leader ? "this node knows no leader"
+                                     : !now.leader        ? "this node knows no leader"
+                                     : state == no_leader ? "this node cannot reach the leader"
                                                           : "the node is still catching up");
   }
 
@@ -373,7 +374,7 @@ inline const std::array<http_api::route, 19> http_api::routes{{
     {"GET", "/livez", false, "", &http_api::get_live, "",
      "returns 200 unless the node or its table has stopped for good; then restart the process"},
     {"GET", "/readyz", false, "", &http_api::get_ready, "",
-     "returns 200 if the node is a member, has caught up, knows a leader and is not stopping"},
+     "returns 200 if the node is a member, has caught up, reaches a leader and is not stopping"},
     {"GET", "/", false, "", &http_api::list_routes, "", "returns this list"},
 }};
 

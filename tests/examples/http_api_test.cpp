@@ -395,6 +395,8 @@ TEST_CASE_FIXTURE(fixture, "readiness ends with draining, liveness with the node
   CHECK(ask("GET", "/readyz").status == 200);
   CHECK(ask("GET", "/livez").status == 200);
   store.now.ready = false;
+  store.now.cut_off = true;
+  CHECK(says(detail_of(ask("GET", "/readyz")), "this node cannot reach the leader"));
   store.now.leader = {};
   CHECK(says(detail_of(ask("GET", "/readyz")), "this node knows no leader"));
   store.now.ready = true;
