@@ -58,6 +58,7 @@ namespace detail {
       {"cluster", s.cluster ? std::to_string(s.cluster.value) : std::string{}},
       {"machine_version", key_value::machine_version},
       {"version_in_use", s.machine_version},
+      {"protocol_in_use", s.protocol_version},
       {"ready", s.ready && !draining},
       {"draining", draining},
       {"leaving", to_string(s.leaving)},

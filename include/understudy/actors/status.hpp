@@ -104,6 +104,7 @@ struct node_status {
   std::vector<member_id> voters = {};      ///< by the newest configuration
   settings rules = {};                     ///< of the cluster
   std::uint32_t machine_version = 1;       ///< the state machine version that the cluster uses
+  std::uint32_t protocol_version = 1;      ///< the protocol version that the cluster uses
   std::size_t sessions = 0;                ///< open in the whole cluster, as applied here
   member_id source = {};                   ///< the current or last pull source
   puller_counters pulls = {};

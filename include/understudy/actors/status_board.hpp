@@ -161,6 +161,7 @@ inline void note_leadership(status_notes& notes) {
   s.cluster = roster.cluster;
   s.rules = roster.rules;
   s.machine_version = roster.machine_version;
+  s.protocol_version = roster.protocol_version;
   s.rank = seats(roster).rank_of(self);
   if (!has_vote(core.newest.content ? *core.newest.content : roster, self))
     s.why_not_voter = why_not_voter(roster, self);
