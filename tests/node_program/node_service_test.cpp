@@ -117,8 +117,7 @@ TEST_CASE_FIXTURE(fixture, "a write that is sent again to another node is applie
     const auto again = add(n, first);
     CHECK(again->status == told->status);
     CHECK(json_of(again).at("value") == 1);
-    // The retry has another index, which is equally valid as a commit token.
-    CHECK(json_of(again).at("index") > json_of(told).at("index"));
+    CHECK(json_of(again).at("index") == json_of(told).at("index"));
   }
   CHECK(json_of(add(leader(), first, 2)).at("error") == "sequence_reused");
 

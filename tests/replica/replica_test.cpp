@@ -893,4 +893,30 @@ TEST_CASE("R10: fed by log, by snapshots or by both, replicas are equal at equal
   }
 }
 
+TEST_CASE("a retry reports the entry that applied its command, from protocol version 6 on") {
+  log_book log;
+  const auto old_command = log.restock("apple", 1);
+  auto updated = *roster_of({1});
+  updated.protocol_version = 6;
+  log.add(std::make_shared<const configuration>(updated));
+  const auto new_command = log.restock("apple", 2);
+  bench leader;
+  leader.give(log.all());
+  bench successor;
+  successor.give(restore_snapshot{leader.write_snapshot()});
+  CHECK(successor.component.digest() == leader.component.digest());
+
+  log.add(*log.at(old_command.value).as<command>());
+  log.add(*log.at(new_command.value).as<command>());
+  log.add(understudy::settle{{1}, {2}});
+  for (auto* b : {&leader, &successor}) {
+    b->give(log.all(true));
+    b->settle();
+    const auto batch = b->take<applied_outcomes>().at(0).batch;
+    CHECK(batch.at(0).applied_by == log_index{});
+    CHECK(batch.at(1).applied_by == new_command);
+    CHECK(batch.at(2).applied_by == new_command);
+  }
+}
+
 } // namespace replica_test

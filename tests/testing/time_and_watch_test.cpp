@@ -202,7 +202,12 @@ TEST_CASE("a client's watcher sees each change once while leaders fail and comma
       }
       from = got.next;
     }
-    CHECK(std::ranges::count_if(calls, [&](ticket id) { return run.wait(id).has_value(); }) == 40);
+    std::vector<log_index> receipts;
+    for (const auto id : calls)
+      if (const auto got = run.wait(id))
+        receipts.push_back(got->index);
+    std::ranges::sort(receipts);
+    CHECK(receipts == commands); // also for retried commands
     CHECK(commands.size() == 40);
     CHECK(expiries == 60);
   }

@@ -288,6 +288,8 @@ struct read_ready {
 struct outcome {
   log_index index = {};
   expected<bytes> result = {};
+  log_index applied_by
+      = {}; ///< the entry that applied the command, earlier for a retry; 0: unknown
 };
 
 /// The outcomes of applied entries, in index order. Sent if `apply_entries::answer` was set.

@@ -141,7 +141,8 @@ public:
   void on(applied_outcomes& m, instant now, outbox&) {
     const auto done = [&](ticket id, outcome& o) {
       calls_.end_attempt(id, std::move(o.result).map([&](bytes body) {
-        return reply{.body = std::move(body), .index = o.index, .copies = m.copies};
+        const auto index = o.applied_by == log_index{} ? o.index : o.applied_by;
+        return reply{.body = std::move(body), .index = index, .copies = m.copies};
       }),
                          interval{0}, now);
     };

@@ -231,7 +231,16 @@ private:
     at_ = e.position();
     stamp_ = e.stamp;
     if (answers_)
-      outcomes_.push_back({.index = e.index, .result = std::move(result)});
+      outcomes_.push_back(
+          {.index = e.index, .result = std::move(result), .applied_by = applied_by(e)});
+  }
+
+  /// Returns the index of the entry that applied the command which `e` names, or 0.
+  [[nodiscard]] log_index applied_by(const entry& e) const {
+    if (const auto* c = e.as<command>())
+      return sessions_.index_of(c->session, c->number);
+    const auto* s = e.as<understudy::settle>();
+    return s ? sessions_.index_of(s->session, s->number) : log_index{};
   }
 
   expected<bytes> carry_out(const command& c, const entry& e, outbox& out) {
