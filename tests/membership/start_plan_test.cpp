@@ -23,7 +23,9 @@ recovered_state log_with(std::initializer_list<std::uint64_t> voters, std::uint3
   roster.machine_version = version;
   for (auto& m : roster.members)
     m.name = m.address = "n" + std::to_string(m.id.value);
-  return {.vote = {{2}, {1}}, .entries = {entry_of(1, 1, roster), entry_of(2, 3)}};
+  return {.vote = {{2}, {1}},
+          .entries = {entry_of(1, 1, roster), entry_of(2, 3)},
+          .commit = log_position{{2}, {3}}};
 }
 
 start_wish wish_of(std::uint64_t id) {
@@ -50,9 +52,11 @@ TEST_CASE("a member resumes under its name in the roster, and ignores a retired 
   CHECK(plan->voters.size() == 2);
 }
 
-TEST_CASE("a new id begins with the retired log and its term, but without its vote") {
+TEST_CASE(
+    "a new id begins with the retired log and its term, but without its vote and its commit") {
   const auto plan = plan_start(wish_of(9), {}, retired_log{{1}, log_with({1, 2, 3})}).value();
   CHECK(plan.head_start.value().entries.size() == 2);
+  CHECK_FALSE(plan.head_start.value().commit);
   CHECK(plan.head_start.value().vote == ballot{{3}, {}});
   CHECK(plan.cluster == cluster_id{77});
   CHECK_FALSE(plan.returning);

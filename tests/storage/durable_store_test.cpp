@@ -376,6 +376,29 @@ TEST_CASE("a power loss never removes confirmed entries without storing the newe
     }
 }
 
+TEST_CASE("the commit position needs no sync, and survives a kill and later writes") {
+  used_disk used{5};
+  const log_position committed{{4}, {1}};
+  {
+    auto store = open_store(used.disk).value();
+    CHECK(store.recover().value().commit == log_position{});
+    used.disk->record();
+    REQUIRE(store.write({.commit = log_position{{3}, {1}}}));
+    REQUIRE(store.write({.commit = committed}));
+    for (std::size_t k = 0; k < used.disk->recording().size(); ++k)
+      CHECK(used.disk->recording()[k].is_write());
+    used.disk->kill();
+  }
+  {
+    auto store = open_store(used.disk).value();
+    CHECK(store.recover().value().commit == committed);
+    for (std::uint64_t i = 6; i < 50; ++i) // begins new segments
+      used.write(store, {.entries = {entry_of(i, 1, std::string(200, 'x').c_str())}});
+    REQUIRE(store.close());
+  }
+  CHECK(open_store(used.disk).value().recover().value().commit == committed);
+}
+
 TEST_CASE("all files of a previous incarnation are archived and kept") {
   used_disk used;
   const auto before = used.image();

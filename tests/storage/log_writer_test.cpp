@@ -88,6 +88,16 @@ static_assert(component<log_writer<obedient_store>>);
 
 } // namespace
 
+TEST_CASE("a commit position reaches the store without a sync or a confirmation") {
+  bench b;
+  store_write note{.commit = log_position{{4}, {1}}};
+  b.writer.on(note, {}, b.out);
+  b.writer.settle({}, b.out);
+  CHECK(b.store->writes == 1);
+  CHECK(b.store->syncs == 0);
+  CHECK(b.out.notices.empty());
+}
+
 TEST_CASE("all that queued up goes with one sync, and one answer confirms it") {
   bench b;
   b.write(1);

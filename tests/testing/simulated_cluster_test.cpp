@@ -84,6 +84,27 @@ TEST_CASE("nodes enter, take requests and answer them, and hold the same in the 
     CHECK(x.run.machine(id).stock.at("apple") == 3);
 }
 
+TEST_CASE("a restarted node applies its committed entries without a leader") {
+  int kept = 0;
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    CAPTURE(seed);
+    simulation_options options;
+    options.durable = 1;
+    options.segment_bytes = 4'096;
+    bench x{options, seed};
+    const auto sold = x.run.submit(x.b, inventory::restock{"apple", 3});
+    REQUIRE(x.run.run_until([&] { return x.run.answer(sold) && x.run.settled(); }, 5s));
+    x.run.run_for(100ms);
+    for (const auto id : {x.a, x.b, x.c})
+      x.run.crash(id);
+    REQUIRE(x.run.restart(x.b) == x.b);
+    x.run.run_for(100ms);
+    CHECK_FALSE(x.run.leader());
+    kept += x.run.machine(x.b).stock.contains("apple") ? 1 : 0;
+  }
+  CHECK(kept >= 2); // a power failure may lose the commit position
+}
+
 TEST_CASE("a client outside the cluster continues when the leader crashes") {
   bench x;
   const auto caller = x.run.add_client("caller");

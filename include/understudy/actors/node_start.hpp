@@ -343,6 +343,8 @@ found_store(const node_options& o, const node_start& founder, std::uint64_t seed
   if (!store)
     return tl::unexpected<failure>{std::move(store.error())};
   start.store = std::move(*store);
+  if (!o.directory.empty()) // as a new durable store reports it
+    start.found.commit = log_position{};
   if (auto done = store_start(o.directory, start.identity(), start.starts); !done)
     return tl::unexpected<failure>{std::move(done.error())};
   return start;

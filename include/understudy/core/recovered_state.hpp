@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace understudy {
@@ -29,6 +30,9 @@ struct recovered_state {
   ballot vote = {};
   std::shared_ptr<const snapshot> base = nullptr;
   std::vector<entry> entries = {}; ///< follow `base`, or start at index 1
+  /// A `store_write::commit`, not always the last one. Index 0: there was none yet. Leave this
+  /// unset if the store does not keep it.
+  std::optional<log_position> commit = {};
 };
 
 /// A node's cluster and roster record, from its recovered log.

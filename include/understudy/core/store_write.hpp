@@ -19,6 +19,9 @@ struct store_write {
   std::optional<log_index> keep = {};             ///< drop every entry above this index first
   std::vector<entry> entries = {};
   std::optional<ballot> vote = {};
+  /// A committed entry of the synced log. This comes in a write of its own, which has no number and
+  /// needs no sync. Only a store that returns `recovered_state::commit` receives it.
+  std::optional<log_position> commit = {};
 };
 
 } // namespace understudy

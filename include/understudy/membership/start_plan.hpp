@@ -86,8 +86,10 @@ struct start_plan {
   }
   plan.cluster = known->cluster;
   if (inherits && !may_have_forked(*retired)) {
-    plan.head_start = log;
-    plan.head_start->vote = {state_in(log).vote.term, {}};
+    plan.head_start = {.vote = {state_in(log).vote.term, {}},
+                       .base = log.base,
+                       .entries = log.entries,
+                       .commit = stored.commit}; // the new store knows of no commit
   }
   return plan;
 }

@@ -15,6 +15,7 @@
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/raft/announcer.hpp>
+#include <understudy/raft/commit_notes.hpp>
 #include <understudy/raft/compaction.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/first_entries.hpp>
@@ -50,6 +51,7 @@ public:
             const recovered_state& found = {})
       : state_{self, options, seed}, roles_{state_}, intake_{options} {
     state_.recover(found);
+    commits_.recover(found, state_);
     complete_first_entries(state_);
   }
 
@@ -262,6 +264,7 @@ public:
     hand_over(now, out);
     compaction_.consider(state_, now, out);
     state_.durable.flush(now, out);
+    commits_.settle(state_, now, out);
     intake_.report(state_, out);
     state_.half_installed = intake_.half_installed();
     announce(now, out);
@@ -417,6 +420,7 @@ private:
   pull_intake intake_;
   ballot_box ballots_;
   compaction compaction_;
+  commit_notes commits_;
   two_node_copy copy_;
   announcer announcer_;
   leader_sight sight_;

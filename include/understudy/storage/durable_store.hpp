@@ -71,6 +71,10 @@ public:
   [[nodiscard]] expected<void> write(const store_write& what) {
     if (broken_)
       return tl::unexpected<failure>{*broken_};
+    if (what.commit) // may be lost, so a full disk is harmless
+      if (auto done = log_.note_commit(*what.commit);
+          !done && done.error().code != errc::storage_full)
+        return give_up(done);
     if (what.vote)
       vote_ = what.vote;
     if (!what.base && !what.keep && what.entries.empty())

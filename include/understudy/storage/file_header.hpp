@@ -27,8 +27,9 @@
 ///   segment, random mark
 /// - snapshot: index, term, log time in nanoseconds, index of the configuration, size and digest of
 ///   the image, 1 if the log in the same directory has the entry at that index
-/// - synced mark: sequence of the segment, offset and chain digest of what is synced, last index
-/// - start: position in the list, random number, and the term, vote and last index that it found
+/// - synced mark: sequence of the segment, offset and chain digest of what is synced, last index,
+///   index and term of a committed entry or zero
+/// - start: position in the list, number, and the term, vote and last index that it found
 ///
 /// Ids such as B14: tests/scenarios/README.md.
 

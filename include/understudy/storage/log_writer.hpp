@@ -36,6 +36,8 @@ public:
       return;
     if (auto done = store_.write(what); !done)
       return give_up(done.error(), out);
+    if (what.commit)
+      return;
     newest_ = what.write;
     unsynced_ = true;
   }

@@ -117,6 +117,11 @@ public:
     return record_mark();
   }
 
+  /// Records that an entry of the synced log is committed, without a sync.
+  [[nodiscard]] expected<void> note_commit(log_position at) {
+    return mark_.record_commit(at, owner_);
+  }
+
   /// Sets the cluster for the headers of new segments.
   void enter(cluster_id cluster) { owner_.cluster = cluster; }
 
@@ -246,9 +251,11 @@ private:
   }
 
   expected<void> record_mark() {
-    return mark_.record(
-        {.segment = current_.header.sequence, .end = synced_.in_file, .last = synced_.in_log.index},
-        owner_);
+    return mark_.record({.segment = current_.header.sequence,
+                         .end = synced_.in_file,
+                         .last = synced_.in_log.index,
+                         .commit = mark_.commit()},
+                        owner_);
   }
 
   directory* in_;

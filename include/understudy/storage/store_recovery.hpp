@@ -226,6 +226,7 @@ namespace detail {
   auto mark = synced_mark::open(in, found.files.mark, found.ballots.owner);
   if (!mark)
     return tl::unexpected<failure>{mark.error()};
+  recovered.commit = mark->commit();
   segmented_log log{in, found.ballots.owner, layout, std::move(*mark)};
   const auto base = found.base.content ? found.base.content->at : log_position{};
   const bool follows = found.segments.log.holds_base();

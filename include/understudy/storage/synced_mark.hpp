@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Records the position up to which the log has been synced.
+/// Records the position up to which the log has been synced, and a committed entry in that part.
 ///
 /// The store writes the mark after each sync of the log. This is cheap, because the mark itself is
 /// synced only for a new segment and at a clean stop.
@@ -11,6 +11,7 @@
 /// the mark is certainly damaged. After a power failure the mark may be outdated or torn.
 /// Recovery then cuts off any damage that it cannot distinguish from a torn write.
 
+#include <understudy/core/entry.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/record.hpp>
@@ -21,6 +22,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace understudy::storage {
@@ -29,7 +31,8 @@ namespace understudy::storage {
 struct synced_position {
   std::uint64_t segment = 0; ///< the sequence number of the segment
   chain_end end = {};
-  log_index last = {}; ///< the last entry at that position, for diagnostics
+  log_index last = {};      ///< the last entry at that position, for diagnostics
+  log_position commit = {}; ///< a committed entry; index 0: none is known
 
   friend bool operator==(const synced_position&, const synced_position&) = default;
 };
@@ -61,16 +64,30 @@ public:
     const auto last = newest(**opened, owner);
     if (!last)
       return tl::unexpected<failure>{last.error()};
-    return synced_mark{std::move(*opened), last->place};
+    return synced_mark{std::move(*opened), *last};
   }
 
   [[nodiscard]] expected<void> record(const synced_position& at, const file_owner& owner) {
-    place_ = (place_ + 1) % places.size();
-    return file_->write(places[place_], to_bytes({.kind = file_kind::synced_mark,
-                                                  .owner = owner,
-                                                  .numbers = {at.segment, at.end.offset,
-                                                              at.end.chain, at.last.value}}));
+    last_ = {at, (last_.place + 1) % places.size()};
+    return file_->write(
+        places[last_.place],
+        to_bytes({.kind = file_kind::synced_mark,
+                  .owner = owner,
+                  .numbers = {at.segment, at.end.offset, at.end.chain, at.last.value,
+                              at.commit.index.value, at.commit.term.value}}));
   }
+
+  /// Records the last position again, with another committed entry.
+  [[nodiscard]] expected<void> record_commit(log_position commit, const file_owner& owner) {
+    auto at = last_.at;
+    if (!at)
+      return {};
+    at->commit = commit;
+    return record(*at, owner);
+  }
+
+  /// Returns the committed entry of the last position.
+  [[nodiscard]] log_position commit() const { return last_.at ? last_.at->commit : log_position{}; }
 
   [[nodiscard]] expected<void> sync() { return file_->sync(); }
 
@@ -83,8 +100,8 @@ private:
     std::size_t place = 0;
   };
 
-  synced_mark(std::unique_ptr<file> opened, std::size_t newest_place)
-      : file_{std::move(opened)}, place_{newest_place} {}
+  synced_mark(std::unique_ptr<file> opened, const recorded& last)
+      : file_{std::move(opened)}, last_{last} {}
 
   static expected<recorded> newest(file& from, const file_owner& owner) {
     recorded best;
@@ -107,15 +124,17 @@ private:
     if (!header || !check_owner(header->owner, owner, name))
       return std::nullopt;
     const auto& n = header->numbers;
-    return synced_position{.segment = n[0], .end = {n[1], n[2]}, .last = {n[3]}};
+    return synced_position{
+        .segment = n[0], .end = {n[1], n[2]}, .last = {n[3]}, .commit = {{n[4]}, {n[5]}}};
   }
 
   static bool is_behind(const synced_position& a, const synced_position& b) {
-    return a.segment != b.segment ? a.segment < b.segment : a.end.offset < b.end.offset;
+    return std::tuple{a.segment, a.end.offset, a.commit.index}
+           < std::tuple{b.segment, b.end.offset, b.commit.index};
   }
 
   std::unique_ptr<file> file_;
-  std::size_t place_; ///< the place that was written last
+  recorded last_; ///< the mark that was written last
 };
 
 } // namespace understudy::storage

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Passes the commit position to the store, so that a restarted node applies its log without a
+/// leader.
+///
+/// A note is never synced or confirmed. A node that loses it only applies less at its next start.
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/outbox.hpp>
+#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/store_write.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/raft/core_state.hpp>
+
+#include <algorithm>
+#include <chrono>
+
+namespace understudy {
+
+/// Does nothing for a store that keeps no commit position.
+class commit_notes {
+public:
+  /// Minimum time between two notes.
+  static constexpr interval every = std::chrono::milliseconds{10};
+
+  /// Commits the recovered log up to the stored position, if the log has exactly that entry.
+  void recover(const recovered_state& found, core_state& state) {
+    is_wanted_ = found.commit.has_value();
+    if (found.commit && state.log.matches(*found.commit))
+      state.advance_commit(found.commit->index);
+    noted_ = state.commit();
+  }
+
+  /// Notes the newest entry that the replica has received and that the store has synced.
+  void settle(const core_state& state, instant now, outbox& out) {
+    const auto newest = std::min(state.handed(), state.durable.acknowledged());
+    if (!is_wanted_ || newest <= noted_)
+      return;
+    if (now < next_)
+      return out.wake(next_);
+    noted_ = newest;
+    next_ = now + every;
+    if (const auto term = state.log.term_at(newest))
+      out.tell(store_write{.commit = log_position{newest, *term}});
+  }
+
+private:
+  bool is_wanted_ = false;
+  log_index noted_ = {};
+  instant next_ = {};
+};
+
+} // namespace understudy
