@@ -54,6 +54,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} or its state machine has stopped. Read its log, then restart it."
 
+      - alert: UnderstudyDivergence
+        expr: understudy_divergence == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} differs from {{ $labels.peer }} in entries {{ $labels.first }} to {{ $labels.last }}. Save both, and replace the wrong node."
+
       - alert: UnderstudyTooFewVoters
         expr: job:understudy_voters:wanted - job:understudy_voters_in_contact:max > 0
         for: 2m

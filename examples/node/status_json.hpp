@@ -6,6 +6,7 @@
 /// 64-bit numbers.
 
 #include <understudy/actors/status.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/membership/leave_step.hpp>
 
 #include <nlohmann/json.hpp>
@@ -52,6 +53,12 @@ namespace detail {
   auto voters = nlohmann::ordered_json::array();
   for (const auto v : s.voters)
     voters.push_back(detail::as_text(v));
+  auto divergences = nlohmann::ordered_json::array();
+  for (const auto& d : s.divergences)
+    divergences.push_back({{"id", detail::as_text(d.peer)},
+                           {"name", understudy::name_among(s.members, d.peer)},
+                           {"first", d.first.value},
+                           {"last", d.last.value}});
   return {
       {"id", detail::as_text(s.id)},
       {"name", s.name},
@@ -65,6 +72,7 @@ namespace detail {
       {"stopped", s.stopped},
       {"trouble", detail::as_json(s.trouble)},
       {"obstacle", detail::as_json(s.obstacle)},
+      {"divergences", std::move(divergences)},
       {"role", to_string(s.role)},
       {"rank", s.rank},
       {"why_not_voter", s.why_not_voter},

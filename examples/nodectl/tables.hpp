@@ -172,6 +172,10 @@ row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::
   if (const auto version = text_in(best, "version_in_use"); !version.empty())
     text += ", version " + version + " is used";
   text += '\n';
+  for (const auto& s : all)
+    for (const auto& d : items_in(s, "divergences"))
+      text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
+              + " to " + text_in(d, "last") + '\n';
   text += detail::protocol_hint(best);
   if (detail::is_true(best, "changing"))
     text += "a change of the voters or the roster is in progress\n";

@@ -114,4 +114,11 @@ TEST_CASE("released metrics keep their names and labels") {
     CHECK_MESSAGE(std::ranges::count(all, name, &metric::name) == 1, name);
 }
 
+TEST_CASE("a divergence has a series with the member and the range") {
+  node_status s{.members = {{.id = {2}, .name = "b"}}};
+  s.divergences = {{{2}, {7}, {9}}};
+  CHECK(prometheus_text(s).find(R"(understudy_divergence{peer="b",id="2",first="7",last="9"} 1)")
+        != std::string::npos);
+}
+
 } // namespace examples_metrics_test

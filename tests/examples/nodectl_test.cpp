@@ -599,4 +599,10 @@ TEST_CASE("the status names the last step of an update once all members are upda
   CHECK_FALSE(hints());
 }
 
+TEST_CASE("the status has a line for each divergence") {
+  auto status = status_of("11", "ann", "leader");
+  status["divergences"] = {{{"id", "12"}, {"name", "bob"}, {"first", 7}, {"last", 9}}};
+  CHECK(says(nodectl::status_table({status}), "\nann differs from bob in entries 7 to 9\n"));
+}
+
 } // namespace nodectl_test

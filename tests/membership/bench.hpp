@@ -337,6 +337,8 @@ private:
     n.inbox.push_back(view_of(id_of(n), *n.log));
   }
 
+  void heed(seat_on_bench&, compare_digests&) {} // the bench has no replica
+
   template <class Other> void heed(seat_on_bench&, Other&) {
     FAIL("the monitor told what no sibling of it handles");
   }

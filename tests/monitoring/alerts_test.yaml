@@ -37,6 +37,19 @@ tests:
             exp_annotations:
               summary: shop has no leader. Check that a majority of the voters runs.
 
+  - name: a divergence fires at once, with the members and the range
+    interval: 1m
+    input_series:
+      - {series: 'understudy_divergence{job="understudy",instance="a",peer="b",id="2",first="7",last="9"}', values: _ 1}
+    alert_rule_test:
+      - {alertname: UnderstudyDivergence, eval_time: 0m, exp_alerts: []}
+      - alertname: UnderstudyDivergence
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy, instance: a, peer: b, id: "2", first: "7", last: "9"}
+            exp_annotations:
+              summary: a differs from b in entries 7 to 9. Save both, and replace the wrong node.
+
   - name: a stopped state machine fires at once
     interval: 1m
     input_series:

@@ -37,4 +37,23 @@ TEST_CASE_FIXTURE(node_fixture, "a node's log lines, errors and events have name
         == 1);
 }
 
+TEST_CASE_FIXTURE(node_fixture, "two nodes whose replies differ both report the range") {
+  const auto a = found();
+  const auto lines = std::make_shared<std::vector<std::string>>();
+  auto o = options("b");
+  o.seeds = {a};
+  o.log = [lines](std::string_view line) { lines->emplace_back(line); };
+  using test_support::inventory;
+  const auto b = spawn_node<inventory>(system, o, inventory{.stock = {{"apple", 1}}}).value();
+  const auto at = a.submit_with_receipt(inventory::restock{"apple", 1}).get().value().receipt.index;
+  for (const auto& n : {a, b}) {
+    const auto seen = wait(n, [](const node_status& s) { return !s.divergences.empty(); });
+    CHECK(seen.divergences.at(0).peer == (n.id() == a.id() ? b.id() : a.id()));
+    CHECK(seen.divergences.at(0).first <= at);
+    CHECK(seen.divergences.at(0).last >= at);
+  }
+  REQUIRE(is_over(b.stop()));
+  CHECK(lines->at(0).starts_with("understudy: node b: diverged a"));
+}
+
 } // namespace node_events_test

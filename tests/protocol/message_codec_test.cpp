@@ -269,4 +269,10 @@ TEST_CASE("the frames about starts that version 6 has added keep their encoding"
     CHECK(protocol::version_of(f.kind) == 6);
 }
 
+TEST_CASE("the messages of version 6 keep their bytes") {
+  check_golden("version_6_messages.txt", protocol_samples::messages_of_version_6());
+  for (const auto& m : protocol_samples::messages_of_version_6())
+    CHECK(protocol::version_of(kind_of(m)) == 6);
+}
+
 } // namespace message_codec_test

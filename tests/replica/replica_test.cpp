@@ -919,4 +919,23 @@ TEST_CASE("a retry reports the entry that applied its command, from protocol ver
   }
 }
 
+TEST_CASE("replicas with different replies find the range, and every release has the same digest") {
+  log_book log;
+  log.restock("apple", 3);
+  const auto sample_of = [&](bench& b) {
+    b.give(log.all());
+    b.give(compare_digests{{1}});
+    return b.take<digests_compared>().at(0).own;
+  };
+  bench leader;
+  CHECK(sample_of(leader).sums.back().sum == 16'307'881'007'099'468'503u);
+  for (const int apples : {0, 1}) {
+    bench member{inventory{.stock = {{"apple", apples}}}};
+    leader.give(compare_digests{{2}, sample_of(member)});
+    const auto result = leader.take<digests_compared>().at(0);
+    CHECK(result.own.is_reply);
+    CHECK(result.difference == (apples ? std::optional{divergence{{2}, {1}, {2}}} : std::nullopt));
+  }
+}
+
 } // namespace replica_test

@@ -39,7 +39,8 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::drain_calls, understudy::calls_drained, understudy::members_heard,
     understudy::seed_places, understudy::cluster_met, understudy::lead_alone,
     understudy::seed_refused, understudy::peer_reached, understudy::found_together,
-    understudy::peer_connected, understudy::enter_again)
+    understudy::peer_connected, understudy::enter_again, understudy::compare_digests,
+    understudy::digests_compared)
 
 // The macro needs the name of each type. So these templates declare the rows of `message_table`.
 #if UNDERSTUDY_CAF_1

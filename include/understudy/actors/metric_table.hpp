@@ -62,6 +62,16 @@ using seconds = std::chrono::duration<double>;
   return all;
 }
 
+[[nodiscard]] inline samples divergences(status s) {
+  samples all;
+  for (const auto& d : s.divergences)
+    if (const auto* m = s.member(d.peer))
+      all.push_back({{m->name, std::to_string(m->id.value), std::to_string(d.first.value),
+                      std::to_string(d.last.value)},
+                     1});
+  return all;
+}
+
 [[nodiscard]] inline samples voters_in_contact(status s) {
   if (s.role != role::leader)
     return 0;
@@ -110,6 +120,9 @@ struct table {
        [](status s) -> samples { return s.ready; }},
       {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped for good",
        [](status s) -> samples { return s.trouble.code != errc::none; }},
+      {"understudy_divergence{peer,id,first,last}", gauge, "",
+       "1 for each member that has applied the entries from first to last differently",
+       divergences},
       {"understudy_leads", gauge, "",
        "1 if this node is the leader; the sum over all nodes should be 1",
        [](status s) -> samples { return s.role == role::leader; }},

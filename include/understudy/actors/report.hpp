@@ -62,6 +62,7 @@ inline void report(const monitor& from, status_board& board) {
   board.update([&](status_notes& notes) {
     const auto own = from.status();
     notes.plan = own.plan;
+    notes.divergences = own.divergences;
     notes.leaving = own.leaving;
     notes.cut_off = own.cut_off;
   });

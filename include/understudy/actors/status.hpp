@@ -7,6 +7,7 @@
 #include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/connection_counters.hpp>
+#include <understudy/core/divergence.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_report.hpp>
@@ -127,6 +128,8 @@ struct node_status {
   page_urls pages = {};
   /// No leader has replied to this node for twice `core.election_timeout_max`, or since its start.
   bool cut_off = false;
+  /// The members that have applied entries differently, each until it leaves the roster.
+  std::vector<divergence> divergences = {};
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

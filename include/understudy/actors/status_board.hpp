@@ -60,6 +60,7 @@ struct status_notes {
   reconcile_counters reconciled = {};
   std::optional<plan_result> plan = {};
   leave_step leaving = {};
+  std::vector<divergence> divergences = {};
   bool cut_off = false;
   std::uint64_t unexpected_messages = 0;
   connection_counters connections = {};
@@ -131,6 +132,7 @@ inline void note_leadership(status_notes& notes) {
   s.retries = notes.retries;
   s.reconciled = notes.reconciled;
   s.leaving = notes.leaving;
+  s.divergences = notes.divergences;
   s.cut_off = notes.cut_off && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;

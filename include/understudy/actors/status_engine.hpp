@@ -21,6 +21,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ", copies " << s.copies;
   if (!s.why_not_voter.empty())
     out << ", not a voter: " << s.why_not_voter;
+  for (const auto& d : s.divergences)
+    out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
   if (s.stopped)
     out << ", stopped";
   if (s.trouble.code != errc::none)

@@ -14,6 +14,7 @@
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/divergence.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
@@ -259,6 +260,14 @@ struct order_reply {
   void fields(auto visit) { visit(id, result); }
 };
 
+/// Digests of applied entries, from a member to the leader and back.
+struct digest_report {
+  bool is_reply = false;
+  std::vector<digest_sum> sums = {}; ///< by index
+
+  void fields(auto visit) { visit(is_reply, sums); }
+};
+
 // -- surveyor to surveyor ------------------------------------------------------------------------
 
 /// Asks a member for its report.
@@ -389,6 +398,7 @@ inline constexpr table messages{
     row<founding_report>{{"founding_report", 40, 4, monitor, monitor}},
     row<survey_request>{{"survey_request", 41, surveys_since, monitor, monitor}},
     row<survey_reply>{{"survey_reply", 42, surveys_since, monitor, monitor}},
+    row<digest_report>{{"digest_report", 43, digests_since, monitor, monitor}},
 };
 
 } // namespace detail::message_rows

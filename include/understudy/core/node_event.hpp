@@ -46,6 +46,7 @@ struct node_event {
     reconciled,    ///< calls taken before a seat or a leader were settled; `detail` counts them
     storage_full,  ///< writes wait until the disk has space; nothing is lost
     storage_ready, ///< the disk has space again, and all waiting writes are stored
+    diverged, ///< `who` has applied entries from `index` on differently; see `status().divergences`
   };
   kind what = kind::founded;
   member_id who = {};

@@ -252,6 +252,22 @@ struct change_taken {
   bool replaces = false; ///< the core has begun a replacement, and reports its later steps
 };
 
+// -- membership monitor <-> replica --------------------------------------------------------------
+
+/// Compares the digests of `peer` with the replica's. Without digests, requests a sample for
+/// `peer`.
+struct compare_digests {
+  member_id peer = {};
+  digest_report theirs = {};
+};
+
+/// The result of `compare_digests`.
+struct digests_compared {
+  member_id peer = {};
+  digest_report own = {}; ///< for `peer`, unless it is empty
+  std::optional<divergence> difference = {};
+};
+
 // -- request forwarder <-> raft core -------------------------------------------------------------
 
 /// Payloads to append, in order.
@@ -288,8 +304,7 @@ struct read_ready {
 struct outcome {
   log_index index = {};
   expected<bytes> result = {};
-  log_index applied_by
-      = {}; ///< the entry that applied the command, earlier for a retry; 0: unknown
+  log_index applied_by = {}; ///< the entry that applied the command; 0: unknown
 };
 
 /// The outcomes of applied entries, in index order. Sent if `apply_entries::answer` was set.
@@ -455,7 +470,7 @@ struct notice_types
                 node_event, nodes_known, seed_met, local_order, order_snapshot, order_done,
                 leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
-                peer_connected, enter_again> {};
+                peer_connected, enter_again, compare_digests, digests_compared> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

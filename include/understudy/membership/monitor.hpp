@@ -15,6 +15,7 @@
 #include <understudy/membership/admin_handler.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
+#include <understudy/membership/divergence_watch.hpp>
 #include <understudy/membership/entering.hpp>
 #include <understudy/membership/founding.hpp>
 #include <understudy/membership/founding_together.hpp>
@@ -81,6 +82,7 @@ struct membership_status {
   leave_step leaving = leave_step::none;
   std::optional<plan_result> plan = {}; ///< the newest plan; only on the leader
   bool cut_off = false;                 ///< the node has no proof that its requests reach a leader
+  std::vector<divergence> divergences = {};
 };
 
 /// The component that runs all membership tasks of a node.
@@ -88,10 +90,10 @@ class monitor {
 public:
   using peer_messages
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
-                  order_request, order_reply, founding_report>;
+                  order_request, order_reply, founding_report, digest_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
-                            peer_connected>;
+                            peer_connected, digests_compared>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
@@ -179,6 +181,10 @@ public:
     requests_.answered(from, what.id, what.result, context_at(now, out));
   }
 
+  void on(member_id from, digest_report& what, instant now, outbox& out) {
+    divergence_watch::heard(from, what, context_at(now, out));
+  }
+
   // -- from this node --------------------------------------------------------------------------
 
   void on(core_view& what, instant now, outbox& out) {
@@ -206,6 +212,10 @@ public:
   void on(change_taken& what, instant now, outbox& out) {
     if (!admin_.taken(what, context_at(now, out)) && leadership_)
       leadership_->taken(what, context_at(now, out));
+  }
+
+  void on(digests_compared& what, instant now, outbox& out) {
+    divergences_.compared(what, context_at(now, out));
   }
 
   void on(seed_met& m, instant, outbox&) {
@@ -279,6 +289,7 @@ public:
       if (leadership_)
         leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
       version_watch_.pump(s, requests_);
+      divergences_.pump(s);
     }
     if (is_member() || entering_.accepted())
       reminders_.repeat(reminder::of_presence, presence_pause(), presence{}, s);
@@ -292,6 +303,7 @@ public:
     membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
+    result.divergences = divergences_.found();
     if (leadership_)
       result.plan = leadership_->plan();
     if (undecided())
@@ -476,6 +488,7 @@ private:
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;
+  divergence_watch divergences_{options_->compares_digests};
   ticket_sequence tickets_;
   own_mark mark_;
   reentry reentry_{options_};

@@ -65,6 +65,8 @@ struct monitor_options {
   /// Decides on newcomers while this node leads. Without a policy, all are admitted.
   admission_policy admission = {};
   rejoin_rule rejoin = rejoin_rule::never; ///< other values need a driver for `enter_again`
+  /// Sends the leader digests of the applied entries, to find members that differ.
+  bool compares_digests = true;
 };
 
 /// Maximum number of seeds.

@@ -60,6 +60,8 @@ namespace understudy {
     return "storage_full";
   case storage_ready:
     return "storage_ready";
+  case diverged:
+    return "diverged";
   }
   return "unlisted";
 }
@@ -76,7 +78,7 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e)
   using enum node_event::kind;
   return what == settings_differ || what == machine_failed || what == enter_failed
          || what == node_stopped || what == protocol_violation || what == evicted
-         || what == storage_full;
+         || what == storage_full || what == diverged;
 }
 
 /// Returns the beginning of a node's log lines.

@@ -19,6 +19,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/replica/applied_digests.hpp>
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>
 #include <understudy/replica/session_table.hpp>
@@ -52,7 +53,7 @@ class replica {
 public:
   using peer_messages = type_list<>;
   using notices = type_list<apply_entries, restore_snapshot, take_snapshot, not_written,
-                            rebuild_state, ask_replica>;
+                            rebuild_state, ask_replica, compare_digests>;
 
   /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 4096;
@@ -155,6 +156,15 @@ public:
       waiting_.add(std::move(m), out);
   }
 
+  void on(compare_digests& m, instant, outbox& out) {
+    digests_compared result{.peer = m.peer, .difference = digests_.compare(m.peer, m.theirs.sums)};
+    if (m.theirs.sums.empty())
+      result.own.sums = digests_.sample();
+    else if (!m.theirs.is_reply)
+      result.own = {.is_reply = true, .sums = digests_.matching(m.theirs.sums)};
+    out.tell(std::move(result));
+  }
+
   /// Ends the wait of queries whose time is up.
   void wake(instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& query) { refuse_late(query, out); });
@@ -176,6 +186,7 @@ public:
     UNDERSTUDY_ASSERT(at.index > at_.index && at.term >= at_.term,
                       "the log position only increases");
     at_ = at;
+    digests_ = applied_digests{at.index};
   }
 
   [[nodiscard]] const machine_port& machine() const { return *machine_; }
@@ -230,6 +241,7 @@ private:
       return;
     at_ = e.position();
     stamp_ = e.stamp;
+    digests_.complete(e);
     if (answers_)
       outcomes_.push_back(
           {.index = e.index, .result = std::move(result), .applied_by = applied_by(e)});
@@ -248,6 +260,8 @@ private:
     if (what.answer)
       return sessions_.conclude(std::move(what), c, e.stamp);
     auto reply = run(c, e);
+    // A new build may reword the reason for a refusal.
+    digests_.add(reply ? digest_of(reply->view(), what.digest) : what.digest);
     if (!reply && reply.error().code == errc::rejected)
       return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
     if (!reply) {
@@ -291,8 +305,12 @@ private:
   }
 
   expected<bytes> carry_out(const no_op&, const entry& e, outbox& out) {
-    notify("expire", {.cause = change_cause::deadline}, e, out,
-           [&](const applied_at& at) { return machine_->expire(at); });
+    notify("expire", {.cause = change_cause::deadline}, e, out, [&](const applied_at& at) {
+      auto results = machine_->expire(at);
+      if (results)
+        digests_.add(digest_of(results->view()));
+      return results;
+    });
     return {};
   }
 
@@ -452,6 +470,7 @@ private:
     machine_ = std::move(machine);
     version_ = in_use;
     feed_.history().skip(at_.index);
+    digests_ = applied_digests{at_.index};
     return {};
   }
 
@@ -505,6 +524,7 @@ private:
   trust state_ = trust::sound;
   waiting_queries waiting_;
   change_feed feed_;
+  applied_digests digests_;
 };
 
 } // namespace understudy

@@ -224,6 +224,11 @@ inline std::vector<peer_message> values_of_version_6() {
   };
 }
 
+/// Returns samples of the messages that version 6 has added.
+inline std::vector<peer_message> messages_of_version_6() {
+  return {digest_report{.is_reply = true, .sums = {{{7}, 8}, {{9}, 10}}}};
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
@@ -231,6 +236,8 @@ inline std::vector<peer_message> all() {
   for (auto& more : of_version_4())
     some.push_back(std::move(more));
   for (auto& more : values_of_version_6())
+    some.push_back(std::move(more));
+  for (auto& more : messages_of_version_6())
     some.push_back(std::move(more));
   for (auto& more : of_version_5())
     some.push_back(std::move(more));

@@ -31,6 +31,8 @@ public:
     case node_event::kind::node_stopped:
     case node_event::kind::protocol_violation:
       throw invariant_violated{std::string{to_string(e.what)}, who, e.detail};
+    case node_event::kind::diverged:
+      throw invariant_violated{"I4", who, e.detail};
     default:
       break;
     }

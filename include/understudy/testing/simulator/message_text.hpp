@@ -130,7 +130,7 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "leave_ended",      "sent_away",         "drain_calls",         "calls_drained",
     "members_heard",    "seed_places",       "cluster_met",         "lead_alone",
     "seed_refused",     "peer_reached",      "found_together",      "peer_connected",
-    "enter_again"};
+    "enter_again",      "compare_digests",   "digests_compared"};
 
 } // namespace detail
 

@@ -23,7 +23,8 @@ struct simulation_options {
   settings rules = {};
   core_options core = {};
   puller_options puller = {};
-  monitor_options membership = {}; ///< the run sets the fields that differ between nodes
+  /// The run sets the fields that differ between nodes. It compares their states itself.
+  monitor_options membership = {.compares_digests = false};
   forwarder_options forwarder = {};
   /// The run notifies clients of every node that starts, unless they follow the members.
   client_options client = {.follow_members = false};

@@ -97,6 +97,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.membership.suspect_after = o.core.suspect_after;
   o.membership.election_timeout = o.core.election_timeout_max;
   o.membership.presence_every = random.between(50ms, 300ms);
+  o.membership.compares_digests = true;
   o.membership.order_patience = random.between(200ms, 5'000ms);
   o.membership.leave_limit = random.between(500ms, 10'000ms);
   const auto evict_after

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Exchanges the digests of applied entries with the leader, and reports members that differ.
+///
+/// Each member sends a sample of its digests once a second, while it applies entries. The leader
+/// replies with its own, and both replicas compare (replica/applied_digests.hpp). Two members
+/// cannot tell which of them is wrong, so both report the difference, and both continue.
+
+#include <understudy/core/divergence.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// Passes digests between the replica and other members, and keeps the first difference to each.
+class divergence_watch {
+public:
+  /// Time between two samples.
+  static constexpr interval pause = std::chrono::seconds{1};
+  /// Maximum number of sums in a report. A longer report is ignored.
+  static constexpr std::size_t sums_max = 64;
+
+  /// Without `samples` the node only replies to other members.
+  explicit divergence_watch(bool samples = true) : samples_{samples} {}
+
+  /// Asks the replica for a sample when that is due. Forgets members that have left the roster.
+  void pump(monitor_context s) {
+    std::erase_if(found_, [&](const divergence& d) { return !find(s.roster(), d.peer); });
+    const auto* leader = find(s.roster(), s.view.leader);
+    if (!samples_ || s.view.leads || !leader || leader->protocol_version < digests_since)
+      return;
+    if (s.now >= next_) {
+      next_ = s.now + pause;
+      s.out.tell(compare_digests{leader->id});
+    }
+    s.out.wake(next_);
+  }
+
+  static void heard(member_id from, digest_report& theirs, monitor_context s) {
+    if (find(s.roster(), from) && !theirs.sums.empty() && theirs.sums.size() <= sums_max)
+      s.out.tell(compare_digests{from, std::move(theirs)});
+  }
+
+  void compared(digests_compared& result, monitor_context s) {
+    if (!result.own.sums.empty())
+      s.out.send(result.peer, std::move(result.own));
+    if (!result.difference || std::ranges::count(found_, result.peer, &divergence::peer) > 0)
+      return;
+    const auto& found = found_.emplace_back(*result.difference);
+    s.out.tell(node_event{.what = node_event::kind::diverged,
+                          .who = found.peer,
+                          .index = found.first,
+                          .detail = s.label(s.self) + " and " + s.label(found.peer)
+                                    + " have applied the entries "
+                                    + std::to_string(found.first.value) + " to "
+                                    + std::to_string(found.last.value) + " differently"});
+  }
+
+  /// Returns at most one difference for each member.
+  [[nodiscard]] const std::vector<divergence>& found() const { return found_; }
+
+private:
+  bool samples_;
+  instant next_ = {};
+  std::vector<divergence> found_ = {};
+};
+
+} // namespace understudy

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Keeps digests of the entries that a replica has applied, and compares them with a peer's.
+///
+/// The replica adds up the digests of its entries. So any two indexes at which both replicas know
+/// their sums enclose a range that they can compare. The digests are not replicated data, but their
+/// computation is part of the protocol.
+
+#include <understudy/core/divergence.hpp>
+#include <understudy/core/entry.hpp>
+#include <understudy/core/random.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace understudy {
+
+/// The sums of one replica, in about 100 KiB.
+class applied_digests {
+public:
+  /// Number of newest entries that each keep their sum.
+  static constexpr std::size_t recent_max = 4'096;
+  /// Older sums stay for each multiple of this index, `sparse_max` of them.
+  static constexpr std::uint64_t sparse_step = 1'024;
+  static constexpr std::size_t sparse_max = 4'096;
+  /// Maximum number of sums in a sample.
+  static constexpr std::size_t sample_max = 16;
+
+  /// Begins after the entry `start`, with which a snapshot ends.
+  explicit applied_digests(log_index start = {})
+      : start_{start}, last_{start}, sampled_{{start, 0}} {}
+
+  /// Adds the digest of a result of the next entry.
+  void add(std::uint64_t digest) { sum_ += mixed(mixed(last_.value) + digest); }
+
+  /// Completes the next entry, `e`.
+  void complete(const entry& e) {
+    add(mixed(e.term.value) + static_cast<std::uint64_t>(e.stamp.since_founding.count()));
+    last_ = e.index;
+    if (recent_.size() < recent_max)
+      recent_.push_back(sum_);
+    else
+      recent_[place_of(last_)] = sum_;
+    if (last_.value % sparse_step != 0)
+      return;
+    sparse_.push_back({last_, sum_});
+    if (sparse_.size() > sparse_max)
+      sparse_.pop_front();
+  }
+
+  /// Returns the newest sums for a peer, and those of the previous samples in case they were lost.
+  /// Returns none once it has returned the same sums three times.
+  [[nodiscard]] std::vector<digest_sum> sample() {
+    repeats_ = sampled_.emplace(last_, *sum_at(last_)).second ? 0 : repeats_ + 1;
+    if (repeats_ >= repeats_max)
+      return {};
+    if (!sparse_.empty())
+      sampled_.emplace(sparse_.back().index, sparse_.back().sum);
+    while (sampled_.size() > sample_max)
+      sampled_.erase(sampled_.begin());
+    std::vector<digest_sum> all;
+    for (const auto& [index, sum] : sampled_)
+      all.push_back({index, sum});
+    return all;
+  }
+
+  /// Returns this replica's first sum, and its sums at the indexes of a peer's sample.
+  [[nodiscard]] std::vector<digest_sum> matching(const std::vector<digest_sum>& theirs) const {
+    std::vector<digest_sum> all{{start_, 0}};
+    for (const auto& one : theirs)
+      if (const auto own = sum_at(one.index); own && one.index > all.back().index)
+        all.push_back({one.index, *own});
+    return all;
+  }
+
+  /// Returns the first range in which the sums of `peer` differ. Skips the indexes that this
+  /// replica has not reached or has forgotten.
+  [[nodiscard]] std::optional<divergence> compare(member_id peer,
+                                                  const std::vector<digest_sum>& theirs) const {
+    std::optional<digest_sum> offset; // between both sums, at the last common index
+    for (const auto& one : theirs) {
+      const auto own = sum_at(one.index);
+      if (!own)
+        continue;
+      if (offset && offset->sum != one.sum - *own)
+        return divergence{peer, offset->index.next(), one.index};
+      offset = {one.index, one.sum - *own};
+    }
+    return std::nullopt;
+  }
+
+private:
+  static constexpr std::uint64_t repeats_max = 3;
+
+  [[nodiscard]] static std::uint64_t mixed(std::uint64_t value) {
+    return random_source{value}.next();
+  }
+
+  [[nodiscard]] std::size_t place_of(log_index index) const {
+    return static_cast<std::size_t>((index - start_ - 1) % recent_max);
+  }
+
+  [[nodiscard]] std::optional<std::uint64_t> sum_at(log_index index) const {
+    if (index == start_)
+      return 0;
+    if (index < start_ || index > last_)
+      return std::nullopt;
+    if (last_ - index < recent_max)
+      return recent_[place_of(index)];
+    const auto found = std::ranges::lower_bound(sparse_, index, {}, &digest_sum::index);
+    if (found == sparse_.end() || found->index != index)
+      return std::nullopt;
+    return found->sum;
+  }
+
+  log_index start_;
+  log_index last_;
+  std::uint64_t sum_ = 0;
+  std::vector<std::uint64_t> recent_; ///< a ring buffer
+  std::deque<digest_sum> sparse_;
+  std::map<log_index, std::uint64_t> sampled_;
+  std::uint64_t repeats_ = 0; ///< samples since the last one with a new sum
+};
+
+} // namespace understudy
