@@ -75,12 +75,16 @@ template <class M>
                                                       understudy::interval limit) {
   using understudy::errc;
   const auto reaches_leader = [](const auto& now) { return now.leader && !now.cut_off; };
-  if (node.status().members.size() < 2)
+  // After a restart the committed roster may be outdated, but the voters are the newest ones.
+  if (const auto now = node.status();
+      now.members.size() < 2 && !now.changing && now.voters.size() < 2)
     return {};
   const auto before = node.wait_until(reaches_leader, std::chrono::seconds{1});
   if (!before && detail::may_vote(node.status()))
     return understudy::fail(errc::rejected, "it reaches no leader that could take its vote");
   const auto* own = before ? before->member(before->id) : nullptr;
+  if (!own && detail::may_vote(node.status()))
+    return understudy::fail(errc::rejected, "it votes, but has not caught up yet; try again");
   if (!own)
     return {};
   if (own->pinned)
