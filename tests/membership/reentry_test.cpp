@@ -38,7 +38,18 @@ TEST_CASE("a node that missed its admission, or that restarted, enters again wit
 
 TEST_CASE("a node with a stopped state machine or a failing disk stays out") {
   CHECK_FALSE(of_node(rejoin_rule::always, true).decide({.unfit = true}, true));
-  CHECK_FALSE(of_node(rejoin_rule::always, true).decide({.disk_fails = true}, true));
+  auto node = of_node(rejoin_rule::always, true);
+  node.update({.disk_fails = true}, instant{1h});
+  node.update({.disk_fails = true}, instant{1h + 1s});
+  CHECK_FALSE(node.decide({.disk_fails = true}, true));
+}
+
+TEST_CASE("a write that was open during a pause of the process does not keep a node out") {
+  auto node = of_node(rejoin_rule::always, true);
+  node.update({.disk_fails = true}, instant{1min});
+  node.update({}, instant{1h});
+  node.update({.disk_fails = true}, instant{1h + 20s});
+  CHECK(node.decide({.disk_fails = true}, true));
 }
 
 TEST_CASE("a restarted node is a running member once a current roster shows it without a mark") {
@@ -46,7 +57,8 @@ TEST_CASE("a restarted node is a running member once a current roster shows it w
   const auto enters_after = [&](instant fresh_at) {
     auto node = of_node(rejoin_rule::if_away, true);
     node.update(
-        {.fresh_at = fresh_at, .committed = {{9}, std::make_shared<const configuration>(roster)}});
+        {.fresh_at = fresh_at, .committed = {{9}, std::make_shared<const configuration>(roster)}},
+        instant{1h});
     return node.decide({}, true);
   };
   CHECK(enters_after({})); // its own log may be outdated

@@ -198,7 +198,7 @@ public:
     UNDERSTUDY_ASSERT(!view_.committed.content || view_.newest.content,
                       "a committed configuration is in the log");
     mark_.update(view_);
-    reentry_.update(view_);
+    reentry_.update(view_, now);
     if (is_member()) {
       if (!shown_)
         arrive(out);

@@ -26,7 +26,10 @@ public:
       : options_{std::move(options)}, was_away_{options_->returning.has_value()} {}
 
   /// A node that resumes counts as away until it is up to date, and in the roster without a mark.
-  void update(const core_view& view) {
+  void update(const core_view& view, instant now) {
+    disk_fails_since_
+        = view.disk_fails ? disk_fails_since_.value_or(now) : std::optional<instant>{};
+    has_bad_disk_ = disk_fails_since_ && now - *disk_fails_since_ >= options_->suspect_after;
     if (!was_away_ || !view.committed.content)
       return;
     const auto* own = find(*view.committed.content, options_->self.id);
@@ -36,7 +39,7 @@ public:
 
   /// Returns true if the node enters again. `admitted` is false if it never learned of its entry.
   bool decide(const core_view& view, bool admitted) {
-    if (options_->rejoin == rejoin_rule::never || view.unfit || view.disk_fails)
+    if (options_->rejoin == rejoin_rule::never || view.unfit || has_bad_disk_)
       return false;
     is_wanted_ = was_away_ || !admitted
                  || (options_->rejoin == rejoin_rule::always && !view.evicted_by_operator);
@@ -63,6 +66,10 @@ public:
 private:
   std::shared_ptr<const monitor_options> options_;
   bool was_away_;
+  /// After a pause of the process, an open write looks like a hanging disk for a moment. So a
+  /// failure counts only if it lasts for `suspect_after`.
+  bool has_bad_disk_ = false;
+  std::optional<instant> disk_fails_since_ = {};
   bool is_wanted_ = false;
   bool is_drained_ = false;
   std::optional<instant> until_ = {};
