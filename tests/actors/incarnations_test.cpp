@@ -54,6 +54,7 @@ TEST_CASE_FIXTURE(fixture, "handles, actors, watchers and subscribers outlast an
   b.subscribe(caf::actor{subscriber});
   for (int round = 1; round <= 2; ++round) {
     const auto before = b.id();
+    auto waiting = changes.next(patience);
     evict(b);
     wait(b, [&](const node_status& s) { return s.ready && s.id != before; });
     for (bool has_entered = false; !has_entered;)
@@ -62,7 +63,7 @@ TEST_CASE_FIXTURE(fixture, "handles, actors, watchers and subscribers outlast an
       });
     CHECK(value(b.submit(inventory::restock{"apple", 1})) == round);
     CHECK(b.id() == b.status().id);
-    CHECK(changes.next(patience).get().value().size() == 1);
+    CHECK(waiting.get().value().size() == 1);
     const caf::scoped_actor asker{system};
     ask(asker, first_actor, patience, inventory::in_stock{"apple"})
         .receive([&](int stock) { CHECK(stock == round); },

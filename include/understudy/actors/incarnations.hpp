@@ -10,6 +10,7 @@
 
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/node_body.hpp>
+#include <understudy/actors/node_context.hpp>
 #include <understudy/actors/status_board.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
@@ -137,5 +138,11 @@ private:
   std::vector<caf::actor> subscribers_;
   bool is_ending_ = false;
 };
+
+/// Returns true if another incarnation is about to replace the one with this context.
+[[nodiscard]] inline bool is_between_lives(const node_context& of) {
+  const auto lives = of.outgoing ? of.lives.lock() : nullptr;
+  return lives && !lives->is_ending();
+}
 
 } // namespace understudy

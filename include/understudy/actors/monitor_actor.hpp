@@ -97,6 +97,8 @@ private:
         waiting.mapped()->answer(std::move(carried_out->result));
       return !is_part_ticket(carried_out->id);
     }
+    if (const auto* event = notice.as<node_event>(); event && event->enters_again)
+      this->shared().outgoing = true; // before the forwarder ends the calls of watchers
     const auto* ended = notice.as<leave_ended>();
     if (!ended)
       return false;

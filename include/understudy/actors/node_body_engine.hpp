@@ -47,12 +47,6 @@ template <class Result, class Look>
       });
 }
 
-/// Returns true if the incarnation `now` is about to be replaced.
-[[nodiscard]] inline bool is_between_lives(const node_body& now) {
-  const auto lives = now.stage->outgoing ? now.stage->lives.lock() : nullptr;
-  return lives && !lives->is_ending();
-}
-
 inline void refuse(const node_body& at, std::span<outside_call> calls, errc code,
                    const char* text) {
   at.stage->board.count_refused(code, calls.size());
@@ -104,7 +98,7 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
   if (const auto now = newest(); now.get() != this)
     return now->call(calls, deadline);
-  if (detail::is_between_lives(*this))
+  if (is_between_lives(*stage))
     return detail::refuse(*this, calls, errc::removed, "this node enters again: try again later");
   if (stage->closed) // the slots report `stopped` when they are destroyed
     return stage->board.count_refused(errc::stopped, calls.size());
@@ -138,7 +132,7 @@ UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservat
 
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who) const {
   const auto now = newest();
-  if (lives && detail::is_between_lives(*now))
+  if (lives && is_between_lives(*now->stage))
     lives->keep(who);
   post_from_outside(now->supervisor, understudy::subscribe{std::move(who)});
 }
@@ -203,7 +197,7 @@ UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
   auto slot = std::make_shared<result_slot<void>>(failure{errc::stopped, "the node is stopped"});
   auto result = slot->future();
   const auto now = newest();
-  if (detail::is_between_lives(*now))
+  if (is_between_lives(*now->stage))
     slot->answer({});
   if (now->stage->closed || now->stage->outgoing)
     return result;

@@ -150,8 +150,6 @@ private:
   void announce(node_event what) {
     if (shared_->frozen)
       return;
-    if (what.enters_again)
-      shared_->outgoing = true;
     context_.complete(what);
     if (is_warning(what.what)) // before the status shows it
       complain(what);

@@ -2,16 +2,38 @@
 #pragma once
 
 #include <understudy/actors/answer_async.hpp>
+#include <understudy/actors/control.hpp>
+#include <understudy/actors/incarnations.hpp>
+#include <understudy/actors/message_types.hpp>
 #include <understudy/actors/node_context.hpp>
 #include <understudy/actors/watch_cursor.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <utility>
 
 namespace understudy {
+
+namespace detail {
+
+/// Answers `slot` with a passing failure, after a pause. A node refuses all calls at once while it
+/// enters again, so a watcher would spin without the pause.
+inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
+  constexpr std::chrono::milliseconds pause{50};
+  system.spawn([waiting = std::make_shared<call_slot>(std::move(slot)),
+                until = system.clock().now() + pause](caf::event_based_actor* self) {
+    post_to_self_at(*self, until, node_control{timer_due{}});
+    return caf::behavior{[self, waiting](node_control&) {
+      waiting->answer(fail(errc::no_leader, "the node was evicted, and enters the cluster again"));
+      self->quit();
+    }};
+  });
+}
+
+} // namespace detail
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
                                            log_index from)
@@ -34,18 +56,23 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
   // The watchers of a handle share this size, so that their replies fit into a connection's queue.
   constexpr std::size_t replies_bytes_max = std::size_t{16} << 20;
   constexpr std::chrono::seconds grace{2};
+  const auto body = body_.lock();
   auto then
       = [self = shared_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
           self->take(std::move(result), until, std::move(to));
         };
-  call_slot slot{false, [this, then = std::move(then)](expected<reply>&& result) mutable {
-                   if (result || result.error().code != errc::stopped)
+  call_slot slot{false, [this, at = body ? body->newest()->stage : shared_,
+                         then = std::move(then)](expected<reply>&& result) mutable {
+                   const auto code = result ? errc::none : result.error().code;
+                   if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
+                     detail::report_reentry(system_, {false, std::move(then)});
+                   else if (code != errc::stopped)
                      answer_async(system_, {false, std::move(then)}, std::move(result));
                    else // the actor system may be shutting down
                      then(std::move(result));
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
-  if (const auto body = body_.lock())
+  if (body)
     body->call(replies_->request(wait, replies_bytes_max / shared_->watchers), wait + grace,
                std::move(slot));
 }
