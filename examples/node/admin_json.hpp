@@ -86,9 +86,8 @@ read_settings(const std::string& body) {
   std::vector<understudy::setting_value> values;
   for (const auto& row : understudy::setting_table) {
     const auto read = [&]<class Value>(Value understudy::settings::*) {
-      return fields->number<Value>(row.name).map([&](Value wanted) {
-        values.push_back({std::string{row.name}, wanted});
-      });
+      return fields->number<Value>(row.name).map(
+          [&](Value wanted) { values.push_back({std::string{row.name}, wanted}); });
     };
     if (good && fields->has(row.name))
       good = std::visit(read, row.field);

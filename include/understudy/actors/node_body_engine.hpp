@@ -28,7 +28,7 @@ namespace detail {
 /// Sends `question(slot)` to an actor of the node, and returns the future for its reply.
 template <class Result, class Question>
 [[nodiscard]] std::future<expected<Result>>
-ask_inside(const node_body& body, any_actor entry_points::*whom, failure otherwise,
+ask_inside(const node_body& body, any_actor entry_points::* whom, failure otherwise,
            Question question, result_taker<Result> then = {}) {
   auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
   auto result = slot->future();
@@ -164,9 +164,7 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
     lives->end();
   return detail::ask_inside<leave_result>(
       *this, &entry_points::back, {errc::stopped, broken},
-      [&](auto slot) {
-        return leave_from_outside{limit, keep_seat, std::move(slot)};
-      },
+      [&](auto slot) { return leave_from_outside{limit, keep_seat, std::move(slot)}; },
       std::move(then));
 }
 
@@ -179,9 +177,7 @@ node_body::give_order(order what, result_taker<log_index> then) const {
                       "the node stopped before the leader replied to the admin request"};
   return detail::ask_inside<log_index>(
       *this, &entry_points::back, otherwise,
-      [&](auto slot) {
-        return order_from_outside{std::move(what), {}, std::move(slot)};
-      },
+      [&](auto slot) { return order_from_outside{std::move(what), {}, std::move(slot)}; },
       std::move(then));
 }
 
@@ -218,10 +214,9 @@ node_body::plan_if(std::vector<supposed> what) const {
 }
 
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
-  return detail::ask_inside<cluster_survey>(*this, &entry_points::back,
-                                            {errc::stopped, "the node is stopped"}, [&](auto slot) {
-                                              return survey_from_outside{without, std::move(slot)};
-                                            });
+  return detail::ask_inside<cluster_survey>(
+      *this, &entry_points::back, {errc::stopped, "the node is stopped"},
+      [&](auto slot) { return survey_from_outside{without, std::move(slot)}; });
 }
 
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {

@@ -42,7 +42,7 @@ namespace understudy {
     const auto* row = find_setting(wanted.name);
     if (!row)
       return fail(errc::invalid_option, "there is no setting '" + wanted.name.substr(0, 80) + "'");
-    std::visit([&]<class T>(T settings::*field) { base.*field = static_cast<T>(wanted.value); },
+    std::visit([&]<class T>(T settings::* field) { base.*field = static_cast<T>(wanted.value); },
                row->field);
     if (row->value_in(base) != wanted.value)
       return fail(errc::invalid_option, wanted.name + " cannot be " + std::to_string(wanted.value));

@@ -41,7 +41,7 @@ public:
 private:
   /// Returns a number that identifies a socket, although its descriptor is reused; 0 for no socket.
   [[nodiscard]] static ino_t inode_of(int socket) {
-    struct stat about {};
+    struct stat about{};
     return ::fstat(socket, &about) == 0 && S_ISSOCK(about.st_mode) ? about.st_ino : 0;
   }
 
