@@ -180,8 +180,9 @@ public:
       run_.fail_run("I10", "a cluster beside this one did not stay alone");
     run_.crash(stranger);
     run_.wipe(stranger);
-    run_.run_for(patience());  // its last messages arrive
-    for (const auto id : ours) // a lone node that meets another cluster waits for an operator
+    run_.run_for(patience()); // its last messages arrive
+    // A lone node that meets another cluster waits for an operator.
+    for (const auto id : run_.nodes())
       if (run_.part<monitor>(id).status().obstacle.code == errc::cluster_exists)
         run_.restart(id);
     ++done_.strangers;
