@@ -268,6 +268,7 @@ private:
     understudy::node_options options{.name = name};
     options.rules = options_.rules;
     options.random_seed = seeds_.next();
+    options.rejoin = true; // a host that stalls for 10 s can cause an eviction
     if (is_durable()) {
       const auto own = options_.directory / name;
       std::error_code failed; // spawn_node reports the error
