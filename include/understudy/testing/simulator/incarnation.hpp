@@ -55,7 +55,8 @@ struct incarnation {
   std::shared_ptr<node_disk> disk = std::make_shared<simulated_disk>();
   std::optional<own_record> returns_as = {}; ///< set once its process has ended
 
-  start_order order = {}; ///< the start options of its first process
+  start_order order = {};   ///< the start options of its first process
+  cluster_id reenters = {}; ///< the cluster that the node has asked to enter again
 
   bool retired = false;  ///< the id is no longer used
   bool refused = false;  ///< members have refused the disk as a copy
@@ -80,6 +81,7 @@ struct incarnation {
   [[nodiscard]] start_order next_order(std::vector<member_id> nodes, bool has_cluster) {
     start_order next{.expect = order.expect,
                      .returning = std::exchange(returns_as, std::nullopt),
+                     .cluster = reenters,
                      .contacts = order.contacts};
     if (order.expect == 0)
       next.contacts = std::move(nodes);
@@ -117,7 +119,7 @@ struct incarnation {
     return {.found = made->found,
             .expect = made->expect,
             .returning = std::move(made->returning),
-            .cluster = made->cluster,
+            .cluster = made->cluster ? made->cluster : how.cluster,
             .contacts = std::move(how.contacts),
             .members = std::move(made->contacts),
             .voters = std::move(made->voters)};

@@ -354,15 +354,16 @@ private:
       ++(done->result ? counters_.orders : counters_.orders_refused);
     else if (auto* ended = what.as<leave_ended>())
       base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
-    else if (what.is<enter_again>())
-      base::schedule(interval{0}, [this, &p] { renew(p); });
+    else if (auto* again = what.as<enter_again>())
+      base::schedule(interval{0}, [this, &p, cluster = again->cluster] { renew(p, cluster); });
   }
 
-  /// Replaces a node that asks to enter again with a new incarnation.
-  void renew(party& p) {
+  /// Replaces a node that asks to enter `cluster` again with a new incarnation.
+  void renew(party& p, cluster_id cluster) {
     if (!p.alive)
       return;
     lives_.at(p.id).retired = true;
+    lives_.at(p.id).reenters = cluster;
     replace ? replace(p.id) : static_cast<void>(restart(p.id));
   }
 
