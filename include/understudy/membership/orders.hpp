@@ -27,8 +27,8 @@ namespace understudy {
 
 /// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`. An older
 /// leader can only replace all settings, so an amendment starts from those in `roster`.
-[[nodiscard]] inline expected<order> readable_by(member_id leader, const order& what,
-                                                 const configuration& roster) {
+[[nodiscard]] inline expected<order> order_for(member_id leader, const order& what,
+                                               const configuration& roster) {
   const auto* amendment = std::get_if<amend_rules>(&what);
   if (!amendment && !std::holds_alternative<use_protocol_version>(what))
     return what;
@@ -147,7 +147,7 @@ private:
     const auto leader = s.view.leader;
     if (!leader || (one.sent_to() == leader && one.term == s.view.term && s.now < one.next))
       return true;
-    auto what = s.view.leads ? one.what : readable_by(leader, one.what, s.roster());
+    auto what = s.view.leads ? one.what : order_for(leader, one.what, s.roster());
     if (!what) {
       const expected<log_index> refusal = tl::unexpected{std::move(what.error())};
       finish(one, one.sent_to() ? in_doubt(one, refusal) : refusal, s);
