@@ -85,7 +85,7 @@ TEST_CASE("a build that is too old for its cluster does not start") {
 }
 
 TEST_CASE("only a node that shows its starts may move") {
-  const own_record known{.self = {.address = "here"}};
+  const own_record known{.self = {.id = {1}, .address = "here"}};
   CHECK(check_move(known, "here", false));
   CHECK(check_move(known, "there", true));
   CHECK(check_move(known, "there", false).error().code == errc::invalid_option);
