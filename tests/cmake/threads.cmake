@@ -2,6 +2,7 @@
 # run under ThreadSanitizer.
 
 understudy_tests(test_threads
+  containers/cow_element_test.cpp
   core/error_counts_test.cpp
   observe/stderr_lines_test.cpp
   raft/entry_blocks_test.cpp

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The state machine of docs/large-data.md.
+
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/machine.hpp>
+
+#include <string>
+
+namespace large_data {
+
+struct restock {
+  using reply = int;
+  std::string article = {};
+  int count = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(article, count); }
+};
+
+struct inventory {
+  using commands = understudy::commands<restock>;
+  int apply(const restock& what) { return stock[what.article] += what.count; }
+
+  understudy::cow_map<std::string, int> stock;
+  template <class Archive> void serialize(Archive& archive) { archive(stock); }
+  inventory freeze() const { return *this; }
+};
+
+static_assert(understudy::freezable<inventory>);
+
+} // namespace large_data
