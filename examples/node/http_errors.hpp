@@ -109,9 +109,9 @@ inline constexpr std::array verdict_errors{
     http_error{"locked", 423, not_applied, false,
                "the key is a lock; only its holder can renew or release it, at `/locks`"},
     http_error{"too_many_keys", 507, not_applied, false,
-               "the table has reached the maximum number of keys that `/limits` sets"},
+               "the table has reached its maximum number of keys; `PUT /limits` raises it"},
     http_error{"too_many_bytes", 507, not_applied, false,
-               "the table has reached the maximum size that `/limits` sets"},
+               "the table has reached its maximum size; `PUT /limits` raises it"},
 };
 
 /// Errors that only the admin API returns.

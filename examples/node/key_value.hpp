@@ -8,6 +8,7 @@
 /// are applied, for example because a comparison fails, a counter overflows or the table is full.
 /// They change nothing, and the reply has the reason.
 
+#include <understudy/containers/cow_map.hpp>
 #include <understudy/machine.hpp>
 
 #include "lease_table.hpp"
@@ -18,7 +19,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -240,28 +240,28 @@ struct key_value {
   written apply(const put& c) { return {.what = store(c.key, c.value, lease{})}; }
 
   written apply(const erase& c) {
-    const auto found = values_.find(c.key);
-    if (found == values_.end())
+    const auto found = std::as_const(values_).find(c.key);
+    if (found == values_.cend())
       return {.what = verdict::key_missing};
     remove(found);
     return {};
   }
 
   written apply(const compare_and_set& c) {
-    const auto found = values_.find(c.key);
-    if (!c.expected && found != values_.end())
+    const auto* found = values_.find_value(c.key);
+    if (!c.expected && found)
       return {.what = verdict::key_exists};
-    if (c.expected && found == values_.end())
+    if (c.expected && !found)
       return {.what = verdict::key_missing};
-    if (c.expected && found->second != *c.expected)
+    if (c.expected && *found != *c.expected)
       return {.what = verdict::value_differs};
     return {.what = store(c.key, c.value)};
   }
 
   written apply(const add& c) {
     std::int64_t sum = 0;
-    if (const auto found = values_.find(c.key); found != values_.end()) {
-      const auto number = as_number(found->second);
+    if (const auto* found = values_.find_value(c.key)) {
+      const auto number = as_number(*found);
       if (!number)
         return {.what = verdict::not_a_number};
       sum = *number;
@@ -280,8 +280,8 @@ struct key_value {
 
   written apply(const clear& c) {
     std::int64_t count = 0;
-    for (auto i = values_.lower_bound(c.prefix);
-         i != values_.end() && i->first.starts_with(c.prefix); ++count)
+    for (auto i = std::as_const(values_).lower_bound(c.prefix);
+         i != values_.cend() && i->first.starts_with(c.prefix); ++count)
       i = remove(i);
     return {.number = count};
   }
@@ -344,8 +344,8 @@ struct key_value {
   // -- queries ------------------------------------------------------------------------------------
 
   [[nodiscard]] lookup query(const get& q) const {
-    const auto found = values_.find(q.key);
-    return found == values_.end() ? lookup{} : lookup{found->second};
+    const auto* found = values_.find_value(q.key);
+    return found ? lookup{*found} : lookup{};
   }
 
   [[nodiscard]] totals query(const size&) const {
@@ -353,6 +353,9 @@ struct key_value {
   }
 
   // -- snapshots ----------------------------------------------------------------------------------
+
+  /// Returns a copy that shares the table's memory, for another thread to write.
+  [[nodiscard]] key_value freeze() const { return *this; }
 
   /// Sets the version that snapshots are written in. Older builds may have to read them.
   void use_version(std::uint32_t version) { version_ = version; }
@@ -372,12 +375,12 @@ struct key_value {
     if (version_ >= 3)
       archive(leases_);
     bytes_ = 0; // computed from the values, not stored
-    for (const auto& [key, value] : values_)
+    for (const auto& [key, value] : std::as_const(values_))
       bytes_ += key.size() + value.size();
   }
 
 private:
-  using value_map = std::map<std::string, std::string, std::less<>>;
+  using value_map = understudy::cow_map<std::string, std::string, std::less<>>;
 
   [[nodiscard]] static std::optional<std::int64_t> as_number(std::string_view text) {
     std::int64_t number = 0;
@@ -394,26 +397,25 @@ private:
                 const std::optional<lease>& terms = {}) {
     if (const auto holder = leases_.of(key).holder; holder && (!terms || terms->holder != holder))
       return verdict::locked;
-    const auto found = values_.find(key);
-    const bool fresh = found == values_.end();
-    const auto before = fresh ? 0 : key.size() + found->second.size();
+    const auto* found = values_.find_value(key);
+    const bool fresh = found == nullptr;
+    const auto before = fresh ? 0 : key.size() + found->size();
     const auto after = key.size() + value.size();
     if (fresh && values_.size() >= keys_max_)
       return verdict::too_many_keys;
     if (after > before && bytes_ - before + after > bytes_max_)
       return verdict::too_many_bytes;
     bytes_ += after - before;
-    if (fresh)
-      values_.emplace(key, value);
-    else
-      found->second = value;
+    if (!fresh && after != before)
+      values_.erase(key); // an assignment would keep or double the capacity of the string
+    values_.insert_or_assign(key, value);
     if (terms)
       leases_.set(key, *terms);
     return fresh ? verdict::created : verdict::done;
   }
 
   /// Returns the next key.
-  value_map::iterator remove(value_map::iterator which) {
+  value_map::const_iterator remove(const value_map::const_iterator& which) {
     bytes_ -= which->first.size() + which->second.size();
     leases_.set(which->first, {});
     return values_.erase(which);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/containers/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/wire/codec.hpp>
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,15 +29,16 @@ class lease_table {
 public:
   /// Returns an empty lease if the key has none.
   [[nodiscard]] lease of(const std::string& key) const {
-    const auto found = by_key_.find(key);
-    return found == by_key_.end() ? lease{} : found->second;
+    const auto* found = by_key_.find_value(key);
+    return found ? *found : lease{};
   }
 
   /// Replaces the lease of a key. An empty lease removes it.
   void set(const std::string& key, const lease& next) {
-    if (const auto old = by_key_.extract(key)) {
-      by_deadline_.erase({old.mapped().since + old.mapped().ttl, key});
-      by_holder_.erase({old.mapped().holder, key});
+    if (const auto* old = by_key_.find_value(key)) {
+      by_deadline_.erase({old->since + old->ttl, key});
+      by_holder_.erase({old->holder, key});
+      by_key_.erase(key);
     }
     const bool expires = next.ttl > understudy::interval{0};
     if (expires)
@@ -64,17 +65,17 @@ public:
   template <class Archive> void save(Archive& archive) const { archive(by_key_); }
 
   template <class Archive> void load(Archive& archive) {
-    std::map<std::string, lease> stored;
+    understudy::cow_map<std::string, lease> stored;
     archive(stored);
     *this = {};
-    for (const auto& [key, one] : stored)
+    for (const auto& [key, one] : std::as_const(stored))
       set(key, one);
   }
 
 private:
-  std::map<std::string, lease> by_key_;
-  std::set<std::pair<understudy::log_time, std::string>> by_deadline_;
-  std::set<std::pair<understudy::session_id, std::string>> by_holder_;
+  understudy::cow_map<std::string, lease> by_key_;
+  understudy::cow_set<std::pair<understudy::log_time, std::string>> by_deadline_;
+  understudy::cow_set<std::pair<understudy::session_id, std::string>> by_holder_;
 };
 
 } // namespace node_program

@@ -5,8 +5,10 @@
 
 #include <node/key_value.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -17,7 +19,7 @@ using node_program::key_value;
 using node_program::verdict;
 using understudy::errc;
 
-static_assert(understudy::state_machine<key_value>);
+static_assert(understudy::freezable<key_value>);
 
 namespace {
 
@@ -157,6 +159,29 @@ TEST_CASE("a table is written for those who know the version that is used") {
   const auto copy = understudy::wire::decode<key_value>(second.view());
   REQUIRE(copy);
   CHECK(understudy::wire::encode(*copy) == second);
+}
+
+TEST_CASE("a frozen table keeps the bytes of the releases, while the table changes") {
+  using namespace std::chrono_literals;
+  for (const std::uint32_t version : {1U, 2U, 3U}) {
+    CAPTURE(version);
+    key_value table;
+    table.use_version(version);
+    table.apply(key_value::limit{7, 900});
+    table.apply(key_value::put{"b", "2"});
+    table.apply(key_value::put_for{"a", "1", 5s}, {.stamp = {1s}});
+    const auto frozen = table.freeze();
+    table.apply(key_value::add{"b", 1});
+    table.apply(key_value::touch{"a"}, {.stamp = {2s}});
+    table.apply(key_value::clear{});
+
+    understudy::wire::output_archive released;
+    released(version, std::uint64_t{7}, std::uint64_t{900},
+             std::map<std::string, std::string>{{"a", "1"}, {"b", "2"}});
+    if (version == 3)
+      released(std::map<std::string, node_program::lease>{{"a", {5s, {1s}}}});
+    CHECK(understudy::wire::encode(frozen) == released.take());
+  }
 }
 
 TEST_CASE("a snapshot of another version of the machine is refused by name") {
