@@ -3,7 +3,7 @@
 
 /// \file
 /// Starts a node: as a new member, as a member that resumes, or as the founder of a recovered
-/// cluster. membership/start_plan.hpp makes the decisions.
+/// cluster. membership/start_plan.hpp and membership/recovery_plan.hpp make the decisions.
 
 #include <understudy/actors/directory.hpp>
 #include <understudy/actors/network.hpp>
@@ -22,6 +22,7 @@
 #include <understudy/core/starts.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/recovery_plan.hpp>
 #include <understudy/membership/start_plan.hpp>
 #include <understudy/parts/part_checks.hpp>
 #include <understudy/recovery/head_start.hpp>
@@ -264,13 +265,11 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   auto there = store->recover();
   if (!there)
     return tl::unexpected<failure>{std::move(there.error())};
-  const auto of = remains{.kept = std::move(*there)}.members().content;
-  if (auto done = store->close(); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
-  if (of && of->cluster != o.recover->members().content->cluster)
-    return fail(errc::cluster_mismatch,
-                "the store already belongs to cluster " + std::to_string(of->cluster.value)
-                    + ". To resume that cluster, start the node without `recover`");
+  auto good = store->close();
+  if (good)
+    good = check_recovery_store(*there, o.recover->kept);
+  if (!good)
+    return tl::unexpected<failure>{std::move(good.error())};
   wish.anew = true;
   return opener(wish);
 }
@@ -320,14 +319,9 @@ found_store(const node_options& o, const node_start& founder, std::uint64_t seed
                                                           caf::actor_system& system,
                                                           const machine_port& machine) {
   const auto& kind = machine.kind();
-  const auto old = o.recover->members().content;
-  node_start start{.self = draw_member(o, random, kind.version), .service = kind.service};
-  while (old && (start.self.id == o.recover->node || find(*old, start.self.id)))
-    start.self = draw_member(
-        o, random, kind.version); // with a fixed seed the numbers are those of the old node
-  cluster_id cluster{draw_nonzero(random)};
-  while (old && cluster == old->cluster)
-    cluster = {draw_nonzero(random)};
+  const auto [founder, cluster] = plan_recovery(draw_member(o, random, kind.version),
+                                                o.recover->node, o.recover->kept, random);
+  node_start start{.self = founder, .service = kind.service};
   if (auto good = validate(o, start.self, own_record{cluster, start.self}); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (auto done = connect(o, random, system, start); !done)
