@@ -34,6 +34,23 @@ TEST_CASE("a node that resumes as the only voter leads at once if it knows no ot
   CHECK(b.node(1).may_lead_alone);
 }
 
+TEST_CASE("at a new address it waits for a reply from its former one") {
+  drill b{1};
+  auto o = drill::options(1, {});
+  o.returning = own_record{b.content().cluster, b.content().members.front()};
+  o.self.address = "elsewhere";
+  b.stop(1);
+  b.start(o);
+  b.node(1).log = &b.log();
+  b.node(1).may_lead_alone = false;
+  b.leaderless();
+  b.run(1s);
+  CHECK_FALSE(b.node(1).may_lead_alone);
+  b.ask(1, peer_reached{{1}, "elsewhere"});
+  b.run(0ms);
+  CHECK(b.node(1).may_lead_alone);
+}
+
 TEST_CASE("it asks the nodes that it knows, and takes silence for consent after two seconds") {
   drill b{1};
   resume_alone(b, {8, 9});

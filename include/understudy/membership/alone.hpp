@@ -6,9 +6,10 @@
 ///
 /// The only voter needs no other vote, so Raft lets it lead even while its service runs elsewhere.
 /// Its data may be an old copy, or two nodes may each have founded a cluster. A node that resumes
-/// as the only voter therefore asks its seeds and all members that its log names. It leads when all
-/// of them have replied, or after two seconds. The only member of a cluster stops leading when it
-/// meets another cluster of its service.
+/// as the only voter therefore asks its seeds and all members that its log names. If it has moved,
+/// its original may run at its former address. It leads when all of them have replied, or after two
+/// seconds. The only member of a cluster stops leading when it meets another cluster of its
+/// service.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
@@ -31,7 +32,8 @@ class lone_voter {
 public:
   explicit lone_voter(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)}, seeds_{options_->contacts},
-        asks_{options_->returning.has_value()} {}
+        asks_{options_->returning.has_value()},
+        may_be_copy_{asks_ && options_->returning->self.address != options_->self.address} {}
 
   /// Asks the other nodes when that is due, and notifies the core when this node may lead.
   void pump(const core_view& view, instant now, outbox& out) {
@@ -40,7 +42,7 @@ public:
     if (until_ == instant{})
       until_ = now + patience;
     const auto silent = places_without_answer();
-    const bool waits = votes_alone(view) && !silent.empty() && now < until_;
+    const bool waits = votes_alone(view) && (may_be_copy_ || !silent.empty()) && now < until_;
     if (!waits) {
       asks_ = false;
       return out.tell(lead_alone{true});
@@ -52,6 +54,9 @@ public:
     }
     out.wake(std::min(next_, until_));
   }
+
+  /// Records that the node's former address has replied, and has no original.
+  void has_moved() { may_be_copy_ = false; }
 
   void met(const seed_met& m) { seeds_.met(m); }
   void learn(const seed_places& m) { seeds_.learn(m); }
@@ -123,6 +128,7 @@ private:
   seeds seeds_;
   std::set<member_id> answered_ = {}; ///< nodes that replied, and neither lead nor are ahead
   bool asks_;                         ///< has not yet allowed this node to lead
+  bool may_be_copy_;                  ///< waits for a reply from its former address
   instant until_ = {};
   instant next_ = {};
   cluster_id stopped_by_ = {};

@@ -227,7 +227,9 @@ public:
   void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
   void on(seed_refused& m, instant, outbox&) { entering_.refused(m.why); }
   void on(peer_reached& m, instant, outbox&) {
-    if (leadership_)
+    if (m.who == options_->self.id)
+      alone_.has_moved();
+    else if (leadership_)
       leadership_->reached(m, view_);
   }
 

@@ -119,8 +119,7 @@ public:
   /// The driver could not connect to `where`. `refused` is true if the host refused the connection.
   void unreachable(const endpoint& where, bool refused, instant now, switchboard_outbox& out) {
     if (where.who == own_.id) {
-      if (!refused)
-        former_.try_again();
+      refused ? report_move(out) : former_.try_again();
       return former_.ended(now);
     }
     if (plan_.end_probe(where))
@@ -305,6 +304,12 @@ private:
     return l.dialed && l.dialed->who == own_.id;
   }
 
+  /// Reports that this node is at its new address, unless its original has refused it.
+  void report_move(switchboard_outbox& out) const {
+    if (!disowned_)
+      out.reached.push_back({own_.id, register_.own().address});
+  }
+
   /// Takes the starts that the peer of a new connection has shown.
   void take_starts(line_id id, line& l, const start_report& shown, instant now,
                    switchboard_outbox& out) {
@@ -466,10 +471,12 @@ private:
   void remove(line_id id, instant now, switchboard_outbox& out) {
     const auto& l = lines_.at(id);
     const auto peer = l.peer;
-    if (is_to_former_address(l))
+    if (is_to_former_address(l)) {
       former_.ended(now);
-    else if (!peer && l.dialed && !l.is_probe)
+      report_move(out);
+    } else if (!peer && l.dialed && !l.is_probe) {
       static_cast<void>(plan_.failed(*l.dialed, now, random_));
+    }
     contacts_.closed(id);
     lines_.remove(id);
     if (const auto known = peers_.find(peer); known != peers_.end() && known->second == id) {
