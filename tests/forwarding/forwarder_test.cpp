@@ -65,6 +65,20 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
   });
 }
 
+TEST_CASE("a result from the leader proves for a while that the node's requests reach it") {
+  fixture s{.options = {.proof_time = 1'200ms}};
+  s.follows(a);
+  s.answer_from(b, {1}, reply{});
+  s.answer_from(a, {1}, fail(errc::not_leader));
+  CHECK_FALSE(s.it.is_served());
+  s.answer_from(a, {1}, reply{}); // of an abandoned attempt, as on a saturated connection
+  s.pass(1'199ms);
+  CHECK(s.it.is_served());
+  CHECK(s.out.wake_at == s.now + 1ms);
+  s.pass(1ms);
+  CHECK_FALSE(s.it.is_served());
+}
+
 TEST_CASE("all that came before a settle is one proposal") {
   fixture s;
   s.leads();

@@ -72,6 +72,7 @@ inline void report(const forwarder& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.open_calls = from.open_calls();
     notes.retries = from.retries();
+    notes.is_served = from.is_served();
     notes.reconciled = from.reconciled();
     notes.measures.calls = from.counters();
   });

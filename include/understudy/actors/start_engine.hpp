@@ -139,6 +139,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
+  options.forwarder.proof_time = 2 * options.core.election_timeout_max;
   options.forwarder.since_of = kind.since_in;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;

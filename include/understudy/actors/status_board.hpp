@@ -61,7 +61,8 @@ struct status_notes {
   std::optional<plan_result> plan = {};
   leave_step leaving = {};
   std::vector<divergence> divergences = {};
-  bool cut_off = false;
+  bool cut_off = false;   ///< the monitor's probes have no reply
+  bool is_served = false; ///< the forwarder receives results from the leader
   std::uint64_t unexpected_messages = 0;
   connection_counters connections = {};
   bool stopped = false;
@@ -133,7 +134,7 @@ inline void note_leadership(status_notes& notes) {
   s.reconciled = notes.reconciled;
   s.leaving = notes.leaving;
   s.divergences = notes.divergences;
-  s.cut_off = notes.cut_off && !core.leads;
+  s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;
   s.measures = notes.measures;

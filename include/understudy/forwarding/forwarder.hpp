@@ -33,6 +33,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -88,6 +89,8 @@ public:
   void on(member_id from, answers& m, instant now, outbox&) {
     finder_.answered(from);
     for (auto& a : m.batch) {
+      if (a.result && from == view().leader)
+        served_until_ = now + options_.proof_time;
       const auto* c = calls_.find(a.id);
       if (!c || c->stage != call_stage::sent || c->at != from)
         continue; // a reply to an abandoned attempt
@@ -220,6 +223,10 @@ public:
     draining_.tell_when_done(calls_.waited_for(), out);
     if (const auto due = calls_.next_due(now))
       out.wake(*due);
+    if (served_until_ > now)
+      out.wake(*served_until_);
+    else
+      served_until_.reset();
   }
 
   /// Closes every call: with `stopped` if it was certainly not applied, otherwise with
@@ -237,6 +244,9 @@ public:
   }
   /// Returns the number of open calls without internal calls, at most `calls_max`.
   [[nodiscard]] std::size_t waited_for() const { return calls_.waited_for(); }
+  /// Returns true if the leader has served a request of this node within `proof_time`. A saturated
+  /// connection drops or delays the monitor's probes, but still carries these results.
+  [[nodiscard]] bool is_served() const { return served_until_.has_value(); }
   [[nodiscard]] const forwarder_options& options() const { return options_; }
   [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
   [[nodiscard]] const call_counters& counters() const { return calls_.counters(); }
@@ -450,6 +460,7 @@ private:
   std::uint32_t version_ = 1;    ///< state machine version in the committed configuration
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
   settings rules_ = {};
+  std::optional<instant> served_until_ = {};
 
   call_tracker calls_;
   serving serving_;

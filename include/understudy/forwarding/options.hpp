@@ -55,6 +55,9 @@ struct forwarder_options {
   /// Fails for a command that must not enter the log. A node with parts sets this function, because
   /// a part can make or change a command after the node has checked its input.
   expected<void> (*check)(const bytes& command) = nullptr;
+  /// Time for which a result from the leader proves that the node is not cut off. `spawn_node` sets
+  /// it to twice `core.election_timeout_max`.
+  interval proof_time{0};
 };
 
 /// Options of a client.

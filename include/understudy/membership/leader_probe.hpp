@@ -17,7 +17,8 @@ namespace understudy {
 ///
 /// Heartbeats prove only one direction, and the reports of pull sources prove neither. The reply
 /// also stands for a quorum, because a leader without one steps down. The leader's monitor replies
-/// without the disk and the state machine, so full disks and overload have no effect.
+/// without the disk and the state machine, so full disks and overload have no effect. On a
+/// saturated connection, `forwarder::is_served` takes the place of the probes.
 class leader_probe {
 public:
   /// With an `election_timeout` of 0 there are no probes.
