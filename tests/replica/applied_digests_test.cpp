@@ -66,14 +66,26 @@ TEST_CASE("a member that lags by a million entries is compared, also if samples 
   }
 }
 
-TEST_CASE("samples have a limit, and end while nothing is applied") {
+TEST_CASE("samples have a limit") {
   member_log member;
   for (std::uint64_t round = 1; round <= 50; ++round) {
     member.apply_through(round * 1'500);
     CHECK(member.digests.sample().size() <= applied_digests::sample_max);
   }
-  CHECK_FALSE(member.digests.sample().empty());
-  CHECK_FALSE(member.digests.sample().empty());
+}
+
+TEST_CASE("an idle member repeats its sample until the leader has compared the last entry") {
+  member_log leader;
+  member_log member{.wrong = 9};
+  const auto exchange = [&] {
+    return member.digests.compare(peer, leader.digests.matching(member.digests.sample()));
+  };
+  leader.apply_through(8);
+  member.apply_through(10);
+  for (int i = 0; i < 10; ++i)
+    CHECK_FALSE(exchange());
+  leader.apply_through(10);
+  CHECK(exchange() == divergence{peer, {1}, {10}});
   CHECK(member.digests.sample().empty());
 }
 

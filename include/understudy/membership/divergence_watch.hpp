@@ -4,9 +4,9 @@
 /// \file
 /// Exchanges the digests of applied entries with the leader, and reports members that differ.
 ///
-/// Each member sends a sample of its digests once a second, while it applies entries. The leader
-/// replies with its own, and both replicas compare (replica/applied_digests.hpp). Two members
-/// cannot tell which of them is wrong, so both report the difference, and both continue.
+/// Each member sends a sample of its digests once a second, until its last entry is compared.
+/// The leader replies with its own, and both replicas compare (replica/applied_digests.hpp). Two
+/// members cannot tell which of them is wrong, so both report the difference, and both continue.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/notices.hpp>

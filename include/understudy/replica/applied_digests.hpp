@@ -35,7 +35,7 @@ public:
 
   /// Begins after the entry `start`, with which a snapshot ends.
   explicit applied_digests(log_index start = {})
-      : start_{start}, last_{start}, sampled_{{start, 0}} {}
+      : start_{start}, last_{start}, compared_{start}, sampled_{{start, 0}} {}
 
   /// Adds the digest of a result of the next entry.
   void add(std::uint64_t digest) { sum_ += mixed(mixed(last_.value) + digest); }
@@ -56,11 +56,11 @@ public:
   }
 
   /// Returns the newest sums for a peer, and those of the previous samples in case they were lost.
-  /// Returns none once it has returned the same sums three times.
+  /// Returns none once a peer's sums have covered the last entry.
   [[nodiscard]] std::vector<digest_sum> sample() {
-    repeats_ = sampled_.emplace(last_, *sum_at(last_)).second ? 0 : repeats_ + 1;
-    if (repeats_ >= repeats_max)
+    if (compared_ == last_)
       return {};
+    sampled_.emplace(last_, *sum_at(last_));
     if (!sparse_.empty())
       sampled_.emplace(sparse_.back().index, sparse_.back().sum);
     while (sampled_.size() > sample_max)
@@ -83,22 +83,22 @@ public:
   /// Returns the first range in which the sums of `peer` differ. Skips the indexes that this
   /// replica has not reached or has forgotten.
   [[nodiscard]] std::optional<divergence> compare(member_id peer,
-                                                  const std::vector<digest_sum>& theirs) const {
+                                                  const std::vector<digest_sum>& theirs) {
+    std::optional<divergence> found;
     std::optional<digest_sum> offset; // between both sums, at the last common index
     for (const auto& one : theirs) {
       const auto own = sum_at(one.index);
       if (!own)
         continue;
-      if (offset && offset->sum != one.sum - *own)
-        return divergence{peer, offset->index.next(), one.index};
+      compared_ = std::max(compared_, one.index);
+      if (!found && offset && offset->sum != one.sum - *own)
+        found = divergence{peer, offset->index.next(), one.index};
       offset = {one.index, one.sum - *own};
     }
-    return std::nullopt;
+    return found;
   }
 
 private:
-  static constexpr std::uint64_t repeats_max = 3;
-
   [[nodiscard]] static std::uint64_t mixed(std::uint64_t value) {
     return random_source{value}.next();
   }
@@ -122,11 +122,11 @@ private:
 
   log_index start_;
   log_index last_;
+  log_index compared_; ///< the newest index at which a peer's sum was known
   std::uint64_t sum_ = 0;
   std::vector<std::uint64_t> recent_; ///< a ring buffer
   std::deque<digest_sum> sparse_;
   std::map<log_index, std::uint64_t> sampled_;
-  std::uint64_t repeats_ = 0; ///< samples since the last one with a new sum
 };
 
 } // namespace understudy
