@@ -3,15 +3,17 @@
 // Random runs of whole nodes with their switchboards. UNDERSTUDY_SEED is the first seed.
 // UNDERSTUDY_SEEDS is the number of runs, which UNDERSTUDY_THIN divides.
 
+#include <understudy/testing/wired/troubles.hpp>
+
 #include <doctest/doctest.h>
 
 #include "support/environment.hpp"
-#include "testing/wired/troubles.hpp"
 
 #include <cstdint>
 
 namespace identities_test {
 
+namespace wired = understudy::testing::wired;
 using test_support::number_from;
 
 TEST_CASE("B7: every seed keeps every rule while nodes move and directories are copied") {
@@ -26,6 +28,15 @@ TEST_CASE("B7: every seed keeps every rule while nodes move and directories are 
   }
   MESSAGE(count << " runs from seed " << first << ", of which " << excused << " ended early");
   CHECK(excused <= 3 + count / 4);
+}
+
+TEST_CASE("B7: a copy of the only voter never leads beside its original, even without seeds") {
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    CAPTURE(seed);
+    const auto run = wired::troubled_run{seed, 1, 2}.play_copies();
+    REQUIRE_MESSAGE(run.fault.empty(), run.fault << "\n" << run.story);
+    CHECK(run.done.refused == run.done.only_voter);
+  }
 }
 
 TEST_CASE("I16: a seed gives the same moves and copies every time") {

@@ -55,6 +55,50 @@ TEST_CASE("L1: a cluster that finds no leader once all faults are over is found"
         == "L1");
 }
 
+TEST_CASE("a quiet run with locks checks deadlines, sessions, the time and watchers") {
+  auto plan = quiet_plan();
+  plan.locks = true;
+  plan.trouble = 10s;
+  const auto done = random_run{plan}.execute().locks;
+  CHECK(done.timed > 0);
+  CHECK(done.released > 0);
+  CHECK(done.clock_reads > 0);
+  CHECK(done.watched > done.grants);
+}
+
+TEST_CASE("I18: a watcher that misses a change is found") {
+  auto plan = quiet_plan();
+  plan.locks = true;
+  CHECK(rule_broken(plan, [](auto& run) { run.changes().add({.index = {1}}, {}, 1); }) == "I18");
+}
+
+TEST_CASE("L8: a lock that outlasts its session is found") {
+  auto plan = quiet_plan();
+  plan.locks = true;
+  const auto add_lock = [](member_id, tally& machine) {
+    static_cast<lock_table&>(machine).locks[99] = {.session = {UINT32_MAX}};
+  };
+  CHECK(rule_broken(plan, [&](auto& run) { run.prepare = add_lock; }) == "L8");
+}
+
+TEST_CASE("a quiet run continues in the clusters that it recovers or restores") {
+  auto plan = quiet_plan();
+  plan.disasters = 2;
+  random_run all{plan};
+  const auto done = all.execute().recovery;
+  CHECK(done.recoveries + done.restores == 2);
+  CHECK(all.run().nodes().size() > 1);
+  CHECK(all.run().past().committed_through() > begin_of_history({}, {}));
+}
+
+TEST_CASE("I19: a recovered state that the old log does not explain is found") {
+  auto plan = quiet_plan();
+  plan.disasters = 1;
+  plan.options.core.snapshot_after_bytes = 1;
+  const auto add_count = [](member_id, tally& machine) { machine.counts[99] = 1; };
+  CHECK(rule_broken(plan, [&](auto& run) { run.prepare = add_count; }) == "I19");
+}
+
 TEST_CASE("a quarter of the plans wait far longer than the others, to see that nothing changes") {
   int patient = 0;
   for (std::uint64_t seed = 1; seed <= 400; ++seed)

@@ -93,6 +93,13 @@ struct committed_configuration {
 /// The checker's record of one cluster.
 class history {
 public:
+  history() = default;
+
+  /// Begins the record of a recovered cluster, whose log begins after `origin`.
+  history(log_position origin, configuration_ptr first)
+      : origin_{origin.index}, at_origin_{origin.term, 0, origin.term},
+        configurations_{{origin.index, std::move(first), origin.term}} {}
+
   /// Records that `who` appended `e` after an entry with the chain `before`. Returns the chain of
   /// `e`. Two entries with the same index and term must be equal, as must all entries before them.
   std::uint64_t write(member_id who, const entry& e, std::uint64_t before) {
@@ -114,17 +121,17 @@ public:
     return known->chain;
   }
 
-  /// Returns the last committed index. The first entry has index 1.
-  [[nodiscard]] log_index committed_through() const { return {committed_.size()}; }
+  /// Returns the last committed index.
+  [[nodiscard]] log_index committed_through() const { return origin_ + committed_.size(); }
 
   [[nodiscard]] const committed_entry& committed(log_index i) const {
-    return committed_.at(i.value - 1);
+    return i == origin_ ? at_origin_ : committed_.at(i - origin_ - 1);
   }
 
   /// Returns the committed entry at `i` as it was in the logs.
   [[nodiscard]] entry entry_at(log_index i) const {
     const auto& known = committed(i);
-    const auto& all = written_.at(i.value);
+    const auto& all = written_.at(i - origin_);
     const auto found = std::ranges::find(all, known.chain, &written_entry::chain);
     return {i, known.term, found->stamp, found->what};
   }
@@ -138,7 +145,7 @@ public:
   [[nodiscard]] log_index committed_before(term_number term) const {
     const auto end = std::ranges::partition_point(
         committed_, [&](const committed_entry& c) { return c.by < term; });
-    return {static_cast<std::uint64_t>(end - committed_.begin())};
+    return origin_ + static_cast<std::uint64_t>(end - committed_.begin());
   }
 
   void commit(committed_entry what) {
@@ -165,8 +172,8 @@ public:
   /// configuration that all logs have dropped may still arrive in a late message and take effect.
   [[nodiscard]] std::vector<configuration_ptr> pending_configurations() const {
     std::vector<configuration_ptr> pending;
-    for (auto i = committed_through().next(); i.value < written_.size(); ++i)
-      for (const auto& e : written_[i.value])
+    for (auto place = committed_.size() + 1; place < written_.size(); ++place)
+      for (const auto& e : written_[place])
         if (const auto* members = std::get_if<configuration_ptr>(e.what.get()))
           pending.push_back(*members);
     return pending;
@@ -186,9 +193,11 @@ public:
 
   /// Records a replica's state at an index. Throws if another replica had a different state (I4).
   void applied(member_id who, log_index index, std::uint64_t digest) {
-    if (digests_.size() <= index.value)
-      digests_.resize(index.value + 1);
-    auto& known = digests_[index.value];
+    if (index < origin_)
+      return; // the replica has not restored the first snapshot yet
+    if (digests_.size() <= index - origin_)
+      digests_.resize(index - origin_ + 1);
+    auto& known = digests_[index - origin_];
     if (!known)
       known = digest;
     else if (*known != digest)
@@ -199,7 +208,7 @@ public:
 
   /// Returns the digest of the state after entry `i`, or nothing if none was recorded.
   [[nodiscard]] std::optional<std::uint64_t> digest_after(log_index i) const {
-    return i.value < digests_.size() ? digests_[i.value] : std::nullopt;
+    return i - origin_ < digests_.size() ? digests_[i - origin_] : std::nullopt;
   }
 
   /// Returns index and term as human-readable text.
@@ -216,11 +225,13 @@ private:
   }
 
   std::vector<written_entry>& written_at(log_index i) {
-    if (written_.size() <= i.value)
-      written_.resize(i.value + 1);
-    return written_[i.value];
+    if (written_.size() <= i - origin_)
+      written_.resize(i - origin_ + 1);
+    return written_[i - origin_];
   }
 
+  log_index origin_ = {}; ///< the tables begin here
+  committed_entry at_origin_ = {};
   std::vector<std::vector<written_entry>> written_;
   std::vector<committed_entry> committed_;
   std::vector<committed_configuration> configurations_;

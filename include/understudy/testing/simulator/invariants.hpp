@@ -22,6 +22,7 @@
 #include <understudy/testing/simulator/vote_ledger.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -75,6 +76,17 @@ public:
       n.returned({});
   }
 
+  /// Records a cluster that is recovered from the data of a lost one, and begins with `first`.
+  void recovered(const snapshot& first) {
+    const auto& in = first.members.content;
+    homes_[in->cluster] = {.past = {first.at, in}, .members = {in->members.front().id}};
+    clusters_.insert(clusters_.begin(), in->cluster);
+    ++recoveries_;
+  }
+
+  /// Returns how many of the `clusters` were recovered from lost ones.
+  [[nodiscard]] std::size_t recoveries() const { return recoveries_; }
+
   /// Returns the record of intended evictions, which is used when an eviction reaches the log.
   [[nodiscard]] eviction_book& evictions() { return evictions_; }
 
@@ -93,7 +105,8 @@ public:
   /// Returns the history of a cluster.
   [[nodiscard]] const history& past(cluster_id of) const { return homes_.at(of).past; }
 
-  /// Returns all clusters that have committed an entry, in the order of their first commit.
+  /// Returns all clusters that have committed an entry, in the order of their first commit. A
+  /// recovered cluster goes to the front.
   [[nodiscard]] const std::vector<cluster_id>& clusters() const { return clusters_; }
 
   [[nodiscard]] const seen_counters& counters() const { return counters_; }
@@ -392,6 +405,7 @@ private:
   std::map<member_id, node_record> nodes_;
   std::map<cluster_id, cluster_record> homes_;
   std::vector<cluster_id> clusters_;
+  std::size_t recoveries_ = 0;
   eviction_book evictions_;
   seen_counters counters_;
 };

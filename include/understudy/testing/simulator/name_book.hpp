@@ -16,7 +16,11 @@ class name_book {
 public:
   /// Draws an id for another start of `name`. The second start of "a" is shown as "a.2".
   member_id add(const std::string& name, random_stream& random) {
-    const member_id id{random.next() | 1};
+    return add(name, member_id{random.next() | 1});
+  }
+
+  /// Records another start of `name`, which has the id `id`.
+  member_id add(const std::string& name, member_id id) {
     const auto start = ++starts_[name];
     entries_[id] = {name, start == 1 ? name : name + "." + std::to_string(start)};
     return id;

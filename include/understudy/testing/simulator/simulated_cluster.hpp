@@ -94,6 +94,23 @@ public:
     return start(name, {.contacts = contacts.empty() ? nodes() : std::move(contacts)});
   }
 
+  /// Starts the only member of a recovered cluster, whose first state is `first`.
+  member_id refound(const member& founder, const recovered_state& first) {
+    auto& own = lives_[names_.add(founder.name, founder.id)];
+    own.self = founder;
+    guarded([&] { own.use_files(options_.segment_bytes); });
+    own.disk->begin_with(first);
+    rules_.recovered(*first.base);
+    return begin_process(own, {}, {});
+  }
+
+  /// Sets the versions of a node that starts with the data `kept`: see `build` and `protocol`.
+  void choose_build(member& self, const recovered_state& kept) const {
+    if (build)
+      self.machine_version = build(self.id, kept);
+    self.protocol_version = protocol ? protocol(self) : protocol_newest;
+  }
+
   /// Starts a caller outside the cluster. It is notified of every node that starts later, unless
   /// `follow_members` is set.
   member_id add_client(const std::string& name) {
@@ -224,6 +241,9 @@ public:
     }
     return true;
   }
+
+  /// Returns the identity and the disk of a node.
+  [[nodiscard]] const incarnation& life_of(member_id node) const { return lives_.at(node); }
 
   /// Returns true if a stopped node would restart under its id.
   [[nodiscard]] bool sleeps(member_id node) const { return lives_.at(node).returns_as.has_value(); }
@@ -434,11 +454,15 @@ private:
 
   member_id launch(incarnation& own, start_order how,
                    const std::optional<retired_log>& before = {}) {
+    choose_build(own.self, before ? before->kept : own.disk->recover());
+    return begin_process(own, std::move(how), before);
+  }
+
+  member_id begin_process(incarnation& own, start_order how,
+                          const std::optional<retired_log>& before) {
     const auto id = own.self.id;
     auto machine = make_machine_(id);
-    if (build)
-      own.self.machine_version = build(id, before ? before->kept : own.disk->recover());
-    own.self.protocol_version = protocol ? protocol(own.self) : protocol_newest;
+    ++own.starts;
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
       auto host
           = make_node(options_, own, own.plan(std::move(how), before), std::move(machine), random_);

@@ -4,10 +4,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <utility>
 
 namespace understudy::testing {
@@ -16,13 +16,16 @@ namespace understudy::testing {
 class fault_dice {
 public:
   /// `patience` is the longest election timeout of the group.
-  fault_dice(typed_cluster<tally>& run, interval patience, random_stream random)
+  fault_dice(simulated_cluster& run, interval patience, random_stream random)
       : run_{run}, patience_{patience}, random_{random} {}
 
   fault_dice(const fault_dice&) = delete;
   fault_dice& operator=(const fault_dice&) = delete;
 
-  /// Cancels all actions that `later` has scheduled.
+  /// Cancels the actions that `later` has scheduled so far.
+  void cancel() { ++round_; }
+
+  /// Cancels all actions that `later` has scheduled or will schedule.
   void stop() { over_ = true; }
   [[nodiscard]] bool over() const { return over_; }
 
@@ -45,16 +48,17 @@ public:
 
   /// Schedules `what`. It is skipped after `stop`, whose caller undoes the faults itself.
   template <class F> void later(interval after, F what) {
-    run_.schedule(after, [this, what = std::move(what)] {
-      if (!over_)
+    run_.schedule(after, [this, round = round_, what = std::move(what)] {
+      if (!over_ && round == round_)
         what();
     });
   }
 
 private:
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   interval patience_;
   random_stream random_;
+  std::uint64_t round_ = 0;
   bool over_ = false;
 };
 

@@ -11,8 +11,7 @@
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -28,7 +27,7 @@ namespace understudy::testing {
 /// switches nodes off.
 class operator_trials {
 public:
-  operator_trials(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
+  operator_trials(simulated_cluster& run, random_stream random) : run_{run}, random_{random} {}
 
   /// Sends one to four admin requests. Waits up to four election timeouts after each, so some
   /// overlap.
@@ -133,7 +132,7 @@ private:
 
   [[nodiscard]] interval patience() const { return run_.options().core.election_timeout_max; }
 
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   random_stream random_;
   std::set<member_id> sent_; ///< targets of requests to evict, pin or leave
   std::uint64_t switched_off_ = 0;

@@ -9,11 +9,11 @@
 #include <understudy/parts/part_checks.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/fault_dice.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
 #include <understudy/testing/sweeps/intervention_counters.hpp>
+#include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/random_founding.hpp>
 #include <understudy/testing/sweeps/random_links.hpp>
 #include <understudy/testing/sweeps/random_operator.hpp>
@@ -35,7 +35,7 @@ namespace understudy::testing {
 /// Grows the cluster of a run and injects faults.
 class random_faults {
 public:
-  random_faults(const run_plan& plan, typed_cluster<tally>& run, random_stream random)
+  random_faults(const run_plan& plan, random_cluster& run, random_stream random)
       : plan_{plan}, run_{run}, dice_{run, plan.options.core.election_timeout_max, random},
         links_{plan, run, dice_}, operator_{run, random.fork("operator")},
         updates_{plan.faults[fault::update] > 0, run, random.fork("updates"),
@@ -60,6 +60,14 @@ public:
       random_founding{run_, dice_.random().fork("founding")}.found(started_);
     for (const auto id : run_.nodes())
       contacts_[id] = run_.nodes();
+  }
+
+  /// Forgets a cluster that is about to be lost. Its successor grows from one node.
+  void begin_again() {
+    dice_.cancel();
+    links_.stop();
+    stopping_.clear();
+    started_ = 1;
   }
 
   /// Injects the next fault, or lets one more node enter.
@@ -386,7 +394,7 @@ private:
   }
 
   const run_plan& plan_;
-  typed_cluster<tally>& run_;
+  random_cluster& run_;
   fault_dice dice_;
   random_links links_;
   random_operator operator_;

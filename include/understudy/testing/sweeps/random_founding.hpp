@@ -8,8 +8,7 @@
 
 #include <understudy/core/time.hpp>
 #include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -23,7 +22,7 @@ namespace understudy::testing {
 /// Starts the nodes, and lets them lose messages, processes and disks until they have a cluster.
 class random_founding {
 public:
-  random_founding(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
+  random_founding(simulated_cluster& run, random_stream random) : run_{run}, random_{random} {}
 
   /// Returns once `count` nodes, n1 and so on, have a cluster. If too many lose their data
   /// meanwhile, all restart with empty disks, as the nodes advise.
@@ -78,7 +77,7 @@ private:
       run_.wipe(node);
   }
 
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   random_stream random_;
   std::vector<std::string> names_ = {};
   std::vector<member_id> nodes_ = {};

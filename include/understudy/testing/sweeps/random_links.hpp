@@ -8,8 +8,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 #include <understudy/testing/sweeps/fault_dice.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
@@ -23,7 +22,7 @@ namespace understudy::testing {
 /// Cuts links, slows them down, and lets messages get lost.
 class random_links {
 public:
-  random_links(const run_plan& plan, typed_cluster<tally>& run, fault_dice& dice)
+  random_links(const run_plan& plan, simulated_cluster& run, fault_dice& dice)
       : plan_{plan}, run_{run}, dice_{dice} {}
 
   /// Injects a network fault. Returns false if that is impossible, or `what` is another kind of
@@ -213,7 +212,7 @@ private:
   }
 
   const run_plan& plan_;
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   fault_dice& dice_;
   std::uint64_t partitions_ = 0;
 };

@@ -12,8 +12,8 @@
 #include <understudy/testing/checker/operation_history.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/linearizability.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 #include <understudy/testing/sweeps/run_summary.hpp>
 
@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,18 +33,37 @@ namespace understudy::testing {
 /// Sends requests until it is stopped. Throws `invariant_violated` on a wrong reply.
 class random_load {
 public:
-  random_load(const run_plan& plan, typed_cluster<tally>& run, random_stream random)
+  random_load(const run_plan& plan, random_cluster& run, random_stream random)
       : plan_{plan}, run_{run}, random_{random} {}
 
   random_load(const random_load&) = delete;
   random_load& operator=(const random_load&) = delete;
 
   void begin() {
+    shared_.push_back({.key = 0});
     for (std::size_t i = 0; i < plan_.callers; ++i) {
       const bool outside = random_.chance(0.5);
       auto& c = add_caller();
       c.node = random_.below(8);
       c.client = outside ? run_.add_client("c" + std::to_string(c.who)) : member_id{};
+      think(c);
+    }
+  }
+
+  /// Stops the callers, because their cluster is about to lose a part of its history.
+  void lose_history() {
+    for (auto& c : callers_)
+      c.is_lost = true;
+  }
+
+  /// Starts callers with new counters in a recovered cluster. They use the same clients, which
+  /// still have the sessions and the open calls of the lost cluster.
+  void begin_again() {
+    shared_.push_back({.key = shared_.size() << 32});
+    for (std::size_t i = 0; i < plan_.callers; ++i) {
+      auto& c = add_caller();
+      c.node = callers_[i].node;
+      c.client = callers_[i].client;
       think(c);
     }
   }
@@ -72,7 +92,7 @@ public:
   /// Describes a wrong counter in the final state of `machine`. Empty if all are right.
   [[nodiscard]] std::string wrong_in(const tally& machine) const {
     for (const auto& c : callers_)
-      if (const auto wrong = c.ledger.wrong_in_the_end(machine.query(tally::count{c.who})))
+      if (const auto wrong = wrong_count(c, machine.query(tally::count{c.who})))
         return "caller " + std::to_string(c.who) + ": " + *wrong;
     return {};
   }
@@ -80,20 +100,23 @@ public:
   /// Describes why the history of the shared counter is not linearizable (I7). Empty if it is
   /// linearizable or too large to check.
   [[nodiscard]] std::string unexplained() {
-    const auto judged = check_linearizable(machine_model<tally>{}, shared_.history(), limits);
-    too_large_ = judged.found == linearity::unknown;
-    judged_ = too_large_ ? 0 : shared_.history().size();
+    const auto& calls = shared_.back().calls.history();
+    const auto judged = check_linearizable(machine_model<tally>{}, calls, limits);
+    if (judged.found == linearity::unknown)
+      ++not_judged_;
+    else
+      judged_ += calls.size();
     if (judged.found != linearity::not_linearizable)
       return {};
     const auto place = judged.culprit.value_or(0);
-    return "what caller " + std::to_string(shared_.history().at(place).process)
+    return "what caller " + std::to_string(calls.at(place).process)
            + " was told of the counter that all share, by operation " + std::to_string(place)
            + ", fits nothing that may have happened";
   }
 
   void add_to(run_summary& s) const {
     s.judged = judged_;
-    s.not_judged = too_large_ ? 1 : 0;
+    s.not_judged = not_judged_;
     s.reads = reads_;
     s.local_reads = local_reads_;
     s.session_reads = session_reads_;
@@ -117,6 +140,7 @@ private:
     std::size_t node = 0; ///< selects a running node to call, unless `client` is set
     member_id client = {};
     bool persists = false; ///< retries when a node is overloaded or a command is refused
+    bool is_lost = false;  ///< its cluster is lost, and some of its commands may be
     tally_ledger ledger = {};
     log_index newest = {};     ///< highest index of the caller's commands
     std::uint64_t counted = 0; ///< reply to the command at `newest`
@@ -125,15 +149,27 @@ private:
     std::map<member_id, local_view> seen = {};
   };
 
+  /// The counter that all callers of a cluster share.
+  struct shared_counter {
+    std::uint64_t key = 0;
+    operation_recorder<machine_model<tally>> calls = {};
+    std::uint64_t open = 0;
+  };
+
   /// Limits for checking a history. They are rarely reached.
   static constexpr search_limits limits{.configurations_max = 300'000,
                                         .memory_max = std::size_t{256} << 20};
 
-  /// The key of the shared counter.
-  static constexpr std::uint64_t everybody = 0;
-
   /// Maximum number of open calls for one counter.
   static constexpr std::uint64_t open_max = 16;
+
+  [[nodiscard]] static std::optional<std::string> wrong_count(const caller& c, std::uint64_t held) {
+    if (!c.is_lost)
+      return c.ledger.wrong_in_the_end(held);
+    if (held > c.ledger.asked() - c.ledger.refused())
+      return "the recovered cluster has applied a command again, or one that was refused";
+    return std::nullopt;
+  }
 
   caller& add_caller() { return callers_.emplace_back(caller{.who = callers_.size() + 1}); }
 
@@ -142,7 +178,7 @@ private:
   }
 
   void act(caller& c) {
-    if (stopped_)
+    if (stopped_ || c.is_lost)
       return;
     const auto at = target_for(c);
     if (at && random_.chance(0.3))
@@ -155,23 +191,24 @@ private:
   /// Increments or reads the shared counter.
   void share(caller& c, member_id at) {
     using model = machine_model<tally>;
-    if (shared_open_ >= open_max)
+    auto& all = shared_.back();
+    if (all.open >= open_max)
       return;
-    ++shared_open_;
+    ++all.open;
     const bool looks = random_.chance(0.3);
-    const auto id = shared_.invoke(c.who,
-                                   looks ? model::query(tally::count{everybody})
-                                         : model::command(tally::bump{everybody, {}}),
-                                   run_.now());
-    const auto then = [this, id](const expected<reply>& r) {
-      --shared_open_;
+    const auto id = all.calls.invoke(c.who,
+                                     looks ? model::query(tally::count{all.key})
+                                           : model::command(tally::bump{all.key, {}}),
+                                     run_.now());
+    const auto then = [this, &all, id](const expected<reply>& r) {
+      --all.open;
       if (r)
-        shared_.complete(id, r->body, run_.now());
+        all.calls.complete(id, r->body, run_.now());
       else if (!is_uncertain(r.error().code))
-        shared_.fail(id, run_.now());
+        all.calls.fail(id, run_.now());
     };
-    looks ? run_.ask(at, tally::count{everybody}, consistency::linearizable, then)
-          : run_.submit(at, tally::bump{everybody, {}}, then);
+    looks ? run_.ask(at, tally::count{all.key}, consistency::linearizable, then)
+          : run_.submit(at, tally::bump{all.key, {}}, then);
   }
 
   consistency some_consistency() {
@@ -195,7 +232,7 @@ private:
       what.ballast.back() = 'r';
     run_.submit(at, what, [this, &c, floor, at](const expected<reply>& r) {
       auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
-      if (const auto wrong = c.ledger.bumped(floor, count))
+      if (const auto wrong = c.ledger.bumped(floor, count); wrong && !c.is_lost)
         throw invariant_violated{"I8", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
       if (!r && c.persists
           && (r.error().code == errc::overloaded || r.error().code == errc::rejected))
@@ -248,7 +285,7 @@ private:
       if (local)
         look_back(c, at, before, r->index);
       const auto seen = decode_reply<tally::count>(r->body).value_or(0);
-      if (const auto wrong = c.ledger.counted(floor, seen))
+      if (const auto wrong = c.ledger.counted(floor, seen); wrong && !c.is_lost)
         throw invariant_violated{"I7", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
     });
   }
@@ -265,13 +302,12 @@ private:
   }
 
   const run_plan& plan_;
-  typed_cluster<tally>& run_;
+  random_cluster& run_;
   random_stream random_;
-  std::deque<caller> callers_; ///< a deque, because callbacks hold references
-  operation_recorder<machine_model<tally>> shared_;
-  std::uint64_t shared_open_ = 0;
+  std::deque<caller> callers_;        ///< a deque, because callbacks hold references
+  std::deque<shared_counter> shared_; ///< one for each cluster
   std::uint64_t judged_ = 0;
-  bool too_large_ = false; ///< the history was too large to check
+  std::uint64_t not_judged_ = 0; ///< histories that were too large to check
   bool stopped_ = false;
   std::uint64_t reads_ = 0;
   std::uint64_t local_reads_ = 0;

@@ -6,8 +6,7 @@
 
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -25,7 +24,7 @@ public:
   /// Returns true if the cluster can do without a node. Must be set.
   std::function<bool(member_id)> may_go = {};
 
-  random_operator(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
+  random_operator(simulated_cluster& run, random_stream random) : run_{run}, random_{random} {}
 
   /// Makes a node leave if other nodes can take over. Returns true if they can.
   bool leave_one(member_id who) {
@@ -118,7 +117,7 @@ private:
     return rules;
   }
 
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   random_stream random_;
   std::set<member_id> leaving_;
   std::set<member_id> on_the_way_out_;

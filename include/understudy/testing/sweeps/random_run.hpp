@@ -11,14 +11,18 @@
 #include <understudy/membership/alone.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/operator_trials.hpp>
+#include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/random_faults.hpp>
 #include <understudy/testing/sweeps/random_load.hpp>
+#include <understudy/testing/sweeps/random_locks.hpp>
+#include <understudy/testing/sweeps/random_recovery.hpp>
 #include <understudy/testing/sweeps/random_trials.hpp>
+#include <understudy/testing/sweeps/random_watchers.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 #include <understudy/testing/sweeps/run_summary.hpp>
+#include <understudy/testing/wired/troubles.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -31,12 +35,14 @@ namespace understudy::testing {
 class random_run {
 public:
   explicit random_run(run_plan plan)
-      : plan_{std::move(plan)}, random_{random_stream{plan_.seed}.fork("pauses")},
-        run_{plan_.options, plan_.seed},
-        faults_{plan_, run_, random_stream{plan_.seed}.fork("faults")},
+      : plan_{fitted(std::move(plan))}, random_{random_stream{plan_.seed}.fork("pauses")},
+        run_{plan_}, faults_{plan_, run_, random_stream{plan_.seed}.fork("faults")},
         load_{plan_, run_, random_stream{plan_.seed}.fork("work")},
         trials_{run_, random_stream{plan_.seed}.fork("trials")},
-        operator_{run_, random_stream{plan_.seed}.fork("orders")} {}
+        operator_{run_, random_stream{plan_.seed}.fork("orders")},
+        locks_{plan_, run_, random_stream{plan_.seed}.fork("locks")},
+        watchers_{run_, random_stream{plan_.seed}.fork("watchers")},
+        recovery_{run_, random_stream{plan_.seed}.fork("recovery")} {}
 
   random_run(const random_run&) = delete;
   random_run& operator=(const random_run&) = delete;
@@ -45,21 +51,42 @@ public:
     faults_.begin();
     plan_.trouble += run_.now() - instant{}; // begins when there is a cluster
     load_.begin();
+    if (plan_.locks) {
+      locks_.begin();
+      watchers_.begin();
+    }
+    if (plan_.disasters > 0)
+      run_.schedule(random_.between(interval{0}, instant{plan_.trouble} - run_.now()),
+                    [this] { recovery_.back_up(); });
     live_in_trouble();
+    for (int i = 0; i < plan_.disasters; ++i)
+      lose_the_cluster();
     calm_down();
     converge();
     serve();
+    release_locks();
     converge();
     stay();
     stand_trials();
     check_end();
+    if (plan_.copies)
+      copy_directories();
     return summary();
   }
 
   /// Returns the simulated cluster, for inspection.
-  [[nodiscard]] typed_cluster<tally>& run() { return run_; }
+  [[nodiscard]] random_cluster& run() { return run_; }
 
 private:
+  /// Parts may know only the commands of a `tally`, and expect one cluster.
+  [[nodiscard]] static run_plan fitted(run_plan plan) {
+    if (!plan.options.parts.empty()) {
+      plan.locks = plan.copies = false;
+      plan.disasters = 0;
+    }
+    return plan;
+  }
+
   /// Checks safety: no fault may break a rule.
   void live_in_trouble() {
     while (run_.now() < instant{} + plan_.trouble) {
@@ -88,9 +115,25 @@ private:
     return true;
   }
 
+  /// Replaces the cluster with a recovered or restored one, while the load and the faults go on.
+  void lose_the_cluster() {
+    using namespace std::chrono_literals;
+    if (ended() || !recovery_.choose())
+      return;
+    check_calls();
+    faults_.begin_again();
+    load_.lose_history();
+    recovery_.recover();
+    load_.begin_again();
+    plan_.trouble = run_.now() - instant{} + random_.between(500ms, 4s);
+    live_in_trouble();
+  }
+
   /// Checks liveness: once all faults are over, there must soon be a leader (L1).
   void calm_down() {
     load_.stop();
+    locks_.stop();
+    watchers_.stop();
     faults_.stop();
     const auto limit = patience() * 10 + lone_voter::patience;
     if (!wait_for([this] { return ended() || is_led(run_); }, limit))
@@ -148,6 +191,23 @@ private:
       run_.fail_run("L2", load_.unserved() + ", and there was no fault");
   }
 
+  /// Checks that log time advances, that locks end, and that watchers catch up (L8).
+  void release_locks() {
+    if (ended() || !plan_.locks)
+      return;
+    const auto time
+        = [this] { return run_.past().entry_at(run_.past().committed_through()).stamp; };
+    const auto later = time() + lock_table::time_step;
+    const auto limit = std::chrono::minutes{1};
+    if (!wait_for([&] { return locks_.overdue().empty(); }, limit))
+      run_.fail_run("L8", locks_.overdue());
+    watchers_.watch_through(run_.past().committed_through());
+    if (!wait_for([&] { return watchers_.are_done(); }, limit))
+      run_.fail_run("L8", "a watcher does not catch up");
+    if (!wait_for([&] { return time() >= later; }, limit))
+      run_.fail_run("L8", "log time stands still");
+  }
+
   /// Runs the trials that the plan selects. Most take a part of the cluster away (L3, L4).
   void stand_trials() {
     if (!ended() && plan_.thins_out)
@@ -197,10 +257,25 @@ private:
     converge();
   }
 
-  void check_end() {
-    run_.check_all();
+  /// Copies directories in a further cluster, whose nodes have real connections (I20).
+  void copy_directories() {
+    const auto played = wired::play_copies(plan_.seed);
+    if (!played.fault.empty() && !played.is_excused)
+      throw run_failed{"I20", "seed " + std::to_string(plan_.seed) + ": " + played.fault + "\n"
+                                  + played.story};
+    copies_ = played.done;
+  }
+
+  /// Checks the calls to a cluster that ends.
+  void check_calls() {
     if (const auto wrong = load_.unexplained(); !wrong.empty())
       run_.fail_run("I7", wrong);
+    locks_.check_changes();
+  }
+
+  void check_end() {
+    run_.check_all();
+    check_calls();
     if (ended())
       return;
     for (const auto id : run_.nodes())
@@ -251,6 +326,10 @@ private:
     load_.add_to(s);
     s.trials = trials_.done();
     s.trials.switched_off = operator_.switched_off();
+    s.locks = locks_.done();
+    s.locks += watchers_.done();
+    s.recovery = recovery_.done();
+    s.copies = copies_;
     s.hands = faults_.hands();
     s.voter_changes_struck = faults_.voter_changes_struck();
     return s;
@@ -261,11 +340,15 @@ private:
 
   run_plan plan_;
   random_stream random_;
-  typed_cluster<tally> run_;
+  random_cluster run_;
   random_faults faults_;
   random_load load_;
   random_trials trials_;
   operator_trials operator_;
+  random_locks locks_;
+  random_watchers watchers_;
+  random_recovery recovery_;
+  copy_counters copies_;
 };
 
 } // namespace understudy::testing

@@ -12,8 +12,7 @@
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 #include <understudy/testing/sweeps/trial_counters.hpp>
 
 #include <algorithm>
@@ -30,7 +29,7 @@ namespace understudy::testing {
 /// Draws the trials, and fails the run if one fails. Each needs a cluster at rest: see `unrest`.
 class random_trials {
 public:
-  random_trials(typed_cluster<tally>& run, random_stream random) : run_{run}, random_{random} {}
+  random_trials(simulated_cluster& run, random_stream random) : run_{run}, random_{random} {}
 
   random_trials(const random_trials&) = delete;
   random_trials& operator=(const random_trials&) = delete;
@@ -88,7 +87,7 @@ public:
         continue;
       const bool reaches
           = leader && run_.net().connected(id, leader) && run_.net().connected(leader, id);
-      if (!reaches && !own.cut_off)
+      if (!reaches && (!own.cut_off || run_.part<forwarder>(id).is_served()))
         run_.fail_run("L7", run_.name_of(id) + " reaches no leader, but is ready");
       if (reaches && own.cut_off && detail::look_up(in_force(), id))
         run_.fail_run("L7", run_.name_of(id) + " reaches the leader, but is not ready");
@@ -176,7 +175,8 @@ public:
         run_.restart(id);
     run_.run_for(patience() * 4);
     const auto& theirs = *run_.look(stranger).newest.content;
-    if (theirs.cluster == home || theirs.members.size() != 1 || run_.rules().clusters().size() != 2)
+    if (theirs.cluster == home || theirs.members.size() != 1
+        || run_.rules().clusters().size() != 2 + run_.rules().recoveries())
       run_.fail_run("I10", "a cluster beside this one did not stay alone");
     run_.crash(stranger);
     run_.wipe(stranger);
@@ -253,7 +253,7 @@ private:
   [[nodiscard]] interval patience() const { return run_.options().core.election_timeout_max; }
   [[nodiscard]] interval evict_after() { return in_force().rules.evict_after(); }
 
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   random_stream random_;
   trial_counters done_;
 };

@@ -12,8 +12,7 @@
 #include <understudy/core/roster_change.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -28,7 +27,7 @@ class random_updates {
 public:
   /// Unless `wanted`, the run has one version and nothing is drawn. `may_lag` returns true if the
   /// cluster can do without a node, which may then start as an outdated build.
-  random_updates(bool wanted, typed_cluster<tally>& run, random_stream random,
+  random_updates(bool wanted, simulated_cluster& run, random_stream random,
                  std::function<bool(member_id)> may_lag)
       : run_{run}, random_{random}, may_lag_{std::move(may_lag)}, wanted_{wanted} {
     if (!wanted)
@@ -100,7 +99,7 @@ private:
     return random_.between(least, newest);
   }
 
-  typed_cluster<tally>& run_;
+  simulated_cluster& run_;
   random_stream random_;
   std::function<bool(member_id)> may_lag_;
   bool wanted_;

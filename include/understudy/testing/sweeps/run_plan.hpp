@@ -40,6 +40,9 @@ struct run_plan {
   bool refounds = false;        ///< starts a node with `found` set and the members as contacts
   bool meets_strangers = false; ///< runs a second cluster in the same network
   bool obeys = false;           ///< carries out admin requests, and then loses nodes
+  bool locks = false;           ///< the state machine has locks and watchers
+  int disasters = 0;            ///< times the cluster is lost, and recovered or restored
+  bool copies = false;          ///< a further cluster runs, whose directories are copied
   fault_table faults = {};      ///< relative frequency of each fault
   double drop = 0;              ///< probability that a message is lost during `bad_weather`
   double duplicate = 0;
@@ -67,7 +70,10 @@ struct run_plan {
            + (options.rules.lease_ms == 0
                   ? ""
                   : ", lease " + std::to_string(options.rules.lease_ms) + "ms")
-           + ", drop " + std::to_string(static_cast<int>(drop * 100)) + "%, trouble " + ms(trouble);
+           + ", drop " + std::to_string(static_cast<int>(drop * 100)) + "%, trouble " + ms(trouble)
+           + (locks ? ", locks" : "")
+           + (disasters == 0 ? "" : ", " + std::to_string(disasters) + " disasters")
+           + (copies ? ", copies" : "");
   }
 };
 
@@ -104,6 +110,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
       = o.core.election_timeout_max + o.membership.presence_every + random.between(200ms, 4'000ms);
   o.rules.evict_after_ms = evict_after / 1ms;
   o.forwarder.suspect_after = o.core.suspect_after;
+  o.forwarder.proof_time = 2 * o.core.election_timeout_max;
   o.forwarder.calls.deadline_default = random.between(2s, 15s);
   o.client.attempt_timeout = random.between(100ms, 600ms);
   o.client.calls.deadline_default = o.forwarder.calls.deadline_default;
@@ -216,6 +223,16 @@ inline void draw_rest(run_plan& plan, random_stream random) {
   plan.obeys = random.chance(0.4);
 }
 
+/// Most runs have no locks, because their ticks keep a cluster from being idle. Only the builds of
+/// the `lock_machine` really differ, which an update with a recovery needs.
+inline void draw_extras(run_plan& plan, random_stream random) {
+  const bool updates = plan.faults[fault::update] > 0;
+  if (random.chance(0.12))
+    plan.disasters = random.chance(0.3) ? 2 : 1;
+  plan.locks = random.chance(updates ? 0.5 : 0.15) || (updates && plan.disasters > 0);
+  plan.copies = random.chance(0.2);
+}
+
 } // namespace detail
 
 /// Returns the plan of a seed.
@@ -247,6 +264,7 @@ inline void draw_rest(run_plan& plan, random_stream random) {
   detail::draw_lease(plan, random.fork("lease"));
   detail::draw_updates(plan, random.fork("updates"));
   detail::draw_founders(plan, random.fork("founders"));
+  detail::draw_extras(plan, random.fork("extras"));
   return plan;
 }
 

@@ -8,7 +8,10 @@
 #include <understudy/testing/simulator/seen_counters.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
 #include <understudy/testing/sweeps/intervention_counters.hpp>
+#include <understudy/testing/sweeps/lock_counters.hpp>
+#include <understudy/testing/sweeps/recovery_counters.hpp>
 #include <understudy/testing/sweeps/trial_counters.hpp>
+#include <understudy/testing/wired/copy_counters.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -39,6 +42,9 @@ struct run_summary {
   node_counters nodes = {};
   order_counters orders = {};
   network_counters network = {};
+  lock_counters locks = {};
+  recovery_counters recovery = {};
+  copy_counters copies = {};
 
   run_summary& operator+=(const run_summary& other) {
     events += other.events;
@@ -60,6 +66,9 @@ struct run_summary {
     nodes += other.nodes;
     orders += other.orders;
     network += other.network;
+    locks += other.locks;
+    recovery += other.recovery;
+    copies += other.copies;
     return *this;
   }
 };
@@ -86,6 +95,29 @@ namespace detail {
           {"evicted nodes restarted", s.hands.sent_away},
           {"isolated nodes restarted", s.hands.left_alone},
           {"outdated nodes updated", s.hands.outdated}};
+}
+
+/// Returns the rows for locks, watchers, lost clusters and copied directories.
+[[nodiscard]] inline std::vector<coverage_row> extra_rows(const run_summary& s) {
+  return {{"locks granted", s.locks.grants},
+          {"locks expired", s.locks.expired},
+          {"locks timed", s.locks.timed},
+          {"locks ended with sessions", s.locks.released},
+          {"queries with the time", s.locks.clock_reads},
+          {"replies with added fields", s.locks.added_fields},
+          {"added fields refused", s.locks.early_fields},
+          {"changes watched", s.locks.watched},
+          {"parts of changes watched", s.locks.watched_parts},
+          {"watchers without history", s.locks.histories_lost},
+          {"clusters recovered", s.recovery.recoveries},
+          {"uncommitted logs recovered", s.recovery.uncommitted_kept},
+          {"backups restored", s.recovery.restores},
+          {"old nodes fenced off", s.recovery.fenced},
+          {"directories copied", s.copies.single},
+          {"groups of directories copied", s.copies.groups},
+          {"only voters copied", s.copies.only_voter},
+          {"old copies put back", s.copies.put_back},
+          {"processes refused", s.copies.refused}};
 }
 
 } // namespace detail
@@ -156,8 +188,8 @@ namespace detail {
                                     {"messages straggling", s.network.straggled}};
   for (std::size_t i = 0; i < fault_count; ++i)
     rows.push_back({to_string(static_cast<fault>(i)), s.faults[static_cast<fault>(i)]});
-  for (const auto& row : detail::trial_rows(s))
-    rows.push_back(row);
+  for (const auto& more : {detail::trial_rows(s), detail::extra_rows(s)})
+    rows.insert(rows.end(), more.begin(), more.end());
   return rows;
 }
 
@@ -167,7 +199,9 @@ namespace detail {
           {"late leavers evicted", s.hands.leave_cut_off},
           {"extra nodes entered", s.hands.helpers},
           {"leader changes in meshes", s.trials.leader_changes},
-          {"slowest replacement", s.trials.slowest_step_in}};
+          {"slowest replacement", s.trials.slowest_step_in},
+          {"directories kept from a restore", s.recovery.repeated},
+          {"copies that no member could see", s.copies.excused}};
 }
 
 } // namespace understudy::testing

@@ -4,7 +4,7 @@
 /// \file
 /// Starts and supervises the processes of a simulated cluster, and writes to it.
 
-#include "testing/wired/rules.hpp"
+#include <understudy/testing/wired/rules.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -13,15 +13,17 @@
 #include <utility>
 #include <vector>
 
-namespace wired {
+namespace understudy::testing::wired {
 
-/// Three to five durable nodes with equal options, which found a cluster together.
+/// Durable nodes with equal options, which found a cluster together.
 class cluster {
 public:
-  explicit cluster(std::uint64_t seed) : random{seed}, net{random.fork("network")}, rules{net} {
+  /// Starts `least` to `most` nodes.
+  explicit cluster(std::uint64_t seed, port_number least = 3, port_number most = 5)
+      : random{seed}, net{random.fork("network")}, rules{net} {
     options_.rules.max_voters = random.chance(0.5) ? 3 : 5;
     options_.rules.evict_after_ms = 4'000;
-    for (auto port = random.between<port_number>(3, 5); port > 0; --port)
+    for (auto port = random.between(least, most); port > 0; --port)
       nodes.push_back({.port = port});
     for (auto& n : nodes)
       n.now = &start({.life = {.self = {.id = {}, .name = "n" + std::to_string(n.port)}}}, n.port);
@@ -44,6 +46,11 @@ public:
       how.contacts.push_back({n.port});
     for (const auto seed : more_seeds)
       how.contacts.push_back({seed});
+    return start(std::move(in), port, version, std::move(how));
+  }
+
+  /// Starts a process with the options `how`.
+  process& start(data_directory in, port_number port, std::uint32_t version, start_order how) {
     const bool resumes
         = !in.life.retired && find_own_record(in.life.disk->recover(), in.life.self.id);
     const auto before = resumes ? std::nullopt : draw_identity(in);
@@ -138,7 +145,8 @@ private:
       return "no node leads";
     for (const auto& n : nodes) {
       const auto* listed = find(*roster, n.now->self().id);
-      if (!n.now->runs || !listed || listed->status != standing::present)
+      if (!n.now->runs || n.now->data.life.retired || !listed
+          || listed->status != standing::present)
         return label(*n.now) + " is not a member";
       if (listed->address != n.now->self().address)
         return "the roster has " + label(*n.now) + " at " + listed->address;
@@ -146,7 +154,8 @@ private:
         return label(*n.now) + " lacks the newest roster";
     }
     const auto voters = roster->voters.size(); // a lost voter stays until it has a successor
-    if (roster->members.size() > std::max(nodes.size(), voters) || roster->joint() || voters < 3)
+    if (roster->members.size() > std::max(nodes.size(), voters) || roster->joint()
+        || voters < (nodes.size() < 3 ? 1U : 3U))
       return "the roster has lost members or open seats";
     return {};
   }
@@ -155,4 +164,4 @@ private:
   std::deque<process> all_;
 };
 
-} // namespace wired
+} // namespace understudy::testing::wired

@@ -8,10 +8,8 @@
 #include <understudy/protocol/switchboard.hpp>
 #include <understudy/testing/simulator/simulated_node.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/wired/sockets.hpp>
 #include <understudy/typed_machine.hpp>
-
-#include "protocol/support/stream.hpp"
-#include "testing/wired/sockets.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -22,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-namespace wired {
+namespace understudy::testing::wired {
 
 /// The directory of a node.
 struct data_directory {
@@ -212,11 +210,21 @@ private:
     }
   }
 
+  [[nodiscard]] static std::vector<std::byte> stream_of(const std::vector<protocol::frame>& all) {
+    std::vector<std::byte> stream;
+    for (const auto& one : all) {
+      const auto header = protocol::header_of(one.kind, one.body);
+      stream.insert(stream.end(), header.begin(), header.end());
+      stream.insert(stream.end(), one.body.view().begin(), one.body.view().end());
+    }
+    return stream;
+  }
+
   void use_sockets(const board_outbox& out) {
     for (const auto& call : out.dial)
       net_.dial(*this, call);
     for (const auto& w : out.write) {
-      net_.write(w.to, protocol_samples::on_the_wire(w.what));
+      net_.write(w.to, stream_of(w.what));
       board_.written(w.to, 0, now());
     }
     for (const auto id : out.close)
@@ -281,4 +289,4 @@ private:
   instant disk_free_ = {};
 };
 
-} // namespace wired
+} // namespace understudy::testing::wired

@@ -5,8 +5,7 @@
 /// Checks processes that may share an identity. The rules do not use the records of a switchboard.
 
 #include <understudy/core/digest.hpp>
-
-#include "testing/wired/process.hpp"
+#include <understudy/testing/wired/process.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -17,7 +16,7 @@
 #include <tuple>
 #include <utility>
 
-namespace wired {
+namespace understudy::testing::wired {
 
 /// A violation of a rule that must hold regardless of the members' knowledge.
 struct rule_broken : std::runtime_error {
@@ -41,6 +40,7 @@ public:
   std::set<const process*> impostors; ///< a reachable voter must refuse these processes
   std::set<const process*> forks; ///< may have a history of their own, but only among themselves
   tally_ledger writes;
+  std::uint64_t refusals = 0;
 
   /// Returns the ticket for the next write.
   [[nodiscard]] ticket begin_write() {
@@ -112,6 +112,7 @@ public:
   void refused(const process& who, const failure& why) override {
     if (!suspects.contains(&who))
       throw rule_broken{label(who) + " was wrongly refused: " + why.detail};
+    ++refusals;
   }
 
 private:
@@ -160,4 +161,4 @@ private:
   std::vector<std::uint64_t> floors_; ///< by ticket: the highest count before the write
 };
 
-} // namespace wired
+} // namespace understudy::testing::wired

@@ -6,21 +6,24 @@
 ///
 /// The cluster comes to rest after each copy, so that a majority always has its own data.
 
-#include "testing/wired/cluster.hpp"
+#include <understudy/testing/wired/cluster.hpp>
+#include <understudy/testing/wired/copy_counters.hpp>
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace wired {
+namespace understudy::testing::wired {
 
 struct outcome {
   std::string fault = {};  ///< empty: all rules held
   bool is_excused = false; ///< no member could have prevented the fault
   std::string story = {};
+  copy_counters done = {};
 };
 
 /// One run. The seed determines everything.
@@ -28,20 +31,33 @@ class troubled_run : private cluster {
 public:
   using cluster::cluster;
 
-  [[nodiscard]] outcome play() {
-    try {
-      make_troubles();
-      return {.story = story};
-    } catch (const raft_broken& broken) {
-      return {broken.what(), is_blind_, story};
-    } catch (const invariant_broken& broken) {
-      return {broken.what(), is_blind_, story};
-    } catch (const rule_broken& broken) {
-      return {.fault = broken.what(), .story = story};
-    }
-  }
+  /// Mixes moves, crashes and copies.
+  [[nodiscard]] outcome play() { return outcome_of(&troubled_run::make_troubles); }
+
+  /// Only copies directories, which is quicker.
+  [[nodiscard]] outcome play_copies() { return outcome_of(&troubled_run::make_copies); }
 
 private:
+  using trouble = void (troubled_run::*)(node&);
+
+  [[nodiscard]] outcome outcome_of(void (troubled_run::*steps)()) {
+    outcome result;
+    try {
+      (this->*steps)();
+    } catch (const raft_broken& broken) {
+      result = {broken.what(), is_blind_};
+    } catch (const invariant_broken& broken) {
+      result = {broken.what(), is_blind_};
+    } catch (const rule_broken& broken) {
+      result = {broken.what(), false};
+    }
+    result.story = story;
+    result.done = done_;
+    result.done.refused = rules.refusals;
+    result.done.excused = result.is_excused ? 1 : 0;
+    return result;
+  }
+
   void make_troubles() {
     constexpr std::array kinds{&troubled_run::honest_faults,
                                &troubled_run::honest_faults,
@@ -55,11 +71,28 @@ private:
     pause();
     restart(random.pick(nodes)); // often while the nodes found their cluster
     come_to_rest();
-    for (int i = 0; i < 4; ++i) {
-      (this->*random.pick(kinds))(random.pick(nodes));
-      come_to_rest();
-      is_blind_ = false;
-    }
+    for (int i = 0; i < 4; ++i)
+      cause(random.pick(kinds));
+  }
+
+  void make_copies() {
+    constexpr std::array kinds{&troubled_run::clone_beside_original,
+                               &troubled_run::clone_after_original,
+                               &troubled_run::clone_behind_partition,
+                               &troubled_run::restore_backup,
+                               &troubled_run::restore_after_promise,
+                               &troubled_run::clone_some,
+                               &troubled_run::clone_some,
+                               &troubled_run::clone_all};
+    come_to_rest();
+    for (int i = 0; i < 2; ++i)
+      cause(nodes.size() < 3 ? &troubled_run::clone_only_voter : random.pick(kinds));
+  }
+
+  void cause(trouble kind) {
+    (this->*kind)(random.pick(nodes));
+    come_to_rest();
+    is_blind_ = false;
   }
 
   void pause() { run_for(random.between(0ms, random.chance(0.5) ? 50ms : 2'000ms)); }
@@ -153,6 +186,7 @@ private:
 
   /// Waits until at most one of two processes runs. That process is the node from now on.
   void expect_one(node& n, process& clone) {
+    ++done_.single;
     net.run_until([&] { return !n.now->runs || !clone.runs; }, 20s);
     if (n.now->runs && clone.runs)
       throw rule_broken{"two processes keep the identity of " + label(clone)};
@@ -168,19 +202,45 @@ private:
     expect_one(n, clone);
   }
 
-  /// Starts copies of all directories. Behind a partition they may elect a leader of their own.
-  void clone_all(node&) {
+  /// The clone has no seeds, so only its former address tells it that it must not lead.
+  void clone_only_voter(node&) {
+    const auto& original = *leader().now;
+    note("clones the only voter " + label(original));
+    ++done_.only_voter;
+    auto& clone = start(original.data.copy(random), free_port(), newest_protocol, start_order{});
+    rules.suspects.insert(&clone);
+    net.run_until([&] { return !clone.runs || clone.core().leads(); }, 20s);
+    if (clone.runs)
+      throw rule_broken{"the copy " + label(clone) + " leads, or keeps running"};
+  }
+
+  void clone_all(node&) { clone_together(nodes); }
+
+  void clone_some(node&) {
+    auto some = nodes;
+    for (auto left = random.between<std::size_t>(2, nodes.size() - 1); some.size() > left;)
+      some.erase(some.begin() + static_cast<std::ptrdiff_t>(random.below(some.size())));
+    clone_together(some);
+  }
+
+  /// Starts copies of several directories. Behind a partition they may elect their own leader.
+  void clone_together(const std::vector<node>& originals) {
     const bool is_apart = random.chance(0.5);
-    note(is_apart ? "clones all nodes behind a partition" : "clones all nodes");
+    note("clones " + std::to_string(originals.size()) + " nodes"
+         + (is_apart ? " behind a partition" : ""));
     run_for(2s);
+    if (std::ranges::any_of(originals, [](const node& n) { return n.now->data.life.retired; }))
+      return; // an earlier copy has voided an identity, so a clone would enter as a new member
+    ++done_.groups;
     std::vector<port_number> ports;
-    for (std::size_t i = 0; i < nodes.size(); ++i)
+    for (std::size_t i = 0; i < originals.size(); ++i)
       ports.push_back(static_cast<port_number>(20 + i));
     if (is_apart)
       net.partition(ports);
     std::vector<const process*> clones;
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
-      clones.push_back(&start(nodes[i].now->data.copy(random), ports[i], newest_protocol, ports));
+    for (std::size_t i = 0; i < originals.size(); ++i) {
+      clones.push_back(
+          &start(originals[i].now->data.copy(random), ports[i], newest_protocol, ports));
       rules.suspects.insert(clones.back());
       rules.forks.insert(clones.back());
     }
@@ -223,6 +283,7 @@ private:
     if (n.now->self().id != backup.life.self.id)
       return;
     note("restores the backup");
+    ++done_.put_back;
     crash(n);
     n.now = &start_copy(std::move(backup), n.port);
   }
@@ -238,6 +299,7 @@ private:
     net.run_until(has_promised, 1s);
     if (!has_promised())
       return;
+    ++done_.put_back;
     const bool is_outdated = rules.has_broken_promise(copy);
     crash(n);
     n.now = &start_copy(std::move(copy), n.port);
@@ -245,7 +307,15 @@ private:
       rules.impostors.insert(n.now);
   }
 
+  copy_counters done_;
   bool is_blind_ = false; ///< a copy runs that the members in its reach may be unable to detect
 };
 
-} // namespace wired
+/// Copies directories in a cluster of three to five nodes, or in one with a single voter.
+[[nodiscard]] inline outcome play_copies(std::uint64_t seed) {
+  if (random_stream{seed}.fork("size").chance(0.3))
+    return troubled_run{seed, 1, 2}.play_copies();
+  return troubled_run{seed}.play_copies();
+}
+
+} // namespace understudy::testing::wired

@@ -19,10 +19,8 @@
 #include <utility>
 #include <vector>
 
-namespace wired {
+namespace understudy::testing::wired {
 
-using namespace understudy;
-using namespace understudy::testing;
 using namespace std::chrono_literals;
 using protocol::endpoint;
 using protocol::line_id;
@@ -139,4 +137,4 @@ private:
   std::vector<port_number> side_;
 };
 
-} // namespace wired
+} // namespace understudy::testing::wired

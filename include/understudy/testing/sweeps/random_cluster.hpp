@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/ids.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/testing/simulator/typed_calls.hpp>
+#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/change_book.hpp>
+#include <understudy/testing/sweeps/lock_machine.hpp>
+#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <utility>
+
+namespace understudy::testing {
+
+/// The cluster of a random run. Its state machine is a `tally`, or the `lock_machine` of each
+/// node's build. Both take the calls of a `tally`.
+class random_cluster : public simulated_cluster, public typed_calls<random_cluster, tally> {
+public:
+  using then = simulated_cluster::then;
+
+  explicit random_cluster(const run_plan& plan)
+      : simulated_cluster{options_of(plan), plan.seed,
+                          [this](member_id node) { return machine_for(node); }},
+        has_locks_{plan.locks} {}
+
+  /// Modifies a node's state machine before the node starts.
+  std::function<void(member_id, tally&)> prepare = {};
+
+  /// Returns a state machine of this version that belongs to no node.
+  [[nodiscard]] std::unique_ptr<machine_port> spare_machine(std::uint32_t version) const {
+    if (!has_locks_)
+      return make_port<tally>();
+    return with_build(version, [](auto machine) { return make_port(std::move(machine)); });
+  }
+
+  [[nodiscard]] const tally& tally_in(const machine_port& port) const {
+    return has_locks_ ? locks_in(port) : machine_in<tally>(port);
+  }
+
+  /// The run must have locks.
+  [[nodiscard]] static const lock_table& locks_in(const machine_port& port) {
+    return with_build(port.kind().version,
+                      [&]<class M>(const M&) -> const lock_table& { return machine_in<M>(port); });
+  }
+
+  [[nodiscard]] const tally& machine(member_id node) {
+    return tally_in(part<replica>(node).machine());
+  }
+
+  /// Returns the history of the cluster, or of the one that was recovered from it last.
+  [[nodiscard]] const history& past() const { return rules().past(rules().clusters().front()); }
+
+  /// Returns the changes of all state machines with locks.
+  [[nodiscard]] change_book& changes() { return changes_; }
+
+private:
+  [[nodiscard]] static simulation_options options_of(const run_plan& plan) {
+    auto chosen = plan.options;
+    if (plan.locks)
+      chosen.forwarder.since_of = since_in<newest_lock_machine>;
+    return chosen;
+  }
+
+  [[nodiscard]] std::unique_ptr<machine_port> machine_for(member_id node) {
+    const auto prepared = [&](auto machine) {
+      if (prepare)
+        prepare(node, machine);
+      return make_port(std::move(machine));
+    };
+    if (!has_locks_)
+      return prepared(tally{});
+    return with_build(life_of(node).self.machine_version, [&](auto machine) {
+      machine.book = &changes_;
+      return prepared(std::move(machine));
+    });
+  }
+
+  bool has_locks_;
+  change_book changes_{[this] { return now(); }};
+};
+
+} // namespace understudy::testing
