@@ -4,9 +4,12 @@
 understudy_require(benchmarks benchmark SQLite3)
 add_custom_target(all_benchmarks)
 
+# These benchmarks run the node program with the tests' support code, and compare it with etcd.
+set(benchmarks_of_processes large_data_bench processes_bench)
+
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench processes_bench step_in_bench)
+  durable_bench embedded_bench in_process_bench step_in_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)
@@ -14,7 +17,7 @@ foreach(benchmark IN LISTS benchmarks)
   if(name IN_LIST benchmarks_of_nodes AND NOT UNDERSTUDY_CAF)
     continue()
   endif()
-  if(name STREQUAL "processes_bench" AND NOT TARGET node)
+  if(name IN_LIST benchmarks_of_processes AND NOT TARGET node)
     continue()
   endif()
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -37,11 +40,14 @@ foreach(benchmark IN LISTS benchmarks)
 endforeach()
 target_link_libraries(log_bench PRIVATE SQLite::SQLite3)
 
-# processes_bench runs the node program with the tests' support code, and compares it with etcd.
-if(TARGET processes_bench)
-  add_dependencies(processes_bench node)
-  target_compile_definitions(processes_bench PRIVATE
-    "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
-  target_include_directories(processes_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-  target_link_libraries(processes_bench PRIVATE node_http_server OpenSSL::Crypto)
+if(TARGET node)
+  foreach(name IN LISTS benchmarks_of_processes)
+    add_dependencies(${name} node)
+    target_compile_definitions(${name} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+    target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+    target_link_libraries(${name} PRIVATE node_http_server OpenSSL::Crypto)
+  endforeach()
+  add_dependencies(large_data_bench nodectl)
+  target_compile_definitions(large_data_bench PRIVATE
+    "UNDERSTUDY_NODECTL_PROGRAM=\"$<TARGET_FILE:nodectl>\"")
 endif()

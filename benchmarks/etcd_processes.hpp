@@ -18,7 +18,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
-#include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,12 +28,12 @@ namespace benchmarks {
 /// The members use the default settings, except for a larger storage quota and `flags`.
 class etcd_processes final : public served_store {
 public:
-  /// Returns the path of etcd, if it is installed (Debian: etcd-server).
-  [[nodiscard]] static std::optional<std::string> program() {
+  /// Returns the path of etcd. Throws if it is not installed.
+  [[nodiscard]] static std::string program() {
     for (const std::filesystem::path at : {"/usr/bin/etcd", "/usr/local/bin/etcd"})
       if (std::filesystem::exists(at))
         return at.string();
-    return std::nullopt;
+    throw std::runtime_error{"etcd is not installed; Debian has it as etcd-server"};
   }
 
   etcd_processes(const std::string& program, std::size_t count,
@@ -116,6 +116,15 @@ public:
                   R"({"key":")" + as_base64(key) + R"(","value":")" + as_base64(value) + R"("})",
                   "application/json");
     return got && got->status == 200;
+  }
+
+  /// Writes a value under up to 128 keys, in one transaction.
+  void put_all(const std::vector<std::string>& keys, const std::string& value) const {
+    nlohmann::json puts;
+    for (const auto& key : keys)
+      puts.push_back({{"requestPut", {{"key", as_base64(key)}, {"value", as_base64(value)}}}});
+    await("etcd refuses a transaction",
+          [&] { return ask(members_.front(), "/v3/kv/txn", {{"success", puts}}).is_object(); });
   }
 
 private:

@@ -10,9 +10,11 @@
 #include "served_store.hpp"
 #include "support/child_process.hpp"
 #include "support/free_port.hpp"
+#include "support/tcp_proxy.hpp"
 #include <signal.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -25,7 +27,13 @@
 
 namespace benchmarks {
 
-/// Three voters and any number of listeners, otherwise with default settings.
+/// The differences from nodes with default settings.
+struct node_setup {
+  std::vector<std::string> flags = {};
+  std::chrono::milliseconds round_trip{0}; ///< that proxies add between the nodes
+};
+
+/// Three voters and any number of listeners.
 ///
 /// A killed node restarts if it has a directory. Otherwise a new node replaces it.
 class node_processes final : public served_store {
@@ -34,8 +42,9 @@ public:
 
   /// `program` is the node program. The nodes keep their data in `directory`, if there is one.
   node_processes(std::string program, std::size_t count,
-                 const std::optional<std::filesystem::path>& directory = std::nullopt)
-      : program_{std::move(program)}, wanted_{count} {
+                 const std::optional<std::filesystem::path>& directory = std::nullopt,
+                 node_setup setup = {})
+      : program_{std::move(program)}, setup_{std::move(setup)}, wanted_{count} {
     if (directory)
       data_.emplace(*directory);
     while (nodes_.size() < wanted_)
@@ -73,6 +82,10 @@ public:
 
   [[nodiscard]] pid_t process_of(std::size_t which) const { return nodes_[which].process->id(); }
 
+  [[nodiscard]] std::string admin_place(std::size_t which) const {
+    return place(nodes_[which].admin);
+  }
+
   /// Starts another node.
   void add() {
     enter();
@@ -83,6 +96,8 @@ public:
   void end(std::size_t which, int signal) {
     nodes_[which].process->signal(signal);
     static_cast<void>(nodes_[which].process->wait());
+    if (data_)
+      std::filesystem::remove_all(data_->make(nodes_[which].name));
     nodes_.erase(nodes_.begin() + static_cast<std::ptrdiff_t>(which));
     settle();
   }
@@ -115,11 +130,13 @@ public:
 
 private:
   struct running_node {
-    std::string name;
-    std::uint16_t link;
-    std::uint16_t door;
-    std::vector<std::string> command;
-    std::unique_ptr<test_support::child_process> process;
+    std::string name = {};
+    std::uint16_t link = test_support::free_port(); ///< the port that other nodes connect to
+    std::uint16_t door = test_support::free_port();
+    std::uint16_t admin = test_support::free_port();
+    std::vector<std::string> command = {};
+    std::unique_ptr<test_support::tcp_proxy> proxy = {};
+    std::unique_ptr<test_support::child_process> process = {};
   };
 
   [[nodiscard]] static std::string place(std::uint16_t port) {
@@ -127,11 +144,7 @@ private:
   }
 
   void enter() {
-    running_node one{"n" + std::to_string(++started_),
-                     test_support::free_port(),
-                     test_support::free_port(),
-                     {},
-                     nullptr};
+    running_node one{.name = "n" + std::to_string(++started_)};
     one.command = {program_,
                    "--name",
                    one.name,
@@ -139,10 +152,19 @@ private:
                    place(one.link),
                    "--http",
                    place(one.door),
+                   "--admin",
+                   place(one.admin),
                    "--max-voters",
                    std::to_string(seats),
                    "--http-connections",
                    "512"};
+    one.command.insert(one.command.end(), setup_.flags.begin(), setup_.flags.end());
+    if (setup_.round_trip.count() > 0) {
+      one.proxy = std::make_unique<test_support::tcp_proxy>(one.link);
+      one.proxy->set("", {.delay = setup_.round_trip / 2});
+      one.link = one.proxy->port();
+      one.command.insert(one.command.end(), {"--advertise", place(one.link)});
+    }
     if (data_)
       one.command.insert(one.command.end(), {"--data", data_->make(one.name)});
     if (nodes_.empty())
@@ -179,6 +201,7 @@ private:
   }
 
   std::string program_;
+  node_setup setup_;
   std::size_t wanted_;
   std::size_t started_ = 0;
   std::optional<scratch_directory> data_;

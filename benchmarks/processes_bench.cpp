@@ -41,26 +41,21 @@
 // `Time` is that of one write, one failover, or all replacements. Use
 // --benchmark_counters_tabular=true for a table, or --benchmark_format=json for JSON.
 
-#include <understudy/client.hpp>
-#include <understudy/transport/tcp_network.hpp>
-
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
 #include "echo_process.hpp"
 #include "etcd_processes.hpp"
 #include "figures.hpp"
 #include "guarded.hpp"
 #include "node_cost.hpp"
 #include "node_processes.hpp"
-#include "open_doors.hpp"
+#include "own_client.hpp"
 #include "paced_writers.hpp"
+#include "replacement.hpp"
 #include "scratch_directory.hpp"
 #include "served_store.hpp"
 #include "write_load.hpp"
 #include <demo/stall_meter.hpp>
-#include <node/key_value.hpp>
-#include <node/key_value_messages.hpp>
 #include <signal.h>
 
 #include <algorithm>
@@ -80,7 +75,6 @@ namespace processes_bench {
 
 using namespace benchmarks;
 using namespace std::chrono_literals;
-using node_program::key_value;
 
 constexpr std::int64_t trials = 20;
 constexpr std::int64_t rounds = 5;
@@ -96,10 +90,8 @@ constexpr auto length = 1s;
 
 [[nodiscard]] std::unique_ptr<etcd_processes> make_etcd(const std::filesystem::path& directory,
                                                         std::vector<std::string> flags = {}) {
-  const auto program = etcd_processes::program();
-  if (!program)
-    throw std::runtime_error{"etcd is not installed; Debian has it as etcd-server"};
-  return std::make_unique<etcd_processes>(*program, 3, directory, std::move(flags));
+  return std::make_unique<etcd_processes>(etcd_processes::program(), 3, directory,
+                                          std::move(flags));
 }
 
 // -- failover -------------------------------------------------------------------------------------
@@ -237,35 +229,6 @@ void loopback(benchmark::State& state) {
   });
 }
 
-/// Writes through the library's own client, which looks for a node that replies.
-class own_client {
-public:
-  explicit own_client(const node_processes& nodes)
-      : calls_{checked(understudy::spawn_client<key_value>(system_, contacts(nodes), {}, 0,
-                                                           understudy::over_tcp({})))} {}
-  own_client(const own_client&) = delete;
-  own_client& operator=(const own_client&) = delete;
-  ~own_client() { calls_.stop(); }
-
-  [[nodiscard]] one_write caller(std::size_t number) const {
-    return [this, what = key_value::put{"caller" + std::to_string(number), std::string(256, 'v')}] {
-      return calls_.submit(what, 10s).get().has_value();
-    };
-  }
-
-private:
-  static std::vector<understudy::contact> contacts(const node_processes& nodes) {
-    std::vector<understudy::contact> places;
-    for (const auto& at : nodes.places())
-      places.push_back(checked(understudy::tcp_seed(at)));
-    return places;
-  }
-
-  understudy::networked_config config_;
-  caf::actor_system system_{config_};
-  understudy::cluster_client<key_value> calls_;
-};
-
 void client(benchmark::State& state, medium where) {
   guarded(state, [&] {
     const auto etcd = make_etcd(where == medium::disk ? disk_to_measure() : memory_disk());
@@ -286,23 +249,6 @@ BENCHMARK_CAPTURE(client, memory, medium::memory)->Apply(loads);
 BENCHMARK_CAPTURE(client, durable, medium::disk)->Apply(loads);
 
 // -- rolling replacement --------------------------------------------------------------------------
-
-constexpr std::size_t pacers = 4;
-
-/// Replaces all nodes of `store`, the oldest last. `callers(i)` creates the writers. `changed()`
-/// notifies them of each change of the nodes.
-template <class Store, class Callers, class Changed>
-[[nodiscard]] paced_writers::findings replace_all(Store& store, int signal, const Callers& callers,
-                                                  const Changed& changed) {
-  paced_writers writers{pacers, callers, 4ms};
-  for (auto left = store.doors().size(); left > 0; --left) {
-    store.add();
-    changed();
-    store.end(left > 1 ? 1 : 0, signal);
-    changed();
-  }
-  return writers.finish();
-}
 
 /// `replace(store)` is a round.
 template <class Make, class Replace>
@@ -339,12 +285,7 @@ void rolling_client(benchmark::State& state, int signal) {
 }
 
 template <class Make> void rolling_http(benchmark::State& state, int signal, const Make& make) {
-  rolling(state, make, [&](auto& store) {
-    open_doors doors{store.doors()};
-    return replace_all(
-        store, signal, [&](std::size_t i) { return through(doors, store, i); },
-        [&] { doors.update(store.doors()); });
-  });
+  rolling(state, make, [&](auto& store) { return replace_all_over_http(store, signal); });
 }
 
 void rolling_nodes(benchmark::State& state, int signal) {

@@ -44,10 +44,10 @@ public:
       = 0;
 
 protected:
-  /// Waits for `condition`. Throws `otherwise` after 60 s.
+  /// Waits for `condition`. Throws `otherwise` after two minutes.
   template <class Condition>
   static void await(const std::string& otherwise, const Condition& condition) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds{60};
+    const auto until = std::chrono::steady_clock::now() + std::chrono::minutes{2};
     while (!condition()) {
       if (std::chrono::steady_clock::now() > until)
         throw std::runtime_error{otherwise};

@@ -3,14 +3,12 @@
 
 /// \file
 /// A proxy in front of a node's port that injects faults into its connections. It identifies each
-/// dialer by the name in its hello.
+/// dialer by the name in its hello. Avoids doctest, because benchmarks use it too.
 
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/hello.hpp>
 #include <understudy/transport/dialer.hpp>
-
-#include <doctest/doctest.h>
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -32,6 +30,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -63,13 +62,13 @@ public:
       : target_{target},
         listening_{::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)} {
     auto own = loopback(0);
-    REQUIRE(::bind(listening_.get(), reinterpret_cast<const sockaddr*>(&own), sizeof own) == 0);
-    REQUIRE(::listen(listening_.get(), 64) == 0);
+    require(::bind(listening_.get(), reinterpret_cast<const sockaddr*>(&own), sizeof own) == 0);
+    require(::listen(listening_.get(), 64) == 0);
     socklen_t size = sizeof own;
-    REQUIRE(::getsockname(listening_.get(), reinterpret_cast<sockaddr*>(&own), &size) == 0);
+    require(::getsockname(listening_.get(), reinterpret_cast<sockaddr*>(&own), &size) == 0);
     port_ = ntohs(own.sin_port);
     int ends[2];
-    REQUIRE(::pipe2(ends, O_NONBLOCK | O_CLOEXEC) == 0);
+    require(::pipe2(ends, O_NONBLOCK | O_CLOEXEC) == 0);
     wake_out_ = understudy::descriptor{ends[0]};
     wake_in_ = understudy::descriptor{ends[1]};
     thread_ = std::thread{[this] { run(); }};
@@ -135,6 +134,11 @@ private:
     understudy::protocol::frame_reader hello{understudy::protocol::hello_bytes_max};
     bool over = false;
   };
+
+  static void require(bool done) {
+    if (!done)
+      throw std::system_error{errno, std::generic_category(), "starting a proxy"};
+  }
 
   static sockaddr_in loopback(std::uint16_t port) {
     sockaddr_in where{};
