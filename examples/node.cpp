@@ -20,6 +20,7 @@
 #include "node/pulse.hpp"
 #include "node/restore.hpp"
 #include "node/service_manager.hpp"
+#include "node/shrink_watch.hpp"
 #include "node/wake_up.hpp"
 #include "node/with_page.hpp"
 #include <sys/resource.h>
@@ -228,6 +229,7 @@ private:
                {"data", options_.data.empty() ? "none" : options_.data}});
     manager_.tell("READY=1");
     pulse_.emplace(node);
+    const auto shrinking = watch_for_shrinking(node);
 
     const auto end = go_on_until_told(node, served->api, server);
     pulse_.reset();
