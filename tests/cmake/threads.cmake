@@ -7,7 +7,8 @@ understudy_tests(test_threads
   observe/stderr_lines_test.cpp
   raft/entry_blocks_test.cpp
   security/credentials_test.cpp
-  storage/snapshot_staging_test.cpp)
+  storage/snapshot_staging_test.cpp
+  transport/blocking_call_test.cpp)
 
 understudy_tests(test_http
   examples/http_framing_test.cpp

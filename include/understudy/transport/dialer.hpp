@@ -9,6 +9,7 @@
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/transport/blocking_call.hpp>
 
 #include <netdb.h>
 #include <netinet/in.h>
@@ -41,17 +42,37 @@ namespace detail {
 
 using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 
+/// The result of `getaddrinfo`.
+struct resolved {
+  int problem = EAI_AGAIN;
+  address_list all{nullptr, ::freeaddrinfo};
+};
+
+/// Resolves `host` for TCP. Gives up with `EAI_AGAIN` once `*cancelled` is true.
+[[nodiscard]] inline resolved resolve(const std::string& host, std::uint16_t port, int flags,
+                                      const std::atomic<bool>* cancelled) {
+  const auto ask = [host, service = std::to_string(port), flags] {
+    addrinfo hints{};
+    hints.ai_socktype = SOCK_STREAM;
+    hints.ai_flags = flags | AI_NUMERICSERV;
+    addrinfo* found = nullptr;
+    const int problem = ::getaddrinfo(host.c_str(), service.c_str(), &hints, &found);
+    return resolved{problem, {found, ::freeaddrinfo}};
+  };
+  return unless_cancelled(cancelled, ask).value_or(resolved{});
+}
+
 /// Waits until `socket` connects, fails or times out. Returns 0 or an `errno` value.
 [[nodiscard]] inline int finish_connecting(int socket, instant deadline,
                                            const std::atomic<bool>* cancelled) {
-  constexpr std::chrono::milliseconds check_every{100};
   for (;;) {
     const auto left
         = std::chrono::ceil<std::chrono::milliseconds>(deadline - instant::clock::now());
     if (left.count() <= 0)
       return ETIMEDOUT;
     pollfd waits{.fd = socket, .events = POLLOUT, .revents = 0};
-    const int ready = ::poll(&waits, 1, static_cast<int>(std::min(left, check_every).count()));
+    const int ready
+        = ::poll(&waits, 1, static_cast<int>(std::min(left, cancel_check_every).count()));
     if (ready < 0 && errno != EINTR)
       return errno;
     if (ready <= 0 && cancelled && *cancelled)
@@ -83,20 +104,16 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 
 /// Returns the addresses that `host` has. None: the resolver did not answer.
 ///
-/// Blocks for as long as the resolver takes.
-[[nodiscard]] inline std::optional<std::vector<std::string>> look_up(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_ADDRCONFIG;
-  addrinfo* found = nullptr;
-  const int problem = ::getaddrinfo(host.c_str(), nullptr, &hints, &found);
+/// Blocks for as long as the resolver takes, or until `*cancelled` is true.
+[[nodiscard]] inline std::optional<std::vector<std::string>>
+look_up(const std::string& host, const std::atomic<bool>* cancelled = nullptr) {
+  const auto [problem, all] = detail::resolve(host, 0, AI_ADDRCONFIG, cancelled);
   if (problem == EAI_NONAME || problem == EAI_NODATA)
     return std::vector<std::string>{};
   if (problem != 0)
     return std::nullopt;
-  const detail::address_list all{found, ::freeaddrinfo};
   std::vector<std::string> addresses;
-  for (const auto* one = found; one != nullptr; one = one->ai_next) {
+  for (const auto* one = all.get(); one != nullptr; one = one->ai_next) {
     char text[NI_MAXHOST];
     if (::getnameinfo(one->ai_addr, one->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST)
         == 0)
@@ -108,18 +125,16 @@ using address_list = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
 /// Connects to `host`, a name or an address, within `limit`. Resolving a name takes extra time.
 ///
 /// Blocks, and uses the first address that answers. Each address gets an equal share of the
-/// remaining time, so an address that hangs leaves time for the rest. Once `*cancelled` is true, an
-/// address gets 100 ms at most.
+/// remaining time, so an address that hangs leaves time for the rest. Once `*cancelled` is true,
+/// the name and each address get 100 ms at most.
 [[nodiscard]] inline dial_result dial(const std::string& host, std::uint16_t port, interval limit,
                                       const std::atomic<bool>* cancelled = nullptr) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_NUMERICSERV;
-  addrinfo* found = nullptr;
-  if (const int problem = ::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
-      problem != 0)
-    return {.why = ::gai_strerror(problem)};
-  const detail::address_list all{found, ::freeaddrinfo};
+  auto place = detail::resolve(host, port, AI_NUMERICHOST, nullptr); // needs no resolver
+  if (place.problem != 0)
+    place = detail::resolve(host, port, 0, cancelled);
+  if (place.problem != 0)
+    return {.why = ::gai_strerror(place.problem)};
+  const auto* found = place.all.get();
   int left = 0;
   for (const auto* one = found; one != nullptr; one = one->ai_next)
     ++left;

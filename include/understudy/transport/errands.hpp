@@ -36,11 +36,14 @@ inline void begin_dialing(caf::io::broker& exchange, const protocol::dial_plan::
       });
 }
 
-/// Resolves the name of a seed. The exchange receives a `lookup_ended`.
-inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint& name) {
+/// Resolves the name of a seed, and gives up when the node `of` stops. The exchange receives a
+/// `lookup_ended`.
+inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint& name,
+                             std::shared_ptr<const node_context> of) {
   exchange.system().spawn<caf::detached>(
-      [to = any_actor{exchange.ctrl()}, name](caf::event_based_actor*) {
-        post_from_outside(to, exchange_news{lookup_ended{name, look_up(name.host)}});
+      [to = any_actor{exchange.ctrl()}, name, of = std::move(of)](caf::event_based_actor*) {
+        post_from_outside(
+            to, exchange_news{lookup_ended{name, look_up(name.host, of ? &of->closed : nullptr)}});
       });
 }
 

@@ -165,7 +165,7 @@ private:
     const bool is_served = parts_.knows_by_seed && parts_.board.is_connected(m.to);
     if (!is_served) // a connected client needs no other addresses
       for (const auto& name : book_.use(m.to, now()))
-        detail::begin_looking_up(*self_, name);
+        detail::begin_looking_up(*self_, name, shared_);
     if (protocol::is_name(m.to) || is_deaf())
       return;
     const bool is_large = m.what.body.size() > small_frame_max;
