@@ -287,6 +287,7 @@ private:
       return one.has_spoken() && !one.urgent;
     });
     const auto chosen = last == waiting_.rend() ? waiting_.begin() : std::prev(last.base());
+    read_ahead(*chosen); // the response depends on the headers, which may have just arrived
     how_.refuse(*chosen->channel);
     waiting_.erase(chosen);
   }

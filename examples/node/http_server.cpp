@@ -140,10 +140,11 @@ public:
   }
 
   /// Sends 503 without reading the request, and closes the connection. Does not block.
-  /// A connection with an incomplete TLS handshake closes without a response.
-  void refuse(http_channel& channel, const std::string& reason) const {
-    const auto text = last_response("503 Service Unavailable",
-                                    error_answer("overloaded", reason + "; try again later"));
+  /// A connection with an incomplete TLS handshake closes without a response. `retry` is true if
+  /// the request may repeat a write.
+  void refuse(http_channel& channel, const std::string& reason, bool retry = false) const {
+    const auto text = last_response(
+        "503 Service Unavailable", error_answer("overloaded", reason + "; try again later", retry));
     channel.discard_input();
     if (std::string_view left = text; channel.send(left))
       channel.end_session();
@@ -213,7 +214,7 @@ private:
     auto body
         = read_body(current->connection, request.headers, asked.version, limits_.body_bytes_max);
     if (!body)
-      return tl::unexpected{error_answer(body.error())};
+      return tl::unexpected{error_answer(body.error(), may_be_retry(request))};
     request.body = std::move(*body);
     current->connection.end_request();
     return request;
@@ -247,6 +248,12 @@ private:
   std::atomic<int> streaming_ = 0;
   http_thread_pool streams_{limits_.streams_max, [] {}};
 };
+
+/// Returns false if `input` begins with all headers of a request that repeats no write.
+bool may_begin_retry(std::string_view input) {
+  auto headers = parse_headers(input); // fails without the empty line at their end
+  return !headers || may_be_retry({.headers = std::move(*headers)});
+}
 
 /// Listens at the first usable address of `at`.
 understudy::expected<understudy::descriptor> listen_at(const understudy::protocol::endpoint& at) {
@@ -351,7 +358,8 @@ void http_server::start(answerer answer, trouble_listener trouble) {
                        },
                    .refuse =
                        [all](http_channel& channel) {
-                         all->server.refuse(channel, "too many connections are waiting");
+                         all->server.refuse(channel, "too many connections are waiting",
+                                            may_begin_retry(channel.unread()));
                        },
                    .certificate = all->certificate,
                    .trouble = std::move(trouble)});

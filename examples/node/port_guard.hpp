@@ -38,9 +38,11 @@ public:
     const auto token = token_in(asked);
     if (secrets_.is_token(token))
       return std::nullopt;
-    auto refused = error_answer(
-        "unauthorized", token.empty() ? "this port needs the header Authorization: Bearer TOKEN"
-                                      : "the token is not valid for this port");
+    auto refused
+        = error_answer("unauthorized",
+                       token.empty() ? "this port needs the header Authorization: Bearer TOKEN"
+                                     : "the token is not valid for this port",
+                       may_be_retry(asked));
     refused.headers.emplace_back("WWW-Authenticate", "Bearer");
     return refused;
   }

@@ -356,6 +356,23 @@ TEST_CASE("when too many connections wait the last one is refused with 503") {
   CHECK(refused == 2);
 }
 
+TEST_CASE("a refused connection claims not_applied only if its request repeats no write") {
+  const auto certainty_of = [](const std::string& headers) {
+    busy_server busy{{.connections_max = 1, .waiting_max = 1}};
+    busy.add_callers(1);
+    busy.wait_for_open(1);
+    wire waiting{busy.server.address().port};
+    waiting.say("PUT /kv/a HTTP/1.1\r\n" + headers);
+    busy.add_callers(1);
+    const auto answer = waiting.hear();
+    REQUIRE(says(answer, "\"overloaded\""));
+    return answer.substr(answer.find("\"certainty\""));
+  };
+  CHECK(says(certainty_of("\r\n"), "not_applied"));
+  CHECK(says(certainty_of("Understudy-Session: 1\r\n\r\n"), "unknown"));
+  CHECK(says(certainty_of("Host: more headers follow\r\n"), "unknown"));
+}
+
 TEST_CASE("when the process has no file left the server says so, and accepts again later") {
   // UBSan checks the type of an object once, and needs a file for it.
   static_cast<void>(std::generic_category().message(EMFILE));

@@ -52,6 +52,14 @@ TEST_CASE_FIXTURE(fixture, "a port with a token admits only requests with exactl
   CHECK(http.refusal({}).value().header("WWW-Authenticate") == "Bearer");
 }
 
+TEST_CASE_FIXTURE(fixture, "a wrong token does not rule out an earlier attempt of a write") {
+  const auto is_certain = [&](const std::vector<name_value>& headers) {
+    return http.refusal({.headers = headers}).value().body.find("not_applied") != std::string::npos;
+  };
+  CHECK(is_certain({}));
+  CHECK_FALSE(is_certain({{"Understudy-Session", "1"}}));
+}
+
 TEST_CASE_FIXTURE(fixture, "only health checks and the page itself need no token") {
   for (const std::string path : {"/livez", "/readyz", "/ui"}) {
     CHECK(status(admin, {}, path) == 200);
