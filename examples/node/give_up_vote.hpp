@@ -10,7 +10,6 @@
 
 #include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/node.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -48,8 +47,8 @@ others_reply(const understudy::cluster_survey& all) {
 }
 
 /// Waits until the node is pinned and has no vote. Gives up early if the other voters need it.
-template <class M>
-[[nodiscard]] understudy::expected<void> await_relief(const understudy::node<M>& node,
+template <class Node>
+[[nodiscard]] understudy::expected<void> await_relief(const Node& node,
                                                       understudy::interval limit) {
   const auto is_relieved = [](const understudy::node_status& now) {
     const auto* own = now.member(now.id);
@@ -67,11 +66,11 @@ template <class M>
 
 } // namespace detail
 
-/// Blocks until `node` has no vote and cannot get one, for about `limit`. Succeeds at once if the
-/// cluster has no other member. Fails with `rejected` and the reason if the cluster needs the node,
-/// and with `outcome_unknown` if the node may also have kept its pin.
-template <class M>
-[[nodiscard]] understudy::expected<void> give_up_vote(const understudy::node<M>& node,
+/// Blocks until `node`, an `understudy::node`, has no vote and cannot get one, for about `limit`.
+/// Succeeds at once if the cluster has no other member. Fails with `rejected` and the reason if the
+/// cluster needs the node, and with `outcome_unknown` if the node may also have kept its pin.
+template <class Node>
+[[nodiscard]] understudy::expected<void> give_up_vote(const Node& node,
                                                       understudy::interval limit) {
   using understudy::errc;
   const auto reaches_leader = [](const auto& now) { return now.leader && !now.cut_off; };
