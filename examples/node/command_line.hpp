@@ -169,6 +169,9 @@ inline void add_link_options(CLI::App& app, program_options& o) {
   app.add_flag("--no-polling", o.no_polling,
                "save processor time under load, and accept more latency")
       ->group(group);
+  app.add_flag("--tolerate-refusals", o.tolerate_refusals,
+               "do not take a refused connection for the end of a node, as behind a proxy")
+      ->group(group);
 }
 
 /// Adds the options of a port, whose names begin with `prefix`.

@@ -61,6 +61,7 @@ struct trust {
                                .insecure = from.insecure};
   if (from.no_polling)
     made.poll_limit = {};
+  made.limits.refused_means_ended = !from.tolerate_refusals;
   return made;
 }
 

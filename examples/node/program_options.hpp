@@ -47,6 +47,7 @@ struct program_options {
   std::string cluster_key = {};
   bool insecure = false;
   bool no_polling = false;
+  bool tolerate_refusals = false;
 
   std::string data = {};
 

@@ -201,6 +201,11 @@ TEST_CASE("a complaint stays on its line, and within reason") {
   CHECK(says(refused({"--found", "k\u00e4se\u009b\x9b\x7f"}), "argument 'k\u00e4se?\?\?'"));
 }
 
+TEST_CASE("refusals are tolerated only with a flag") {
+  CHECK_FALSE(read({"--found"}).options.tolerate_refusals);
+  CHECK(read({"--found", "--tolerate-refusals"}).options.tolerate_refusals);
+}
+
 TEST_CASE("polling is on unless a flag turns it off") {
   CHECK_FALSE(read({"--found"}).options.no_polling);
   CHECK(read({"--found", "--no-polling"}).options.no_polling);
