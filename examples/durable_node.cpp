@@ -49,7 +49,7 @@ int main(int argc, char** argv) {
     // The first start founds a cluster. Later starts ignore `found`, because the directory has
     // data.
     const auto node = understudy::spawn_node<visits>(
-        system, {.name = "a", .found = true, .directory = directory});
+        system, {.name = "a", .found = true, .directory = directory, .rejoin = true});
     if (!node)
       return std::cerr << node.error() << '\n', 1;
     if (!node->wait_until([](const auto& now) { return now.ready; }, 10s))

@@ -71,7 +71,7 @@ int main() {
     return std::cerr << shop.error() << '\n', 1;
   // The second node is a listener, and applies each command shortly after the first node.
   auto warehouse = understudy::spawn_node<inventory, stock_keeper>(
-      system, {.name = "warehouse", .seeds = {*shop}});
+      system, {.name = "warehouse", .seeds = {*shop}, .rejoin = true});
   if (!warehouse)
     return std::cerr << warehouse.error() << '\n', 1;
   caf::scoped_actor self{system};
