@@ -4,8 +4,10 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace puller_test {
@@ -92,6 +94,33 @@ struct fixture {
     std::erase_if(out.notices, [](auto& n) { return n.template is<T>(); });
     return found;
   }
+};
+
+/// A puller that lags by 100 entries, and has received entry 1 from a source of version `protocol`.
+struct lagging : fixture {
+  explicit lagging(std::uint32_t protocol = protocol_newest) {
+    const configuration members{.cluster = cluster,
+                                .members = {{.id = a},
+                                            {.id = b, .protocol_version = protocol},
+                                            {.id = self, .protocol_version = protocol_newest}},
+                                .voters = {a, b}};
+    view({.term = {3}, .leader = a, .newest = {{9}, std::make_shared<configuration>(members)}});
+    ask = ask_in(question()).ask;
+    send(1);
+  }
+
+  void send(std::uint64_t index) {
+    const log_position previous{{index - 1}, {index == 1 ? 0u : 1u}};
+    reply(b, {.ask = ask, .previous = previous, .entries = {at(index, 1)}, .commit = {100}});
+  }
+
+  /// Returns the number of replies that the puller has allowed last.
+  std::uint32_t allowed() {
+    const auto sent = std::exchange(out.letters, {});
+    return sent.empty() ? 0 : sent.back().what.get<pull_more>().replies;
+  }
+
+  generation ask;
 };
 
 } // namespace
@@ -528,6 +557,44 @@ TEST_CASE("a configuration that was rolled back is forgotten") {
   s.pass(s.options.source_timeout);
   const auto next = s.question().to;
   CHECK(next != c);
+}
+
+TEST_CASE("a lagging puller allows further replies, as far as its window and its disk take them") {
+  lagging s;
+  CHECK(s.allowed() == 2);
+  for (std::uint64_t index = 2; index <= 14; ++index)
+    s.send(index);
+  CHECK(s.allowed() == 14);
+  CHECK(s.told<pulled_entries>().size() == 14);
+  s.pass(10s); // the disk is slow, and the source is not to blame
+  CHECK(s.it.counters().silent == 0);
+  s.stored(1, 1, 1);
+  const auto more = s.question().what.get<pull_more>();
+  CHECK(more.replies == 15);
+  CHECK(more.stored.index == log_index{1});
+}
+
+TEST_CASE("a duplicate among the replies changes nothing, and a gap ends the request") {
+  lagging s;
+  s.send(2);
+  s.send(2);
+  s.send(4);
+  s.send(3);
+  CHECK(s.told<pulled_entries>().size() == 2);
+  s.out.letters.clear();
+  s.stored(1, 1, 1);
+  CHECK(s.out.letters.empty());
+  s.stored(2, 1, 2);
+  const auto next = s.question();
+  CHECK(next.to == b);
+  CHECK(s.ask_in(next).from.index == log_index{2});
+}
+
+TEST_CASE("a source of an older release receives one request at a time") {
+  lagging s{5};
+  CHECK(s.out.letters.empty());
+  s.stored(1, 1, 1);
+  CHECK(s.ask_in(s.question()).from.index == log_index{1});
 }
 
 } // namespace puller_test

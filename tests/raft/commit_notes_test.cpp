@@ -39,7 +39,7 @@ struct bench {
     state.advance_commit({index});
     state.hand_over({index}, false, 1, applied);
     outbox out;
-    notes.settle(state, now, out);
+    notes.settle(state, false, now, out);
     return out.notices.empty() ? std::nullopt : out.notices.front().get<store_write>().commit;
   }
 

@@ -5,8 +5,12 @@
 #include <doctest/doctest.h>
 
 #include "raft/support/entries.hpp"
+#include "raft/support/files.hpp"
 
+#include <algorithm>
 #include <cstdint>
+#include <memory>
+#include <utility>
 #include <vector>
 
 namespace compaction_test {
@@ -20,22 +24,31 @@ namespace {
 
 /// A core's state of 100 applied entries, and a compaction that is due.
 struct bench {
-  explicit bench(core_options options = {}) : state{{1}, options, 1} {
+  explicit bench(core_options options = {}, std::uint64_t applied = 100) : state{{1}, options, 1} {
     state.append(entry_of(1, 1, made_of({1}, {1})));
-    grow_to(100);
+    while (state.log.last().index < log_index{100})
+      state.append(entry_of(state.log.last().index.value + 1, 1));
+    state.advance_commit({100});
+    apply_through(applied);
   }
 
   void grow_to(std::uint64_t index) {
     while (state.log.last().index < log_index{index})
       state.append(entry_of(state.log.last().index.value + 1, 1));
     state.advance_commit({index});
+    apply_through(index);
+  }
+
+  void apply_through(std::uint64_t index) {
+    outbox out;
+    state.hand_over({index}, false, 1, out);
     state.applied = {index};
   }
 
   bool asks() {
     outbox out;
     rule.consider(state, now, out);
-    return !out.notices.empty();
+    return std::ranges::any_of(out.notices, &sibling_message::is<take_snapshot>);
   }
 
   /// Runs one step, and returns the number of requests to the replica. Adds completed admin
@@ -60,28 +73,41 @@ struct bench {
     state.durable.confirmed({.write = state.durable.covering(), .left_out = left_out}, {}, out);
   }
 
-  void taken(std::uint64_t at, std::uint64_t needed = UINT64_MAX) {
+  /// The replica replies with the state that it has applied. It was asked before, or is asked now.
+  void taken(std::uint64_t needed = UINT64_MAX, std::shared_ptr<const image_file> file = nullptr) {
+    asks();
     const bytes image{"state"};
-    snapshot_taken what{.at = {{at}, {1}}, .image = image, .digest = digest_of(image.view())};
+    snapshot_taken what{{state.applied, {1}}, {}, image, digest_of(image.view()), std::move(file)};
     outbox out;
-    rule.on(what, state, {needed}, out);
+    rule.on(what, state, now, out);
     for (const auto& told : out.notices)
       if (const auto* s = told.as<stage_snapshot>())
         on_its_way = s->what->key();
     if (stages_at_once)
-      staged();
+      staged(errc::none, needed);
   }
 
   /// The snapshot writer is done.
   void staged(errc code = errc::none, std::uint64_t needed = UINT64_MAX) {
     outbox out;
-    snapshot_staged what{on_its_way, code};
-    rule.on(what, state, {needed}, now, out);
-    for (auto& told : out.notices)
+    rule.on(snapshot_staged{on_its_way, code}, state, now, out);
+    if (rule.is_ready(state))
+      rule.keep(state, {needed}, out);
+    for (auto& told : out.notices) {
       if (auto* done = told.as<order_done>())
         answers.push_back(*done);
+      if (auto* event = told.as<node_event>())
+        events.push_back(*event);
+    }
   }
 
+  /// Returns the base of the log after the next step.
+  std::uint64_t base() {
+    step();
+    return state.log.base().index.value;
+  }
+
+  std::vector<node_event> events = {};
   core_state state;
   instant now{100s};
   compaction rule;
@@ -103,7 +129,7 @@ TEST_CASE("a snapshot is asked for when the log has grown, and one at a time") {
   bench b{often()};
   CHECK(b.asks());
   CHECK_FALSE(b.asks());
-  b.taken(100);
+  b.taken();
   CHECK_FALSE(b.asks());
   b.grow_to(149);
   CHECK_FALSE(b.asks());
@@ -116,7 +142,7 @@ TEST_CASE("entries that were unapplied at a snapshot count towards the next snap
   while (b.state.log.last().index < log_index{140}) // 40 more that are not committed yet
     b.state.append(entry_of(b.state.log.last().index.value + 1, 1));
   CHECK(b.asks());
-  b.taken(100);
+  b.taken();
   CHECK_FALSE(b.asks());
   b.grow_to(149);
   CHECK_FALSE(b.asks());
@@ -136,37 +162,30 @@ TEST_CASE("a short log is left alone, and so is one that nothing was applied of"
 }
 
 TEST_CASE("a tail is kept behind the snapshot for laggards") {
-  bench b{often()};
-  b.taken(80);
-  CHECK(b.state.log.base().index == log_index{70});
+  bench b{often(), 80};
+  b.taken();
+  CHECK(b.base() == 70);
   CHECK(b.state.log.last().index == log_index{100});
 }
 
 TEST_CASE("a long log is cut in pieces, so that nobody waits while it is freed") {
   bench b{often()};
-  b.grow_to(10'000);
-  b.taken(9'000);
-  std::uint64_t base = 0;
-  for (int pieces = 0; b.state.log.base().index < log_index{8'990}; ++pieces) {
-    REQUIRE(pieces < 5);
-    CHECK(b.state.log.base().index.value - base <= 2'048);
-    base = b.state.log.base().index.value;
-    b.asks();
-  }
-  b.asks();
-  CHECK(b.state.log.base().index == log_index{8'990});
+  b.grow_to(9'000);
+  b.taken();
+  for (const std::uint64_t base : {2'048u, 4'096u, 6'144u, 8'192u, 8'990u, 8'990u})
+    CHECK(b.base() == base);
 }
 
 TEST_CASE("entries that a peer still needs are kept, up to a size limit") {
-  bench b{often()};
-  b.taken(80, 33);
-  CHECK(b.state.log.base().index == log_index{33});
+  bench b{often(), 80};
+  b.taken(33);
+  CHECK(b.base() == 33);
 
   auto options = often();
   options.retain_bytes_max = 20 * 64;
-  bench small{options};
-  small.taken(80, 33);
-  CHECK(small.state.log.base().index == log_index{60});
+  bench small{options, 80};
+  small.taken(33);
+  CHECK(small.base() == 60);
 }
 
 TEST_CASE("a snapshot carries the configuration of exactly its index (N1)") {
@@ -174,18 +193,49 @@ TEST_CASE("a snapshot carries the configuration of exactly its index (N1)") {
   b.state.append(entry_of(101, 1, made_of({1, 2}, {1})));
   b.state.append(entry_of(102, 1));
   b.state.advance_commit({102});
-  b.taken(100);
+  b.taken();
   CHECK(b.state.image->members.index == log_index{1});
-  b.taken(101);
+  b.apply_through(101);
+  b.rule.order({7});
+  b.taken();
   CHECK(b.state.image->members.index == log_index{101});
   CHECK(b.state.image->intact());
 }
 
-TEST_CASE("a snapshot that was overtaken is dropped") {
-  bench b{often()};
-  b.taken(80);
-  b.taken(60);
-  CHECK(b.state.image->at.index == log_index{80});
+TEST_CASE("a drafted snapshot counts only once the log on the disk has its last entry") {
+  core_options o = often();
+  o.volatile_log = false;
+  bench b{o};
+  b.taken(UINT64_MAX, std::make_shared<support::text_file_image>("state", 2));
+  CHECK(b.state.image == nullptr);
+  outbox out;
+  b.state.durable.flush({}, out);
+  SUBCASE("when the entries are stored") {
+    b.store_all();
+    b.staged();
+    CHECK(b.state.covered() == log_index{100});
+  }
+  SUBCASE("and gives its space to a log that waits for a full disk") {
+    b.state.durable.confirmed({.ballots = b.state.durable.covering()}, {}, out);
+    b.rule.consider(b.state, b.now, out);
+    CHECK(out.notices.back().is<discard_later>());
+    b.store_all();
+    b.staged();
+    CHECK(b.state.image == nullptr);
+  }
+}
+
+TEST_CASE("a node warns before its snapshots in memory reach the limit of their receivers") {
+  auto options = often();
+  options.snapshot_bytes_max = 10;
+  bench roomy{options};
+  roomy.taken();
+  CHECK(roomy.events.empty());
+  options.snapshot_bytes_max = 9;
+  bench tight{options};
+  tight.taken();
+  REQUIRE(tight.events.size() == 1);
+  CHECK(tight.events[0].what == node_event::kind::snapshot_warning);
 }
 
 TEST_CASE("a snapshot that the store left out is staged again for a new request") {
@@ -194,7 +244,7 @@ TEST_CASE("a snapshot that the store left out is staged again for a new request"
   bench b{o};
   b.rule.order({7});
   CHECK(b.step() == 1);
-  b.taken(100);
+  b.taken();
   b.store_all({100});
   CHECK(b.step() == 0);
   REQUIRE(b.answers.size() == 1);
@@ -221,16 +271,15 @@ TEST_CASE("a snapshot that the store left out is staged again for a new request"
 TEST_CASE("a snapshot that is ordered is taken however short the log, and answered once stored") {
   core_options o = often();
   o.volatile_log = false;
-  bench b{o};
-  b.state.applied = {40};
+  bench b{o, 40};
   outbox out;
   b.state.durable.flush({}, out);
   b.rule.order({7});
   CHECK(b.step() == 1);
   CHECK(b.answers.empty());
   b.rule.order({8}); // after the request to the replica, so it needs a later state
-  b.taken(40);
-  b.state.applied = {50};
+  b.taken();
+  b.apply_through(50);
   CHECK(b.step() == 0);
   CHECK(b.answers.empty()); // not stored yet
   b.store_all();
@@ -238,7 +287,7 @@ TEST_CASE("a snapshot that is ordered is taken however short the log, and answer
   REQUIRE(b.answers.size() == 1);
   CHECK(b.answers[0].id == ticket{7});
   CHECK(b.answers[0].result == log_index{40});
-  b.taken(50);
+  b.taken();
   b.step();
   b.store_all();
   b.step();
@@ -250,7 +299,7 @@ TEST_CASE("a snapshot that is ordered is taken however short the log, and answer
 TEST_CASE("a snapshot request returns the last snapshot if that covers everything") {
   bench b{often()};
   CHECK(b.asks());
-  b.taken(100);
+  b.taken();
   b.rule.order({7});
   CHECK(b.step() == 0);
   REQUIRE(b.answers.size() == 1);
@@ -272,10 +321,10 @@ TEST_CASE("a machine that has broken writes no snapshots, and says so") {
 TEST_CASE("entries are discarded only after their snapshot is on disk") {
   core_options o = often();
   o.volatile_log = false;
-  bench b{o};
+  bench b{o, 80};
   b.stages_at_once = false;
   CHECK(b.asks());
-  b.taken(80);
+  b.taken();
   CHECK(b.on_its_way.at == log_position{{80}, {1}});
   CHECK(b.state.image == nullptr);
   CHECK(b.state.log.base().index == log_index{0});
@@ -284,7 +333,7 @@ TEST_CASE("entries are discarded only after their snapshot is on disk") {
   b.staged();
   REQUIRE(b.state.image);
   CHECK(b.state.image->at.index == log_index{80});
-  CHECK(b.state.log.base().index == log_index{70});
+  CHECK(b.base() == 70);
   CHECK_FALSE(b.asks()); // the next snapshot would replace it on the disk
   b.store_all();
   CHECK(b.asks());
@@ -297,7 +346,7 @@ TEST_CASE("without space for a snapshot the log stays, and another one is tried 
   b.stages_at_once = false;
   b.rule.order({7});
   CHECK(b.step() == 1);
-  b.taken(100);
+  b.taken();
   b.staged(errc::storage_full);
   REQUIRE(b.answers.size() == 1);
   CHECK(b.answers[0].result.error().code == errc::storage_full);
@@ -309,14 +358,14 @@ TEST_CASE("without space for a snapshot the log stays, and another one is tried 
     CHECK_FALSE(b.asks());
     b.now += 1ms;
     CHECK(b.asks()); // without another entry
-    b.taken(100);
+    b.taken();
     b.staged(errc::storage_full);
   }
   b.now += 8s;
   CHECK(b.asks());
-  b.taken(100);
+  b.taken();
   b.staged();
-  CHECK(b.state.log.base().index == log_index{90});
+  CHECK(b.base() == 90);
   b.store_all();
   b.grow_to(150);
   CHECK(b.asks()); // there is space again
@@ -328,7 +377,7 @@ TEST_CASE("a snapshot request skips the pause before a retry") {
   bench b{o};
   b.stages_at_once = false;
   CHECK(b.asks());
-  b.taken(100);
+  b.taken();
   b.staged(errc::storage_full);
   CHECK(b.step() == 0);
   b.rule.order({7});
@@ -341,7 +390,7 @@ TEST_CASE("a snapshot that another one overtakes on its way to the disk is let g
   bench b{o};
   b.stages_at_once = false;
   CHECK(b.asks());
-  b.taken(80);
+  b.taken();
   outbox out;
   auto other = std::make_shared<snapshot>(snapshot{.at = {{500}, {1}}});
   b.state.install(other, out);

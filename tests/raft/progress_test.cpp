@@ -121,38 +121,10 @@ TEST_CASE("each life of a peer has a stream of its own (R4)") {
   CHECK(after.match() == log_index{0});
 }
 
-TEST_CASE("a snapshot goes a chunk at a time, and the next one only for news") {
-  auto peer = replicating(3);
-  peer.begin_snapshot(image_at(50));
-  CHECK(peer.mode() == flow::snapshot);
-  CHECK_FALSE(peer.has_room(many, many));
-  CHECK(peer.chunk_due(start, 300ms, 50ms));
-  peer.chunk_sent(start);
-  CHECK_FALSE(peer.chunk_due(start, 300ms, 50ms));
-  peer.chunk_received(4);
-  CHECK(peer.offset() == 4);
-  CHECK(peer.chunk_due(start, 300ms, 50ms));
-  peer.chunk_sent(start);
-  peer.chunk_received(4); // a duplicated reply
-  CHECK_FALSE(peer.chunk_due(start, 300ms, 50ms));
-  peer.chunk_received(0); // the peer has lost what it had
-  CHECK(peer.offset() == 0);
-  CHECK(peer.chunk_due(start, 300ms, 50ms));
-}
-
-TEST_CASE("a chunk is sent again only to a peer that answers otherwise (N9)") {
-  auto peer = replicating(3);
-  peer.begin_snapshot(image_at(50));
-  peer.chunk_sent(start);
-  CHECK_FALSE(peer.chunk_due(start + 10s, 300ms, 50ms)); // silent: dead, or the link is slow
-  peer.last_answer = start + 60ms;
-  CHECK_FALSE(peer.chunk_due(start + 299ms, 300ms, 50ms));
-  CHECK(peer.chunk_due(start + 300ms, 300ms, 50ms));
-}
-
 TEST_CASE("after its snapshot a peer continues with the log") {
   auto peer = replicating(3);
   peer.begin_snapshot(image_at(50));
+  CHECK_FALSE(peer.has_room(many, many));
   CHECK(peer.needs_behind() == log_index{50});
   peer.refused({2}, peer.attempt()); // heartbeats are refused meanwhile
   CHECK(peer.mode() == flow::snapshot);

@@ -5,11 +5,13 @@
 #include <doctest/doctest.h>
 
 #include "raft/support/entries.hpp"
+#include "raft/support/files.hpp"
 
 #include <chrono>
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 namespace pull_server_test {
 
@@ -38,6 +40,17 @@ struct source {
 
   static pull_request question(log_position from) {
     return {.cluster = {77}, .ask = {42}, .from = from, .wait = 50ms};
+  }
+
+  /// Allows `replies` in all. Returns the replies that follow.
+  std::vector<pull_reply> more(std::uint32_t replies, generation ask = {42}) {
+    outbox out;
+    pulls.ask({9}, pull_more{ask, replies, 1 << 20, {{2}, {1}}}, state, {}, start, out);
+    pulls.serve(state, {}, start, out);
+    std::vector<pull_reply> all;
+    for (const auto& one : out.letters)
+      all.push_back(one.what.get<pull_reply>());
+    return all;
   }
 
   std::optional<pull_reply> serve(instant now = start) {
@@ -244,6 +257,37 @@ TEST_CASE("the question of a puller whose link broke is forgotten") {
   CHECK_FALSE(s.serve());
   REQUIRE(s.pulls.find({9}));
   CHECK(s.pulls.find({9})->link_lost);
+}
+
+TEST_CASE("a source sends as many replies in a row as the puller allows, up to its commit index") {
+  source s{{.append_bytes_max = 64}};
+  s.ask({{1}, {1}});
+  CHECK(s.serve()->has_more());
+  CHECK_FALSE(s.serve());
+  const auto two = s.more(3);
+  REQUIRE(two.size() == 2);
+  CHECK(two[0].previous.index == log_index{2});
+  CHECK(two[1].previous.index == log_index{3});
+  CHECK(s.pulls.find({9})->stored.index == log_index{2});
+  CHECK(s.more(3).empty()); // a duplicate
+  const auto rest = s.more(30);
+  REQUIRE(rest.size() == 2);
+  CHECK_FALSE(rest[1].has_more());
+  CHECK(s.more(31).empty());
+  CHECK(s.more(2, {41}).front().verdict == pull_verdict::refused);
+}
+
+TEST_CASE("a source serves entries that are only in its files, and compares their terms") {
+  source s;
+  s.state.log.add_stored(support::run_of(s.state.log, 1, 5));
+  s.state.log.compact_through({5});
+  s.ask({{2}, {1}});
+  CHECK_FALSE(s.serve(start + 50ms));
+  CHECK(s.pulls.deadline() > start + 50ms);
+  support::finish_reads(s.state);
+  CHECK(s.serve()->entries.size() == 3);
+  s.ask({{2}, {2}});
+  CHECK(s.serve()->verdict == pull_verdict::diverged);
 }
 
 } // namespace pull_server_test

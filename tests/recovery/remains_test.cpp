@@ -69,7 +69,7 @@ TEST_CASE("a core hands out its snapshot, what follows it, and what it has heard
   append_entries beyond{.term = {3}, .previous = {{20}, {3}}, .commit = {15}};
   core.on(member_id{1}, beyond, {}, out);
   core.settle({}, out);
-  const auto left = remains_of(core, {2});
+  const auto left = remains_of(core, {2}).read().value();
   CHECK(left.node == member_id{2});
   CHECK(left.kept.base == had.base);
   CHECK(left.kept.entries.size() == 2);

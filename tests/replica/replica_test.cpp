@@ -716,8 +716,8 @@ TEST_CASE("a frozen state machine keeps running, and serializes to the same byte
   auto more = log.all();
   frozen.on(more, {}, out);
   CHECK(machine_in<shelf>(frozen.machine()).stock.at("apple") == 7);
-  CHECK(what.at.index == applied);
-  CHECK(what.image() == expected_image->image);
+  CHECK(what.head.at.index == applied);
+  CHECK(storage::encode_image(what.write) == expected_image->image);
 }
 
 TEST_CASE("a frozen state that cannot be written down stops the machine") {

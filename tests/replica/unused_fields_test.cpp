@@ -84,7 +84,7 @@ struct shared_log {
     source.on(take, {}, out);
     auto image = std::make_shared<snapshot>();
     image->at = entries.back().position();
-    image->image = out.notices.back().get<write_down>().image();
+    image->image = storage::encode_image(out.notices.back().get<write_down>().write);
     image->digest = digest_of(image->image.view());
     image->members.content = members;
     replica node{make_port<M>()};
@@ -126,32 +126,32 @@ TEST_CASE("a cluster that is founded with the new version keeps its initial stat
   CHECK(till_of(node).visits == 100);
 }
 
-/// Has a large state, and records the size of the archive that it saves to.
+/// Has a large state, and counts how often it is loaded.
 struct warehouse {
   static constexpr std::uint32_t machine_version = 2;
   using commands = shop<1>::commands;
   shop<1>::till apply(const shop<1>::sell&) { return {}; }
 
-  std::size_t* buffered = nullptr;
+  int* loads = nullptr;
   std::vector<int> numbers = std::vector<int>(10'000);
   std::vector<shop<2>::till> tills = {};
-  void load(wire::input_archive& archive) { archive(numbers, tills); }
-  void save(wire::output_archive& archive) const {
+  void load(wire::input_archive& archive) {
     archive(numbers, tills);
-    *buffered = archive.size();
+    ++*loads;
   }
+  void save(wire::output_archive& archive) const { archive(numbers, tills); }
 };
 
-TEST_CASE("the reset buffers a snapshot only if the state has unused fields") {
-  std::size_t buffered = 0;
-  const auto blank = make_port(warehouse{&buffered});
+TEST_CASE("the reset reloads the state only if the state has unused fields") {
+  int loads = 0;
+  const auto blank = make_port(warehouse{&loads});
   auto machine = blank->copy();
   reset_unused_fields(machine, *blank, 1);
-  CHECK(buffered < 1'000);
+  CHECK(loads == 0);
 
-  machine = make_port(warehouse{.buffered = &buffered, .tills = {{1, 2}}});
+  machine = make_port(warehouse{.loads = &loads, .tills = {{1, 2}}});
   reset_unused_fields(machine, *blank, 1);
-  CHECK(buffered > 40'000);
+  CHECK(loads == 1);
   CHECK(machine_in<warehouse>(*machine).tills.at(0).visits == 0);
 }
 

@@ -32,8 +32,8 @@ std::shared_ptr<const snapshot> some_snapshot() {
 } // namespace
 
 TEST_CASE("the replica's frozen state is serialized with its digest") {
-  const auto told = answer_to(
-      write_down{.at = {{7}, {2}}, .stamp = {interval{5}}, .image = [] { return bytes{"all"}; }});
+  const auto told
+      = answer_to(write_down{{{{7}, {2}}, {interval{5}}}, [](auto& to) { to.write("all", 3); }});
   const auto& taken = told.get<snapshot_taken>();
   CHECK(taken.at == log_position{{7}, {2}});
   CHECK(taken.stamp == log_time{interval{5}});
@@ -42,10 +42,9 @@ TEST_CASE("the replica's frozen state is serialized with its digest") {
 }
 
 TEST_CASE("a state that cannot be written down is told to the replica") {
-  const auto told
-      = answer_to(write_down{.image = []() -> bytes { throw std::runtime_error{"shy"}; }});
+  const auto told = answer_to(write_down{.write = [](auto&) { throw std::runtime_error{"shy"}; }});
   CHECK(told.get<not_written>().why == "shy");
-  const auto odd = answer_to(write_down{.image = []() -> bytes { throw 3; }});
+  const auto odd = answer_to(write_down{.write = [](auto&) { throw 3; }});
   CHECK_FALSE(odd.get<not_written>().why.empty());
 }
 
@@ -71,6 +70,21 @@ TEST_CASE("a full disk is no failure, and any other is the node's end (D4)") {
   const auto broken = answer_to(stage_snapshot{some_snapshot()},
                                 [](const snapshot&) { return fail(errc::storage_failed, "EIO"); });
   CHECK(broken.get<store_failed>().why == "EIO");
+}
+
+TEST_CASE("a discarded object is destroyed by the writer, and only after its other owners") {
+  snapshot_writer writer;
+  outbox out;
+  auto other_owner = some_snapshot();
+  const std::weak_ptr<const snapshot> watched = other_owner;
+  discard_later order{other_owner};
+  writer.on(order, {}, out);
+  writer.settle({}, out);
+  CHECK(out.wake_at);
+  other_owner.reset();
+  CHECK_FALSE(watched.expired());
+  writer.settle({}, out);
+  CHECK(watched.expired());
 }
 
 } // namespace snapshot_writer_test

@@ -40,7 +40,9 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::seed_places, understudy::cluster_met, understudy::lead_alone,
     understudy::seed_refused, understudy::peer_reached, understudy::found_together,
     understudy::peer_connected, understudy::enter_again, understudy::compare_digests,
-    understudy::digests_compared)
+    understudy::digests_compared, understudy::entries_stored, understudy::read_stored,
+    understudy::stored_read, understudy::store_chunk, understudy::drop_chunks,
+    understudy::chunk_stored, understudy::discard_later)
 
 // The macro needs the name of each type. So these templates declare the rows of `message_table`.
 #if UNDERSTUDY_CAF_1

@@ -235,7 +235,7 @@ UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() cons
   return detail::ask_inside<remains>(
       *this, &entry_points::core, {errc::stopped, "the node is stopped"}, [&](auto slot) {
         return core_look_from_outside{[slot = std::move(slot), self = id()](const raft_core& core) {
-          slot->answer(remains_of(core, self));
+          slot->answer(remains_of(core, self).read());
         }};
       });
 }

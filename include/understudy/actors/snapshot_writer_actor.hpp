@@ -6,8 +6,8 @@
 
 namespace understudy {
 
-/// The actor around a node's snapshot writer. It has a thread of its own, because writing a large
-/// state takes long.
+/// The actor around a node's snapshot writer. It has a thread of its own if it encodes states or
+/// waits for a disk.
 class snapshot_writer_actor final : public basic_shell<snapshot_writer_actor, snapshot_writer> {
   using super = basic_shell<snapshot_writer_actor, snapshot_writer>;
   friend typename super::work;

@@ -16,6 +16,7 @@
 #include <understudy/actors/shell.hpp>
 #include <understudy/actors/snapshot_writer_actor.hpp>
 #include <understudy/actors/start.hpp>
+#include <understudy/actors/store_reader_actor.hpp>
 #include <understudy/actors/workplace.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -95,30 +96,35 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
   return actors;
 }
 
-/// Starts the state machine's actor and returns it. Also starts the writers that the node needs.
+/// Starts the state machine's actor and returns it. Also starts the actors that work on its data.
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
                                              const std::shared_ptr<node_context>& stage,
                                              const node_options& options, node_start& start,
                                              const workplaces& places, hosted_machine what) {
   const bool detached = places.detaches_writers();
-  const bool freezes = what.machine->kind().can_freeze;
+  const bool writes = start.store || what.machine->kind().can_freeze;
+  const auto drafts = start.store ? start.store->drafts() : draft_maker{};
   auto keeper = join<replica>(
       all,
       what.spawn_keeper(
           system,
           std::make_shared<keeper_task>(keeper_task{
-              stage, replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes},
+              stage,
+              replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts},
               places.detaches_replica() ? start.network.poll_limit : interval{0}}),
           places.detaches_replica()));
-  if (start.store || freezes)
-    static_cast<void>(join<snapshot_writer>(
-        all, spawn_actor<snapshot_writer_actor>(
-                 system, detached, stage,
-                 snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}})));
-  if (start.store)
-    static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
-        all, spawn_actor<log_writer_actor>(system, detached, stage,
-                                           log_writer<any_store>{std::move(*start.store)})));
+  static_cast<void>(join<snapshot_writer>(
+      all, spawn_actor<snapshot_writer_actor>(
+               system, detached && writes, stage,
+               snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}, drafts,
+                               options.core.snapshot_bytes_max})));
+  if (!start.store)
+    return keeper;
+  static_cast<void>(join<store_reader>(
+      all, spawn_actor<store_reader_actor>(system, detached, stage, store_reader{})));
+  static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
+      all, spawn_actor<log_writer_actor>(system, detached, stage,
+                                         log_writer<any_store>{std::move(*start.store)})));
   return keeper;
 }
 
@@ -135,6 +141,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   const auto& self = start->self;
   options.core.volatile_log = !self.durable;
   options.core.asks_to_lead_alone = !options.recover;
+  options.core.machine_freezes = kind.can_freeze;
   options.monitor.election_timeout = options.core.election_timeout_max;
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 

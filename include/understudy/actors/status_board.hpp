@@ -151,8 +151,10 @@ inline void note_leadership(status_notes& notes) {
   s.trouble = notes.trouble;
   if (core.newest.content)
     s.voters = core.newest.content->voters;
+  s.obstacle = core.incoming.obstacle;
   if (!core.committed.content) {
-    s.obstacle = notes.obstacle;
+    if (s.obstacle.code == errc::none)
+      s.obstacle = notes.obstacle;
     s.why_not_voter = "has not entered a cluster";
     if (s.obstacle.code != errc::none)
       s.why_not_voter += ": " + s.obstacle.detail;

@@ -13,7 +13,7 @@
 /// | raft core, puller, monitor, forwarder, links, connections | event loop | pass commands on |
 /// | replica | its own | calls `apply`, `query` and `on_applied` |
 /// | supervisor | CAF's | calls `on_event` and `log` |
-/// | log writer, snapshot writer | one each | wait for the disk |
+/// | log writer, snapshot writer, store reader | one each | wait for the disk |
 /// | parts, each with its built-in component | one each | may block |
 ///
 /// Some options make the puller, the monitor or the forwarder call a function of the application.

@@ -19,4 +19,18 @@ namespace understudy {
   return XXH3_64bits_withSeed(data.data(), data.size(), seed);
 }
 
+/// Computes `digest_of` for data that arrives in pieces.
+class running_digest {
+public:
+  running_digest() { XXH3_64bits_reset(&state_); }
+
+  void add(std::span<const std::byte> data) {
+    XXH3_64bits_update(&state_, data.data(), data.size());
+  }
+  [[nodiscard]] std::uint64_t value() const { return XXH3_64bits_digest(&state_); }
+
+private:
+  XXH3_state_t state_{};
+};
+
 } // namespace understudy

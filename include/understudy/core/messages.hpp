@@ -21,6 +21,7 @@
 #include <understudy/core/flat_variant.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
@@ -92,7 +93,7 @@ struct append_reply {
   bool accepted = false;
   log_index match = {}; ///< accepted: the log equals the leader's up to here, durably
   /// If refused: a position at which the logs may agree. If accepted: the position up to which the
-  /// logs are equal, which is beyond `match` if the disk is full. Or else `loading_hint()`.
+  /// logs are equal, which is beyond `match` if the disk is full. Or else a hint from below.
   log_position hint = {};
   generation stream = {};
   generation attempt = {};
@@ -102,13 +103,15 @@ struct append_reply {
   /// Returns the hint of a sender that is loading its data, and so should not lead yet. No log has
   /// this position, and leaders of older releases ignore it.
   [[nodiscard]] log_position loading_hint() const { return {{}, term}; }
+  /// Returns the hint of a sender that is loading because it reads or writes a snapshot.
+  [[nodiscard]] log_position busy_hint() const { return {{}, term.next()}; }
 
   void fields(auto visit) {
     visit(term, accepted, match, hint, stream, attempt, read_round, unfit);
   }
 };
 
-/// InstallSnapshot (§7), a chunk at a time.
+/// InstallSnapshot (§7) with one chunk.
 struct install_snapshot {
   term_number term;
   snapshot_chunk chunk = {};
@@ -135,6 +138,21 @@ struct timeout_now {
   void fields(auto visit) { visit(term); }
 };
 
+/// Asks the leader for the turn to write a large snapshot (raft/snapshot_turn.hpp).
+struct turn_request {
+  term_number term;
+
+  void fields(auto visit) { visit(term); }
+};
+
+/// The reply to `turn_request`. A voter without the turn asks again.
+struct turn_reply {
+  term_number term;
+  bool granted = false;
+
+  void fields(auto visit) { visit(term, granted); }
+};
+
 // -- listener puller to any raft core, and back --------------------------------------------------
 
 /// Requests the committed entries after `from`. The source holds it until it has something to send.
@@ -148,6 +166,17 @@ struct pull_request {
   std::uint64_t received = 0;
 
   void fields(auto visit) { visit(cluster, ask, from, wait, bytes_max, resume, received); }
+};
+
+/// Lets a source send further replies to the request `ask`. Each continues the previous reply, for
+/// as long as that reply `has_more`. A source that has forgotten the request refuses.
+struct pull_more {
+  generation ask = {};
+  std::uint32_t replies = 1; ///< in all, including those that were sent already
+  std::uint32_t bytes_max = 1 << 20;
+  log_position stored = {}; ///< the puller has stored all entries up to here
+
+  void fields(auto visit) { visit(ask, replies, bytes_max, stored); }
 };
 
 /// The kind of a `pull_reply`.
@@ -170,6 +199,11 @@ struct pull_reply {
   term_number term = {};     ///< the source's term; a hint, with no authority
   member_id leader = {};     ///< the leader, as far as the source knows
   interval leader_silent{0}; ///< time since the source's last contact with that leader
+
+  /// Returns true if the source has further committed entries, or further chunks of this snapshot.
+  [[nodiscard]] bool has_more() const {
+    return chunk ? !chunk->last() : !entries.empty() && entries.back().index < commit;
+  }
 
   void fields(auto visit) {
     visit(ask, verdict, previous, entries, commit, chunk, term, leader, leader_silent);
@@ -399,6 +433,9 @@ inline constexpr table messages{
     row<survey_request>{{"survey_request", 41, surveys_since, monitor, monitor}},
     row<survey_reply>{{"survey_reply", 42, surveys_since, monitor, monitor}},
     row<digest_report>{{"digest_report", 43, digests_since, monitor, monitor}},
+    row<pull_more>{{"pull_more", 44, pull_streams_since, puller, core}},
+    row<turn_request>{{"turn_request", 45, snapshot_turns_since, core, core}},
+    row<turn_reply>{{"turn_reply", 46, snapshot_turns_since, core, core}},
 };
 
 } // namespace detail::message_rows

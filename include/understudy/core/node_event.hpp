@@ -47,6 +47,7 @@ struct node_event {
     storage_full,  ///< writes wait until the disk has space; nothing is lost
     storage_ready, ///< the disk has space again, and all waiting writes are stored
     diverged, ///< `who` has applied entries from `index` on differently; see `status().divergences`
+    snapshot_warning, ///< this node cannot take a snapshot, or its own snapshots near their limit
   };
   kind what = kind::founded;
   member_id who = {};

@@ -15,8 +15,10 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
+#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/core/store_write.hpp>
+#include <understudy/core/stored_run.hpp>
 
 #include <functional>
 #include <memory>
@@ -26,6 +28,10 @@
 #include <vector>
 
 namespace understudy {
+
+namespace wire {
+class output_archive;
+} // namespace wire
 
 // -- raft core <-> log writer --------------------------------------------------------------------
 
@@ -40,6 +46,29 @@ struct store_written {
 /// A write failed. The node stops immediately, because a retry's result cannot be trusted (D4).
 struct store_failed {
   std::string why;
+};
+
+/// The store can read these entries back, so the core may drop them from its memory. Each run
+/// continues the previous one, unless a snapshot has replaced the entries in between.
+struct entries_stored {
+  std::vector<stored_run> runs = {};
+};
+
+// -- raft core <-> store reader ------------------------------------------------------------------
+
+/// Requests the piece of `image` at `offset`. Without an image, requests the entries of `run`.
+struct read_stored {
+  ticket id = {};
+  stored_run run = {};
+  std::shared_ptr<const snapshot> image = nullptr;
+  std::uint64_t offset = 0;
+};
+
+/// The reply to `read_stored`.
+struct stored_read {
+  ticket id = {};
+  std::vector<entry> entries = {};
+  bytes piece = {};
 };
 
 // -- raft core <-> replica -----------------------------------------------------------------------
@@ -57,7 +86,9 @@ struct restore_snapshot {
 };
 
 /// Requests a snapshot of the state after all entries that the replica has received so far.
-struct take_snapshot {};
+struct take_snapshot {
+  placed_configuration members = {}; ///< in force after those entries
+};
 
 /// Everything up to here is applied.
 struct applied_through {
@@ -65,12 +96,14 @@ struct applied_through {
   std::optional<log_time> tick_at = {}; ///< the state machine needs a `no_op` with this time
 };
 
-/// The serialized state at `at`.
+/// The serialized state at `at`, as in a `snapshot`.
 struct snapshot_taken {
   log_position at = {};
   log_time stamp = {};
   bytes image = {};
-  std::uint64_t digest = 0; ///< of `image`
+  std::uint64_t digest = 0;
+  std::shared_ptr<const image_file> file = nullptr;
+  errc code = errc::none; ///< `storage_full`: the image did not fit on the disk
 };
 
 /// The state machine threw, or could not decode its input. It stays at the state before `index`.
@@ -85,15 +118,17 @@ struct machine_failed {
 struct rebuild_state {
   std::shared_ptr<const snapshot> base = {};
   entry_run entries = {};
+  std::vector<stored_run> older = {}; ///< has the entries between `base` and `entries`
 };
 
 // -- snapshot writer <-> replica and raft core ---------------------------------------------------
 
-/// The frozen state at `at`. `image` serializes it on any thread, and may throw.
+/// A state whose snapshot the snapshot writer completes. A `snapshot_taken` follows.
 struct write_down {
-  log_position at = {};
-  log_time stamp = {};
-  std::function<bytes()> image = {};
+  snapshot_head head = {};
+  /// Serializes the frozen state on any thread, and may throw. Empty if `draft` has the image.
+  std::function<void(wire::output_archive&)> write = {};
+  std::shared_ptr<snapshot_draft> draft = nullptr; ///< null: the image stays in memory
 };
 
 /// Serializing a frozen state threw an exception.
@@ -112,6 +147,30 @@ struct snapshot_staged {
   errc code = errc::none;
 };
 
+/// The next chunk of a snapshot from another node. A `chunk_stored` follows. The first chunk of
+/// an `attempt` has offset 0, and ends the previous attempt.
+struct store_chunk {
+  generation attempt = {};
+  snapshot_chunk chunk = {};
+};
+
+/// Ends the attempt to receive a snapshot, and frees its chunks.
+struct drop_chunks {};
+
+/// The reply to `store_chunk`. A `whole` snapshot or an error ends the attempt.
+struct chunk_stored {
+  generation attempt = {};
+  std::uint64_t received = 0; ///< bytes of the image so far
+  std::shared_ptr<const snapshot> whole = nullptr;
+  failure why = {};
+};
+
+/// An object whose destruction may take long, such as a large image or the last handle of a removed
+/// file. The snapshot writer destroys it once no other owner is left.
+struct discard_later {
+  std::shared_ptr<const void> what = nullptr;
+};
+
 // -- raft core -> all components -----------------------------------------------------------------
 
 /// The leader's view of one peer.
@@ -122,6 +181,7 @@ struct peer_progress {
   bool in_contact = false; ///< answered within `suspect_after`
   bool unfit = false;      ///< its state machine has stopped
   bool loading = false;    ///< it is still loading its data
+  bool busy = false;       ///< it loads or writes a snapshot, and must not receive the leadership
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.
@@ -131,6 +191,13 @@ struct founding_view {
   bool stored = false;   ///< term, vote and log are durable
 
   friend bool operator==(const founding_view&, const founding_view&) = default;
+};
+
+/// The progress of a snapshot that a node receives.
+struct incoming_snapshot {
+  std::uint64_t received = 0; ///< bytes
+  std::uint64_t size = 0;     ///< 0: the node receives no snapshot
+  failure obstacle = {};      ///< the reason why the node could not take the last one
 };
 
 /// The raft core's state, for the other components. The core sends it after each change that they
@@ -158,6 +225,7 @@ struct core_view {
   founding_view founding = {};
   bool disk_fails = false;          ///< this node's disk is full or hangs
   bool evicted_by_operator = false; ///< by the last committed roster that lists this node
+  incoming_snapshot incoming = {};
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -185,6 +253,7 @@ struct stored_through {
   log_index commit = {};
   snapshot_key resume = {}; ///< a partly received snapshot
   std::uint64_t received = 0;
+  std::uint32_t pieces = 1; ///< number of `pulled_entries` and `pulled_chunk` that this confirms
 };
 
 /// The leader that a source reported. It is only a hint.
@@ -470,7 +539,8 @@ struct notice_types
                 node_event, nodes_known, seed_met, local_order, order_snapshot, order_done,
                 leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
-                peer_connected, enter_again, compare_digests, digests_compared> {};
+                peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
+                read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

@@ -28,6 +28,12 @@ inline constexpr std::uint32_t reply_indexes_since = 6;
 /// The first version with the entry `resume_session`.
 inline constexpr std::uint32_t resumed_sessions_since = 6;
 
+/// The first version whose sources take `pull_more`. Other members need not know it.
+inline constexpr std::uint32_t pull_streams_since = 6;
+
+/// The first version whose leaders take `turn_request`. Other members need not know it.
+inline constexpr std::uint32_t snapshot_turns_since = 6;
+
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
 /// entries and snapshots of version 1.
 [[nodiscard]] constexpr std::uint32_t protocol_to_use(std::uint32_t known) {

@@ -44,6 +44,9 @@ struct puller_options {
   interval leaderless_after = std::chrono::milliseconds{300};
   /// Prefers the nearest sources; none: all sources are equal.
   source_distance distance = {};
+  /// Maximum bytes that a lagging node requests ahead of its disk. It always requests one reply.
+  /// More than the source's `queue_bytes_max` makes the source drop replies.
+  std::uint32_t window_bytes = 14 << 20;
 };
 
 /// Returns the errors in the options, each with the name and the value; empty if they are valid.

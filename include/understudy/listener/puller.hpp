@@ -10,6 +10,9 @@
 /// almost nothing. `from` in a request is never ahead of the disk, because a cluster of two relies
 /// on it for the second copy.
 ///
+/// A node that lags lets the source send several replies in a row (`pull_more`). So its catch-up is
+/// not limited to one reply for each round trip. A gap among these replies ends the request.
+///
 /// A voter without recent contact with a leader also pulls. It may have lost its vote, which only a
 /// pull would reveal. An outgoing voter of a joint change pulls immediately, because the leader may
 /// stop sending to it when the change ends.
@@ -20,9 +23,12 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/listener/answer_size.hpp>
 #include <understudy/listener/counters.hpp>
+#include <understudy/listener/pull_stream.hpp>
 #include <understudy/listener/source_choice.hpp>
+#include <understudy/roster/roster.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -31,7 +37,7 @@ namespace understudy {
 
 /// Pulls from one source at a time, with one open request.
 ///
-/// It needs a `stored_through` at the start, and after each `pulled_entries` and `pulled_chunk`,
+/// It needs a `stored_through` at the start, and for each `pulled_entries` and `pulled_chunk`,
 /// even if the core could not use the data.
 class puller {
 public:
@@ -46,18 +52,23 @@ public:
   /// Takes the source's reply to the open request. Drops any other reply as late, because it could
   /// overlap with the data of a newer request (C10).
   void on(member_id from, pull_reply& m, instant now, outbox& out) {
-    if (!question_ || m.ask != question_->ask || from != question_->source) {
+    if (!stream_ || stream_->is_late(from, m)) {
       ++counters_.late;
       return;
     }
-    const auto asked_from = question_->from;
-    size_.came(bytes_in(m), now - question_->asked);
-    question_.reset();
+    if (!stream_->is_next(m))
+      return stream_.reset();
+    const auto asked_from = stream_->end();
+    const bool is_first = stream_->is_new();
+    const bool has_more = m.has_more();
+    const auto unstored = unstored_;
+    size_.came(bytes_in(m), has_more, stream_->take(m, now));
     ++(from == view_.leader ? counters_.from_leader : counters_.from_followers);
     source_commit_ = std::max(source_commit_, m.commit);
+    follows_snapshot_ = m.chunk || (follows_snapshot_ && has_more);
     switch (m.verdict) {
     case pull_verdict::entries:
-      take_entries(from, asked_from, m, now, out);
+      take_entries(from, asked_from, is_first, m, now, out);
       break;
     case pull_verdict::snapshot:
       take_chunk(from, m, now, out);
@@ -72,6 +83,8 @@ public:
       choice_.failed(from, now);
       break;
     }
+    if (unstored_ == unstored || !has_more || size_.replies() == 1 || !can_stream_from(from))
+      stream_.reset();
     note_leader(m.leader); // a refusing source may name the only usable source
     // Sent after the entries, because a new term makes the core forget the leader.
     out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit});
@@ -85,7 +98,13 @@ public:
   /// Takes the durable position of the core's log, which allows the next request.
   void on(stored_through& s, instant, outbox&) {
     stored_ = s;
-    storing_ = false;
+    unstored_ -= std::min<std::size_t>(unstored_, s.pieces);
+    if (!stream_ || stream_->is_new() || s.pieces == 0)
+      return;
+    // The core has refused the snapshot, or the leader has advanced the log meanwhile.
+    if (s.last.index > stream_->end().index
+        || (stream_->image() != snapshot_key{} && stream_->image() != s.resume))
+      stream_.reset();
   }
 
   /// Takes the first sources of a node whose log is still empty.
@@ -100,8 +119,8 @@ public:
       choice_.gone(lost.who, now);
     else
       choice_.failed(lost.who, now);
-    if (question_ && question_->source == lost.who)
-      question_.reset();
+    if (stream_ && stream_->source() == lost.who)
+      stream_.reset();
   }
 
   /// Does nothing, because the following `settle` does the work.
@@ -109,28 +128,31 @@ public:
 
   void settle(instant now, outbox& out) {
     if (view_.leads) {
-      question_.reset();
-      storing_ = false;
+      stream_.reset();
+      unstored_ = 0;
       source_commit_ = {}; // a leader has all committed entries
       return;
     }
-    if (question_ && now >= ends(*question_)) {
+    if (now >= timeout()) {
       ++counters_.silent;
       size_.missed();
-      choice_.failed(question_->source, now);
-      question_.reset();
+      choice_.failed(stream_->source(), now);
+      stream_.reset();
     }
     // An open request runs until its timeout. Otherwise occasional contact with the leader would
     // cancel each request, and a dead source would go undetected.
-    if (!active(now) && !question_) {
-      storing_ = false;
+    if (!active(now) && timeout() == instant::max()) {
+      stream_.reset();
+      unstored_ = 0;
       source_commit_ = {}; // the leader sends any missing entries now
       return out.wake(view_.leader_heard + options_.leaderless_after);
     }
-    if (!question_ && !storing_ && active(now))
+    if (active(now) && stream_)
+      ask_for_more(now, out);
+    else if (active(now) && unstored_ == 0)
       ask(now, out);
-    if (question_)
-      out.wake(ends(*question_));
+    if (timeout() != instant::max())
+      out.wake(timeout());
   }
 
   /// Returns true if this node pulls at `now`.
@@ -149,13 +171,20 @@ public:
   [[nodiscard]] const puller_counters& counters() const { return counters_; }
 
 private:
-  struct question {
-    member_id source = {};
-    generation ask = {};
-    log_position from = {};
-    instant asked = {};
-  };
-  [[nodiscard]] instant ends(const question& q) const { return q.asked + options_.source_timeout; }
+  /// Returns the time at which the source counts as silent; the maximum if no reply is awaited.
+  [[nodiscard]] instant timeout() const {
+    return stream_ && stream_->awaited() > 0 ? stream_->waits_since() + options_.source_timeout
+                                             : instant::max();
+  }
+
+  /// Returns true if this node and `source` both know `pull_more`.
+  [[nodiscard]] bool can_stream_from(member_id source) const {
+    const auto knows = [&](member_id id) {
+      const auto* who = members_ ? find(*members_, id) : nullptr;
+      return who && who->protocol_version >= pull_streams_since;
+    };
+    return knows(self_) && knows(source);
+  }
 
   /// Returns the newest configuration in the log, which may still be rolled back. A new node uses
   /// the roster that admitted it until its log has caught up.
@@ -185,7 +214,7 @@ private:
 
   void ask(instant now, outbox& out) {
     note_leader(view_.leader, view_.leader_heard);
-    const auto pick = choice_.pick(now, last_leader_, stored_.received > 0);
+    const auto pick = choice_.pick(now, last_leader_, stored_.received > 0 || follows_snapshot_);
     if (!pick)
       return;
     if (pick->not_before > now)
@@ -199,7 +228,7 @@ private:
     }
     ++counters_.asked;
     ++last_ask_;
-    question_ = question{source_, last_ask_, stored_.last, now};
+    stream_.emplace(source_, last_ask_, stored_.last, now);
     out.send(source_, pull_request{.cluster = cluster_,
                                    .ask = last_ask_,
                                    .from = stored_.last,
@@ -209,10 +238,21 @@ private:
                                    .received = stored_.received});
   }
 
+  /// Allows as many further replies as the window has space for.
+  void ask_for_more(instant now, outbox& out) {
+    const auto used = stream_->awaited() + unstored_;
+    if (stream_->is_new() || used >= size_.replies())
+      return;
+    out.send(stream_->source(), pull_more{.ask = stream_->ask(),
+                                          .replies = stream_->allow(size_.replies() - used, now),
+                                          .bytes_max = size_.bytes(),
+                                          .stored = stored_.last});
+  }
+
   /// Passes entries to the core only if they continue this log without a gap (M19). The core checks
   /// again, but this check makes the puller leave a faulty source.
-  void take_entries(member_id from, log_position asked_from, pull_reply& m, instant now,
-                    outbox& out) {
+  void take_entries(member_id from, log_position asked_from, bool is_first, pull_reply& m,
+                    instant now, outbox& out) {
     if (m.previous != asked_from || !chained(m)) {
       ++counters_.refused;
       choice_.failed(from, now);
@@ -227,7 +267,7 @@ private:
       choice_.failed(from, now);
     else
       choice_.succeeded(from);
-    if (asked_from != stored_.last) {
+    if (is_first && asked_from != stored_.last) {
       ++counters_.refused; // the leader has advanced the log meanwhile
       return;
     }
@@ -235,7 +275,7 @@ private:
       return; // the core has nothing to store
     counters_.entries += m.entries.size();
     counters_.bytes += bytes_in(m);
-    storing_ = true;
+    ++unstored_;
     out.tell(pulled_entries{m.previous, std::move(m.entries), m.commit, m.term});
   }
 
@@ -247,7 +287,7 @@ private:
     }
     choice_.succeeded(from);
     counters_.bytes += bytes_in(m);
-    storing_ = true;
+    ++unstored_;
     out.tell(pulled_chunk{std::move(*m.chunk), m.term});
   }
 
@@ -284,8 +324,9 @@ private:
   bool votes_ = false;
 
   stored_through stored_ = {};
-  bool storing_ = false; ///< waiting for `stored_through` from the core
-  std::optional<question> question_;
+  std::size_t unstored_ = 0; ///< replies that wait for a `stored_through` from the core
+  std::optional<pull_stream> stream_;
+  bool follows_snapshot_ = false; ///< only the source of the snapshot may have the entries after it
   generation last_ask_;
   member_id source_ = {};
   log_index source_commit_ = {};

@@ -62,6 +62,8 @@ namespace understudy {
     return "storage_ready";
   case diverged:
     return "diverged";
+  case snapshot_warning:
+    return "snapshot_warning";
   }
   return "unlisted";
 }
@@ -78,7 +80,7 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e)
   using enum node_event::kind;
   return what == settings_differ || what == machine_failed || what == enter_failed
          || what == node_stopped || what == protocol_violation || what == evicted
-         || what == storage_full || what == diverged;
+         || what == storage_full || what == diverged || what == snapshot_warning;
 }
 
 /// Returns the beginning of a node's log lines.

@@ -33,9 +33,11 @@ public:
     noted_ = state.commit();
   }
 
-  /// Notes the newest entry that the replica has received and that the store has synced.
-  void settle(const core_state& state, instant now, outbox& out) {
-    const auto newest = std::min(state.handed(), state.durable.acknowledged());
+  /// Notes the newest entry that the replica may apply and that the store has synced. A leader may
+  /// still wait for a second copy of its committed entries.
+  void settle(const core_state& state, bool leads, instant now, outbox& out) {
+    const auto newest
+        = std::min(leads ? state.handed() : state.commit(), state.durable.acknowledged());
     if (!is_wanted_ || newest <= noted_)
       return;
     if (now < next_)

@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Decides when to compact the log, and how much of it to keep (§7).
+/// Decides when to take a snapshot, and follows it until it replaces the log (§7).
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/raft/core_state.hpp>
+#include <understudy/raft/retention.hpp>
 #include <understudy/raft/snapshot_orders.hpp>
 
 #include <algorithm>
@@ -14,16 +15,28 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
 #include <utility>
 
 namespace understudy {
 
-/// Requests a snapshot from the replica when the log has grown enough. Then drops the covered
-/// entries, except for a tail for nodes that lag slightly.
+/// Requests a snapshot from the replica when the log has grown enough.
 class compaction {
 public:
+  /// Returns true if a snapshot is complete, and `keep` must follow.
+  [[nodiscard]] bool is_ready(const core_state& state) const {
+    // A drafted file is valid only with a log on the disk that has its last entry.
+    return is_staged_ && (!made_->file || made_->at.index <= state.durable.acknowledged());
+  }
+
   void consider(core_state& state, instant now, outbox& out) {
-    cut(state);
+    if (made_ && is_overtaken(state))
+      end(state, out);
+    else if (is_staged_ && state.durable.is_full()) // the log needs the space of the draft
+      give_up(errc::storage_full, state, now, out);
+    if (retention_.cut(state))
+      out.wake(now);
     ask(state, now, out);
     orders_.answer(state.durable, out);
   }
@@ -31,147 +44,160 @@ public:
   /// Takes a snapshot of the applied state, however little the log has grown.
   void order(ticket id) { orders_.give(id); }
 
-  /// Takes the replica's snapshot. A durable node stages it on the disk before the log writer
-  /// receives it. Peers or pullers still need the entries after `needed_from`.
-  void on(snapshot_taken& taken, core_state& state, log_index needed_from, outbox& out) {
-    if (is_overtaken(taken.at.index, state))
-      return end(state);
-    staging_ = made_of(taken, state);
-    if (state.options.volatile_log)
-      keep(state, needed_from);
-    else
-      out.tell(stage_snapshot{staging_});
+  /// Takes the replica's snapshot. A durable node stages an image on the disk before the log writer
+  /// receives it.
+  void on(snapshot_taken& taken, core_state& state, instant now, outbox& out) {
+    if (!asked_ || made_)
+      return;
+    if (taken.code != errc::none)
+      return give_up(taken.code, state, now, out);
+    made_ = std::make_shared<const snapshot>(snapshot{taken.at, taken.stamp, asked_->members,
+                                                      std::move(taken.image), taken.digest,
+                                                      std::move(taken.file)});
+    if (is_overtaken(state))
+      return end(state, out);
+    is_staged_ = state.options.volatile_log || made_->file;
+    if (!is_staged_)
+      out.tell(stage_snapshot{made_});
   }
 
   /// Takes the result of staging. On success the snapshot is on the disk and lacks only its final
-  /// name. On a full disk the log stays, and a timer retries because nothing reports free space.
-  void on(snapshot_staged& staged, core_state& state, log_index needed_from, instant now,
-          outbox& out) {
-    if (!staging_ || staging_->key() != staged.what)
+  /// name.
+  void on(const snapshot_staged& staged, core_state& state, instant now, outbox& out) {
+    if (!made_ || made_->key() != staged.what)
       return;
-    if (staging_ != state.image && is_overtaken(staged.what.at.index, state))
-      return end(state);
-    if (staged.code == errc::none)
-      return keep(state, needed_from);
-    orders_.refuse(staged.code, out);
-    pause_ = std::clamp(pause_ * 2, pause_min, pause_max);
-    retry_at_ = now + pause_;
-    end(state);
+    if (is_overtaken(state))
+      end(state, out);
+    else if (staged.code != errc::none)
+      give_up(staged.code, state, now, out);
+    else
+      is_staged_ = true;
+  }
+
+  /// Makes the complete snapshot the newest. Peers or pullers still need the entries after
+  /// `needed_from`.
+  UNDERSTUDY_RARE void keep(core_state& state, log_index needed_from, outbox& out) {
+    if (!is_overtaken(state)) {
+      state.replace_image(std::exchange(made_, nullptr));
+      state.durable.snapshot_taken(state.image);
+      appended_at_last_ = asked_->appended_bytes;
+      pause_ = {};
+      ++state.counts.snapshots;
+      retention_.follow_snapshot(state, needed_from);
+      warn_of_size(state, out);
+    }
+    end(state, out);
   }
 
 private:
+  /// The state of the log at the index of the requested snapshot.
+  struct request {
+    placed_configuration members;
+    std::size_t appended_bytes;
+  };
+
   void ask(core_state& state, instant now, outbox& out) {
-    if (state.machine_failed)
+    if (state.machine_failed) {
+      state.turn = turn_step::none;
       return orders_.refuse(errc::machine_stopped, out);
+    }
+    if (asked_)
+      return;
+    const auto turn = std::exchange(state.turn, turn_step::none);
     // Wait until the last snapshot has its final name, or the next would replace it on the disk.
-    if (asked_ || !state.durable.is_durable(stored_by_) || !(orders_.wait() || has_grown(state)))
+    if (!(orders_.wait() || has_grown(state)) || !state.durable.has_snapshot())
       return;
     if (!orders_.wait() && now < retry_at_)
       return out.wake(retry_at_);
-    if (state.applied <= covered(state) && orders_.wait()
-        && state.durable.lacks_snapshot(covered(state)))
+    if (state.applied <= state.covered() && orders_.wait()
+        && state.durable.lacks_snapshot(state.covered()))
       return stage_again(state, out);
-    if (state.applied <= covered(state))
-      return orders_.nothing_new(covered(state), state.durable);
-    asked_ = true;
+    if (state.applied <= state.covered())
+      return orders_.nothing_new(state.covered(), state.durable);
+    if (state.handed() < state.log.base().index)
+      return; // the replica still applies entries from the files
+    if (needs_turn(state))
+      state.turn = turn == turn_step::granted ? turn_step::writing : turn_step::wanted;
+    if (state.turn != turn_step::wanted)
+      ask_replica(state, out);
+  }
+
+  UNDERSTUDY_RARE void ask_replica(core_state& state, outbox& out) {
+    const auto at = state.handed();
+    asked_ = request{state.log.configuration_at(at),
+                     state.log.appended_bytes() - state.log.bytes_above(at)};
     orders_.asked();
-    out.tell(take_snapshot{});
+    state.is_cold = state.is_cold || state.turn == turn_step::writing;
+    out.tell(take_snapshot{asked_->members});
   }
 
   /// Stages the last snapshot again, because the disk may have space by now.
   UNDERSTUDY_RARE void stage_again(const core_state& state, outbox& out) {
-    asked_ = true;
+    asked_ = request{state.image->members, appended_at_last_};
     orders_.asked();
-    staging_ = state.image;
-    out.tell(stage_snapshot{staging_});
+    made_ = state.image;
+    out.tell(stage_snapshot{made_});
   }
 
-  /// Returns true if another snapshot covers `at` by now, or the log no longer has that entry.
-  [[nodiscard]] static bool is_overtaken(log_index at, const core_state& state) {
-    return at <= covered(state) || !state.log.holds(at);
+  [[nodiscard]] static bool needs_turn(const core_state& state) {
+    return !state.options.machine_freezes && state.image
+           && state.image->size() >= state.options.snapshot_turn_bytes;
   }
 
-  [[nodiscard]] static std::shared_ptr<const snapshot> made_of(snapshot_taken& taken,
-                                                               const core_state& state) {
-    auto image = std::make_shared<snapshot>();
-    image->at = taken.at;
-    image->stamp = taken.stamp;
-    image->members = state.log.configuration_at(taken.at.index);
-    image->image = std::move(taken.image);
-    image->digest = taken.digest;
-    return image;
+  /// Returns true if another snapshot covers the new one by now.
+  [[nodiscard]] bool is_overtaken(const core_state& state) const {
+    return made_ != state.image && made_->at.index <= state.covered();
   }
 
-  void keep(core_state& state, log_index needed_from) {
-    state.image = staging_;
-    state.durable.snapshot_taken(staging_);
-    stored_by_ = state.durable.covering();
-    pause_ = {};
-    ++state.counts.snapshots;
-    cut_through_ = keep_behind(state, needed_from);
-    cut(state);
-    end(state);
+  /// Leaves the log as it is. A timer retries, because nothing reports free space.
+  UNDERSTUDY_RARE void give_up(errc why, core_state& state, instant now, outbox& out) {
+    orders_.refuse(why, out);
+    pause_ = std::clamp(pause_ * 2, pause_min, pause_max);
+    retry_at_ = now + pause_;
+    end(state, out);
   }
 
-  /// Allows the next snapshot. All entries after the last snapshot count as growth, including those
-  /// that the replica had not applied or that a failed attempt covered.
-  void end(core_state& state) {
-    asked_ = false;
-    staging_ = nullptr;
-    appended_at_last_ = state.log.appended_bytes() - state.log.bytes_above(covered(state));
-    orders_.taken(covered(state), state.durable);
+  /// Allows the next snapshot.
+  UNDERSTUDY_RARE void end(core_state& state, outbox& out) {
+    if (auto unused = std::exchange(made_, nullptr); unused && unused != state.image)
+      out.tell(discard_later{std::move(unused)});
+    asked_.reset();
+    is_staged_ = false;
+    state.turn = turn_step::none;
+    orders_.taken(state.covered(), state.durable);
+  }
+
+  /// Warns from half the limit on, because the next snapshot may be twice as large.
+  static void warn_of_size(const core_state& state, outbox& out) {
+    const auto limit = state.options.snapshot_bytes_max;
+    if (state.image->file || state.image->size() <= limit / 2)
+      return;
+    out.tell(node_event{.what = node_event::kind::snapshot_warning,
+                        .index = state.covered(),
+                        .detail = "the snapshot has " + std::to_string(state.image->size())
+                                  + " bytes, and a node without a directory receives at most "
+                                  + std::to_string(limit) + ": raise core.snapshot_bytes_max"});
   }
 
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{8};
 
-  /// Maximum number of entries dropped in one step. Freeing 100,000 entries would delay clients,
-  /// and all nodes compact at the same time.
-  static constexpr std::uint64_t entries_at_once = 2'048;
-
   /// Returns true if the log since the last snapshot has reached both `snapshot_after_bytes` and
   /// the size of that snapshot.
   [[nodiscard]] bool has_grown(const core_state& state) const {
-    const auto last = state.image ? state.image->image.size() : std::size_t{0};
-    return state.log.appended_bytes() - appended_at_last_
-           >= std::max(state.options.snapshot_after_bytes, last);
-  }
-
-  void cut(core_state& state) const {
-    const auto base = state.log.base().index;
-    if (cut_through_ > base)
-      state.log.compact_through(std::min(cut_through_, base + entries_at_once));
-  }
-
-  static log_index covered(const core_state& state) {
-    return state.image ? state.image->at.index : log_index{};
-  }
-
-  /// Returns the last index to drop. Keeps entries for lagging nodes, up to `retain_bytes_max`.
-  static log_index keep_behind(const core_state& state, log_index needed_from) {
-    const auto& o = state.options;
-    const auto end = state.image->at.index;
-    const log_index tail{end.value > o.retain_entries ? end.value - o.retain_entries : 0};
-    const auto wanted = std::max(std::min(tail, needed_from), state.log.base().index);
-    std::size_t bytes = 0;
-    auto through = end;
-    while (through > wanted) {
-      bytes += state.log.at(through).weight_bytes();
-      if (bytes > o.retain_bytes_max)
-        break;
-      through = through.previous();
-    }
-    return through;
+    const auto grown = state.log.appended_bytes() - appended_at_last_;
+    return grown >= state.options.snapshot_after_bytes
+           && (!state.image || grown >= state.image->size());
   }
 
   snapshot_orders orders_;
-  bool asked_ = false;
-  std::shared_ptr<const snapshot> staging_; ///< being written to the disk
-  generation stored_by_;                    ///< the write that stores the last snapshot
+  retention retention_;
+  std::optional<request> asked_;
+  std::shared_ptr<const snapshot> made_; ///< the replica's reply
+  bool is_staged_ = false;               ///< `made_` is on the disk, or needs no disk
   std::size_t appended_at_last_ = 0;
   interval pause_{0}; ///< backoff after consecutive snapshots that did not fit on the disk
   instant retry_at_ = {};
-  log_index cut_through_; ///< the last entry that `cut` will drop
 };
 
 } // namespace understudy

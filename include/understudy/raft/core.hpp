@@ -22,7 +22,9 @@
 #include <understudy/raft/leader_sight.hpp>
 #include <understudy/raft/pull_intake.hpp>
 #include <understudy/raft/pull_server.hpp>
+#include <understudy/raft/retention.hpp>
 #include <understudy/raft/roles.hpp>
+#include <understudy/raft/snapshot_turn.hpp>
 #include <understudy/raft/two_node_copy.hpp>
 #include <understudy/raft/voting.hpp>
 
@@ -36,14 +38,15 @@ namespace understudy {
 /// Raft for one member. Not thread-safe: one driver, one message at a time.
 class raft_core {
 public:
-  using peer_messages = type_list<request_vote, vote_reply, append_entries, append_reply,
-                                  install_snapshot, snapshot_reply, timeout_now, pull_request>;
+  using peer_messages
+      = type_list<request_vote, vote_reply, append_entries, append_reply, install_snapshot,
+                  snapshot_reply, timeout_now, pull_request, pull_more, turn_request, turn_reply>;
   using notices
       = type_list<store_written, store_failed, applied_through, snapshot_taken, snapshot_staged,
                   machine_failed, pulled_entries, pulled_chunk, pulled_divergence, leader_hint,
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
-                  found_together>;
+                  found_together, entries_stored, stored_read, chunk_stored>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -76,11 +79,11 @@ public:
   }
 
   /// Campaigns because the leader transfers leadership. Only a voter of the configuration in force
-  /// does so (E4).
+  /// does so (E4). The leader may not know yet that this node is busy.
   void on(member_id from, timeout_now& m, instant now, outbox& out) {
     const auto* follower = roles_.as<following>();
     if (!follower || m.term != state_.term() || follower->leader() != from || !state_.is_voter()
-        || !state_.may_campaign() || state_.disk_stalls(now))
+        || !state_.may_campaign() || state_.disk_stalls(now) || state_.is_busy())
       return;
     state_.next = become_candidate{.round = round::vote, .by_transfer = true};
     take_role(now, out);
@@ -102,18 +105,11 @@ public:
   }
 
   void on(member_id from, install_snapshot& m, instant now, outbox& out) {
-    snapshot_reply answer{.term = state_.term(), .key = m.chunk.key, .stream = m.stream};
     if (m.term < state_.term())
-      return out.send(from, answer);
+      return out.send(
+          from, snapshot_reply{.term = state_.term(), .key = m.chunk.key, .stream = m.stream});
     roles_.follow(m.term, from, state_, now, out).follow(from, now);
-    answer.term = state_.term();
-    intake_.on(m.chunk, state_, now, out);
-    answer.done = m.chunk.key.at.index <= state_.commit();
-    answer.received = intake_.received(m.chunk.key);
-    if (answer.done)
-      state_.durable.send_when_durable(out, from, answer);
-    else // this reply confirms nothing durable, so a full disk need not cause resent chunks
-      state_.durable.send_when_voted(out, from, answer);
+    intake_.on(from, m, state_, now, out);
   }
 
   void on(member_id from, snapshot_reply& m, instant now, outbox& out) {
@@ -122,9 +118,20 @@ public:
       leader->on(from, m, state_, now);
   }
 
+  void on(member_id from, turn_request& m, instant now, outbox& out) {
+    if (auto* leader = roles_.as<leading>())
+      leader->on(from, m, state_, now, out);
+  }
+
+  void on(member_id, turn_reply& m, instant now, outbox&) { turn_.on(m, state_, now); }
+
   // -- pulls --------------------------------------------------------------------------------
 
   void on(member_id from, pull_request& m, instant now, outbox& out) {
+    pulls_.ask(from, m, state_, known_leader_now(now), now, out);
+  }
+
+  void on(member_id from, pull_more& m, instant now, outbox& out) {
     pulls_.ask(from, m, state_, known_leader_now(now), now, out);
   }
 
@@ -133,7 +140,7 @@ public:
   }
 
   void on(pulled_chunk& m, instant now, outbox& out) {
-    take_in(m.term, [&] { intake_.on(m.chunk, state_, now, out); }, now, out);
+    take_in(m.term, [&] { intake_.on(m, state_, now, out); }, now, out);
   }
 
   /// Reports a pull source whose log differs at the commit index. Such a source belongs to another
@@ -209,12 +216,18 @@ public:
     sight_.applied(state_);
   }
 
-  void on(snapshot_taken& m, instant now, outbox& out) {
-    compaction_.on(m, state_, needed_from(m.at.index, now), out);
+  void on(snapshot_taken& m, instant now, outbox& out) { compaction_.on(m, state_, now, out); }
+  void on(snapshot_staged& m, instant now, outbox& out) { compaction_.on(m, state_, now, out); }
+  void on(stored_read& m, instant, outbox&) { state_.reads.on(m); }
+
+  void on(entries_stored& m, instant, outbox&) {
+    for (auto& run : m.runs)
+      state_.log.add_stored(std::move(run));
   }
 
-  void on(snapshot_staged& m, instant now, outbox& out) {
-    compaction_.on(m, state_, needed_from(m.what.at.index, now), now, out);
+  /// The term of the chunk's sender was adopted when the chunk arrived.
+  void on(chunk_stored& m, instant now, outbox& out) {
+    take_in({}, [&] { intake_.on(m, state_, now, out); }, now, out);
   }
 
   void on(machine_failed& m, instant now, outbox& out) {
@@ -262,11 +275,13 @@ public:
     if (pulls_.waiting() > 0)
       pulls_.serve(state_, known_leader_now(now), now, out);
     hand_over(now, out);
-    compaction_.consider(state_, now, out);
+    compact(now, out);
     state_.durable.flush(now, out);
-    commits_.settle(state_, now, out);
-    intake_.report(state_, out);
-    state_.half_installed = intake_.half_installed();
+    state_.reads.settle(now, out);
+    commits_.settle(state_, leads(), now, out);
+    intake_.report(state_, now, out);
+    state_.half_installed = intake_.half_installed(now);
+    state_.is_cold = state_.is_busy();
     announce(now, out);
     out.wake(next_wake(now));
   }
@@ -327,9 +342,23 @@ private:
     out.tell(change_taken{m.id, fail(errc::not_leader, {}, leader_now(now))});
   }
 
-  /// Returns the lowest index, at most `at`, after which a peer or puller still needs entries.
-  [[nodiscard]] log_index needed_from(log_index at, instant now) {
-    const auto pulled = pulls_.needed_from(at, now, state_.options.election_timeout_max);
+  void compact(instant now, outbox& out) {
+    if (compaction_.is_ready(state_))
+      compaction_.keep(state_, needed_from(now), out);
+    const auto* follower = roles_.as<following>();
+    turn_.settle(state_, roles_.as<leading>(), follower ? follower->leader() : member_id{}, now,
+                 out);
+    compaction_.consider(state_, now, out);
+    if (now < next_release_)
+      return;
+    next_release_ = now + state_.options.heartbeat;
+    retention::release(state_, needed_from(now), out);
+  }
+
+  /// Returns the lowest index after which a peer or puller still needs entries.
+  [[nodiscard]] UNDERSTUDY_RARE log_index needed_from(instant now) {
+    const auto pulled
+        = pulls_.needed_from(state_.commit(), now, state_.options.election_timeout_max);
     const auto* leader = roles_.as<leading>();
     return leader ? leader->needed_from(pulled) : pulled;
   }
@@ -407,7 +436,8 @@ private:
             .copies = summary.copies,
             .founding = summary.founding,
             .disk_fails = state_.durable.is_full() || state_.disk_stalls(now),
-            .evicted_by_operator = state_.is_evicted_by_operator()};
+            .evicted_by_operator = state_.is_evicted_by_operator(),
+            .incoming = intake_.incoming()};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {
@@ -420,12 +450,14 @@ private:
   pull_intake intake_;
   ballot_box ballots_;
   compaction compaction_;
+  snapshot_turn turn_;
   commit_notes commits_;
   two_node_copy copy_;
   announcer announcer_;
   leader_sight sight_;
   instant next_view_ = {};
   instant next_hand_over_ = {};
+  instant next_release_ = {};
   std::uint32_t copies_ = 1;
   bool started_ = false;
 };

@@ -18,10 +18,12 @@
 #include <understudy/raft/log.hpp>
 #include <understudy/raft/options.hpp>
 #include <understudy/raft/quorum.hpp>
+#include <understudy/raft/read_cache.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -53,6 +55,9 @@ struct become_leader {
 /// The role that a handler requests. The core takes it when the handler returns.
 using next_role = std::variant<become_follower, become_candidate, become_leader>;
 
+/// The step of a snapshot that needs a turn (snapshot_turn.hpp).
+enum class turn_step : std::uint8_t { none, wanted, granted, writing };
+
 /// State and steps that all roles share. Roles change the state only through these functions, so
 /// each rule about ballot, log and commit index is in one place.
 class core_state {
@@ -66,6 +71,7 @@ public:
   random_source random;
   raft_log log;
   durability durable;
+  read_cache reads;
   abstention silence;                    ///< time since the last contact with any leader
   std::shared_ptr<const snapshot> image; ///< the newest snapshot of this node's state
   log_index entered;                     ///< this node's enter entry, once the leader has named it
@@ -85,6 +91,10 @@ public:
   generation streams;            ///< numbers the streams to peers, across all leaderships
   generation rounds;             ///< numbers the read rounds, across all leaderships
   core_counters counts;
+  turn_step turn = turn_step::none;
+  bool is_cold
+      = false; ///< the replica has not caught up since it began to read or write a snapshot
+  std::vector<std::shared_ptr<const snapshot>> replaced; ///< snapshots that wait to be discarded
 
   /// Restores the state that the store kept of the previous incarnation with the same id. It
   /// contains everything that this incarnation has confirmed. Entries that it never confirmed may
@@ -94,6 +104,7 @@ public:
                       "a node restores its state before it does anything else");
     if (found.base) {
       image = found.base;
+      is_cold = true;
       log.restart_from(*image);
       commit_ = handed_ = image->at.index;
     }
@@ -126,9 +137,10 @@ public:
   void machine_stopped(const understudy::machine_failed& m, outbox& out) {
     machine_failed = true;
     why_stopped = "the state machine stopped " + m.why;
-    const auto behind = image ? image->at.index : log_index{};
     if (m.torn)
-      out.tell(rebuild_state{image, log.slice(behind.next(), m.index.previous())});
+      out.tell(rebuild_state{
+          image, log.slice(std::max(covered(), log.base().index).next(), m.index.previous()),
+          log.stored().between(covered(), std::min(log.base().index, m.index.previous()))});
     out.tell(node_event{.what = node_event::kind::machine_failed,
                         .who = self,
                         .index = m.index,
@@ -149,6 +161,20 @@ public:
     return {vote, is_counted ? last : log_index{}};
   }
   [[nodiscard]] log_index handed() const { return handed_; }
+
+  /// Returns the last index that the newest snapshot covers.
+  [[nodiscard]] log_index covered() const { return image ? image->at.index : log_index{}; }
+
+  /// Returns entries as `raft_log::slice` does, for any `from` after `log.oldest()`. Returns none
+  /// while they are read from a file.
+  [[nodiscard]] std::optional<entry_run> entries_from(log_index from, log_index through,
+                                                      std::size_t entries_max,
+                                                      std::size_t bytes_max = SIZE_MAX) {
+    if (from > log.base().index) [[likely]]
+      return log.slice(from, through, entries_max, bytes_max);
+    return reads.entries(log.stored().find(from), from,
+                         std::min<std::size_t>(entries_max, through - from + 1), bytes_max);
+  }
 
   /// Returns the configuration in force: the newest in the log, committed or not (thesis §4.1).
   [[nodiscard]] const placed_configuration& newest() const { return log.newest_configuration(); }
@@ -221,12 +247,17 @@ public:
     return durable.stalls(now, options.election_timeout_max);
   }
 
-  /// Returns true if the state machine is still restoring a snapshot, or has more than
+  /// Returns true if the state machine is reading or writing a snapshot, or has more than
   /// `catch_up_gap` committed entries to apply. All writes would wait if this node led.
   [[nodiscard]] bool is_loading() const {
     return !machine_failed
-           && ((image && applied < image->at.index) || commit_ - applied > options.catch_up_gap);
+           && (turn == turn_step::writing || applied < covered()
+               || commit_ - applied > options.catch_up_gap);
   }
+
+  /// Returns true if a snapshot is the reason for `is_loading`. That may take many seconds, so the
+  /// node must not receive the leadership.
+  [[nodiscard]] bool is_busy() const { return is_cold && is_loading(); }
 
   /// Returns true if the last committed roster that lists this node shows an operator's eviction. A
   /// listener may receive its mark and its removal at once.
@@ -279,7 +310,7 @@ public:
   log_index merge(log_position previous, const entry_run& entries) {
     auto agreed = previous.index;
     for (const auto& e : entries) {
-      if (e.index <= log.base().index) { // covered by a snapshot, so committed and equal (R13)
+      if (e.index <= log.base().index) { // committed, and so equal (R13)
         agreed = e.index;
         continue;
       }
@@ -295,7 +326,7 @@ public:
     return std::max(agreed, previous.index);
   }
 
-  /// Returns true if the log holds the entry at `place`, or a snapshot covers it.
+  /// Returns true if the log holds the entry at `place`, or it is before the base.
   [[nodiscard]] bool agrees_at(log_position place) const {
     return place.index < log.base().index || log.matches(place);
   }
@@ -310,28 +341,36 @@ public:
   /// (N10). A log that holds the snapshot's last entry is kept (§7).
   void install(std::shared_ptr<const snapshot> what, outbox& out) {
     raise_term(what->at.term);
-    if (what->at.index <= commit_)
-      return;
-    if (log.holds(what->at.index) && agrees_at(what->at)) {
+    if (log.holds(what->at.index) && agrees_at(what->at))
       advance_commit(what->at.index);
-      return;
-    }
+    if (what->at.index <= commit_)
+      return out.tell(discard_later{std::move(what)});
     log.restart_from(*what);
     durable.restarted(what);
     commit_ = handed_ = what->at.index;
-    image = what;
+    replace_image(what);
+    is_cold = true;
     ++counts.installs;
     out.tell(restore_snapshot{std::move(what)});
   }
 
-  /// Hands committed entries up to `through` to the replica, within `apply_window`.
+  void replace_image(std::shared_ptr<const snapshot> newer) {
+    if (image && image != newer)
+      replaced.push_back(image);
+    image = std::move(newer);
+  }
+
+  /// Hands committed entries up to `through` to the replica, within `apply_window`. Entries from
+  /// files go one run at a time, because only memory limits their size.
   void hand_over(log_index through, bool answer, std::uint32_t copies, outbox& out) {
     const auto limit = std::min({through, commit_, applied + options.apply_window});
     if (machine_failed || limit <= handed_)
       return;
-    auto part = log.slice(handed_.next(), limit, options.apply_window);
-    handed_ = part.back().index;
-    out.tell(apply_entries{std::move(part), answer, copies});
+    auto part = entries_from(handed_.next(), limit, options.apply_window);
+    if (!part || (handed_ < log.base().index && applied < handed_))
+      return;
+    handed_ = part->back().index;
+    out.tell(apply_entries{std::move(*part), answer, copies});
   }
 
 private:

@@ -107,7 +107,7 @@ public:
     pending_.keep = at; // the store may still have entries that this batch dropped
     pending_.base = std::move(base);
     pending_last_ = at;
-    restart_ = covering();
+    restart_ = snapshot_ = covering();
   }
 
   /// Records a snapshot of entries that the log already holds. The log continues after it.
@@ -118,6 +118,7 @@ public:
     // Entries that the snapshot covers no longer need to be written.
     std::erase_if(pending_.entries, [&](const entry& e) { return e.index <= image->at.index; });
     pending_.base = std::move(image);
+    snapshot_ = covering();
   }
 
   // -- durable state ------------------------------------------------------------------------
@@ -138,6 +139,9 @@ public:
   [[nodiscard]] generation covering() const { return is_open_ ? newest_.next() : newest_; }
 
   [[nodiscard]] bool is_durable(generation write) const { return write <= confirmed_; }
+
+  /// Returns true if the newest snapshot has its final name, and the files before it are removed.
+  [[nodiscard]] bool has_snapshot() const { return is_durable(snapshot_); }
 
   /// Returns true if the ballot of `write` is durable, even if its entries are not.
   [[nodiscard]] bool is_voted(generation write) const { return write <= ballots_; }
@@ -242,6 +246,7 @@ private:
   generation confirmed_; ///< the write last confirmed
   generation ballots_;   ///< the last write whose ballot is confirmed
   generation restart_;   ///< the last write that restarted the log
+  generation snapshot_;  ///< the last write with a snapshot
   bool full_ = false;
   log_index left_out_;
   instant waits_since_; ///< start of the wait for the next confirmation

@@ -58,7 +58,7 @@ public:
     // Beyond what this message has matched, the log may differ from the leader's (R8).
     state.advance_commit(std::min(m.commit, std::min(answer.match, state.log.last().index)));
     if (state.is_loading())
-      answer.hint = answer.loading_hint();
+      answer.hint = state.is_busy() ? answer.busy_hint() : answer.loading_hint();
     if (!state.durable.is_full())
       return state.durable.send_when_durable(out, from, answer);
     // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The

@@ -15,6 +15,7 @@
 #include <understudy/raft/replacement.hpp>
 #include <understudy/raft/replication.hpp>
 #include <understudy/raft/transfer.hpp>
+#include <understudy/raft/turn_queue.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -35,7 +36,7 @@ class leading {
 public:
   /// Appends an entry of the new term, because only it commits the earlier entries (§5.4.2).
   leading(core_state& state, become_leader how, instant now)
-      : lease_{state.log.last().index.next()},
+      : lease_{state.log.last().index.next()}, turns_{now},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         time_base_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
         weighed_through_{state.commit()}, uncommitted_bytes_{state.log.bytes_above(state.commit())},
@@ -115,6 +116,25 @@ public:
     if (!to || transfer_.active() || !can_succeed(to, state, now) || changes_voters(state))
       return;
     transfer_.begin(to, now + state.options.transfer_limit);
+  }
+
+  /// Replies to a voter that waits for its turn to write a snapshot.
+  void on(member_id from, const turn_request& m, const core_state& state, instant now,
+          outbox& out) {
+    if (m.term == state.term() && has_vote(*state.newest().content, from))
+      out.send(from, turn_reply{state.term(),
+                                !transfer_.active() && turns_.ask(from, peers(), state, now)});
+  }
+
+  /// Hands over once it is this leader's turn to write a snapshot. Returns false if no other voter
+  /// could lead, so that the wait is in vain.
+  [[nodiscard]] UNDERSTUDY_RARE bool make_way(core_state& state, instant now) {
+    if (!transfer_.active() && turns_.ask(state.self, peers(), state, now)) {
+      if (!has_successor_soon(state, now))
+        return false;
+      on(transfer_leadership{}, state, now);
+    }
+    return true;
   }
 
   // -- replies of peers ---------------------------------------------------------------------
@@ -397,10 +417,16 @@ private:
     return peer && can_lead(*state.newest().content, progress_of(id, *peer, state, now));
   }
 
+  [[nodiscard]] bool has_successor_soon(const core_state& state, instant now) const {
+    return std::ranges::any_of(report(state, now), [&](const peer_progress& peer) {
+      return can_lead_soon(*state.newest().content, peer);
+    });
+  }
+
   /// Returns the error for proposals after the state machine has stopped. `machine_stopped` means
   /// that no other voter can lead either.
   [[nodiscard]] UNDERSTUDY_RARE failure why_halted(const core_state& state, instant now) const {
-    if (successor(state, now))
+    if (has_successor_soon(state, now))
       return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
               state.self};
     return {errc::machine_stopped, state.why_stopped, state.self};
@@ -487,12 +513,14 @@ private:
             .caught_up = caught_up(peer, state, now),
             .in_contact = peer.has_answered(now, state.options.suspect_after),
             .unfit = peer.unfit,
-            .loading = peer.loading};
+            .loading = peer.loading,
+            .busy = peer.busy_since.has_value()};
   }
 
   replication replication_;
   read_queue reads_;
   read_lease lease_;
+  turn_queue turns_;
   transfer transfer_;
   std::optional<replacement> replacement_;
   commit_timer commit_timer_;

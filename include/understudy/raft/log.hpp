@@ -13,6 +13,8 @@
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/raft/entry_blocks.hpp>
+#include <understudy/raft/stored_runs.hpp>
+#include <understudy/storage/term_runs.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -23,16 +25,20 @@
 
 namespace understudy {
 
-/// A gapless run of entries after `base()`, kept in memory.
+/// A gapless run of entries after `base()`, kept in memory. The committed entries from `oldest()`
+/// to the base are only in files, and the log knows only their terms.
 ///
 /// The log determines the configuration in force. Appending a configuration puts it in force, and
 /// truncating it restores the previous configuration (thesis §4.1, M9).
 class raft_log {
 public:
-  /// Returns the position before the first entry kept. A snapshot covers any entries up to it.
+  /// Returns the position before the first entry in memory. All entries up to it are committed.
   [[nodiscard]] log_position base() const { return base_; }
 
-  /// Returns the index of the first entry kept, or of the next entry if the log is empty.
+  /// Returns the index before the first entry in memory or in a file. A snapshot covers it.
+  [[nodiscard]] log_index oldest() const { return older_.first(); }
+
+  /// Returns the index of the first entry in memory, or of the next entry if the log is empty.
   [[nodiscard]] log_index first() const { return base_.index.next(); }
 
   [[nodiscard]] log_position last() const { return last_; }
@@ -45,8 +51,10 @@ public:
     return entries_[i - first()];
   }
 
-  /// Returns the position at `i`, which must be the base or in the log.
+  /// Returns the position at `i`, which must be from `oldest()` to the end of the log.
   [[nodiscard]] log_position position_at(log_index i) const {
+    if (i < base_.index && i >= oldest()) [[unlikely]]
+      return older_.at(i);
     return i == base_.index ? base_ : at(i).position();
   }
 
@@ -84,6 +92,9 @@ public:
   /// Returns the total weight of all entries ever appended.
   [[nodiscard]] std::size_t appended_bytes() const { return appended_; }
 
+  /// Returns the total weight of the entries in memory.
+  [[nodiscard]] std::size_t held_bytes() const { return appended_ - dropped_; }
+
   void append(const entry& what) { append(entry{what}); }
   void append(entry&& what) {
     UNDERSTUDY_ASSERT(what.index == last().index.next(), "entries are appended without a gap");
@@ -98,6 +109,7 @@ public:
   /// Drops all entries after `keep`.
   UNDERSTUDY_RARE void truncate_above(log_index keep) {
     UNDERSTUDY_ASSERT(keep >= base_.index, "entries in a snapshot are never truncated");
+    dropped_ += bytes_above(keep);
     if (keep < last_.index)
       entries_.keep_front(keep - base_.index);
     last_ = entries_.empty() ? base_ : entries_.back().position();
@@ -105,13 +117,21 @@ public:
       configurations_.pop_back();
   }
 
-  /// Drops all entries up to `through`, which becomes the base.
+  /// Drops all entries up to `through` from memory, and makes it the base.
   UNDERSTUDY_RARE void compact_through(log_index through) {
     UNDERSTUDY_ASSERT(through >= base_.index && through <= last().index,
                       "a log is compacted up to one of its entries");
     if (through == base_.index)
       return;
     const auto count = through - base_.index;
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto& e = entries_[i];
+      dropped_ += e.weight_bytes();
+      if (stored_.covers(e.index))
+        older_.add(e.position());
+      else
+        older_.restart(e.position());
+    }
     base_members_ = configuration_at(through);
     base_stamp_ = at(through).stamp;
     base_ = at(through).position();
@@ -126,7 +146,26 @@ public:
     last_ = base_ = image.at;
     base_stamp_ = image.stamp;
     base_members_ = image.members;
+    dropped_ = appended_;
+    older_.restart(base_);
   }
+
+  [[nodiscard]] const stored_runs& stored() const { return stored_; }
+
+  /// Records that the store can read these entries back.
+  void add_stored(stored_run run) {
+    stored_.add(std::move(run));
+    forget_unstored();
+  }
+
+  /// Drops the oldest stored run, which a snapshot must cover.
+  void drop_oldest_stored() {
+    stored_.drop_front();
+    forget_unstored();
+  }
+
+  /// As `stored_runs::take_dropped`.
+  [[nodiscard]] std::vector<stored_run> take_dropped() { return stored_.take_dropped(); }
 
   /// Returns the entries from `from` until a limit is reached. The first may exceed `bytes_max`.
   [[nodiscard]] entry_run slice(log_index from, log_index through,
@@ -140,15 +179,13 @@ public:
     return entries_.run(from - first(), count);
   }
 
-  /// Returns the newest position up to `from` whose term is at most `limit`, but at least the base.
-  /// This skips whole terms in which two logs differ (§5.3, fast backtracking; R12).
+  /// Returns the newest position up to `from` whose term is at most `limit`, but at least the
+  /// oldest. This skips whole terms in which two logs differ (§5.3, fast backtracking; R12).
   [[nodiscard]] log_position agreement_at_most(log_index from, term_number limit) const {
     auto i = std::min(from, last().index);
     while (i > base_.index && at(i).term > limit)
       i = i.previous();
-    if (i <= base_.index)
-      return base_;
-    return at(i).position();
+    return i <= base_.index ? older_.newest_at_most(i, limit) : at(i).position();
   }
 
   /// Returns the newest configuration, committed or not. Its index is 0 if there is none.
@@ -181,6 +218,13 @@ public:
   }
 
 private:
+  void forget_unstored() {
+    if (stored_.covers(base_.index))
+      older_.drop_below(stored_.front().first.previous());
+    else
+      older_.restart(base_);
+  }
+
   /// Returns how many of the `count` entries from `offset` on fit into `bytes_max`, at least 1.
   [[nodiscard]] std::size_t count_within(std::size_t offset, std::size_t count,
                                          std::size_t bytes_max) const {
@@ -198,7 +242,10 @@ private:
   placed_configuration base_members_;
   entry_blocks entries_;
   std::vector<placed_configuration> configurations_;
+  stored_runs stored_;
+  storage::term_runs older_; ///< from `oldest()` to the base
   std::size_t appended_ = 0;
+  std::size_t dropped_ = 0; ///< the part of `appended_` that has left the memory
 };
 
 } // namespace understudy

@@ -44,9 +44,11 @@ struct core_options {
   /// Growth of the log in bytes after which the node takes a snapshot; > 0. The growth must also
   /// reach the size of the last snapshot.
   std::size_t snapshot_after_bytes = 4 << 20;
-  std::size_t snapshot_chunk_bytes = 1 << 20;            ///< maximum size of a chunk; > 0
-  std::size_t snapshot_bytes_max = std::size_t{4} << 30; ///< larger snapshots are refused; > 0
-  std::size_t retain_entries = 4'096;                    ///< covered entries kept for lagging nodes
+  std::size_t snapshot_chunk_bytes = 1 << 20; ///< maximum size of a chunk; > 0
+  /// Maximum size of a snapshot that a node receives into its memory; > 0. A node that receives
+  /// into a file has no limit.
+  std::size_t snapshot_bytes_max = std::size_t{4} << 30;
+  std::size_t retain_entries = 4'096;      ///< covered entries kept for lagging nodes
   std::size_t retain_bytes_max = 32 << 20; ///< maximum kept for slow pullers and peers
 
   /// The log is only in memory. Entries count as stored immediately, without a log writer.
@@ -54,7 +56,22 @@ struct core_options {
 
   /// A node that resumes as the only voter waits for `lead_alone` before it campaigns.
   bool asks_to_lead_alone = false;
+
+  /// Bytes of the log that a node keeps in memory if it can read older entries from its files.
+  std::size_t tail_bytes = 16 << 20;
+
+  /// Size of the last snapshot from which voters take turns to write the next one. Applies only if
+  /// the state machine has no `freeze()`.
+  std::size_t snapshot_turn_bytes = 8 << 20;
+  /// Maximum time for which the turn of one voter delays the snapshots of the others; > 0.
+  interval snapshot_turn_limit = std::chrono::seconds{30};
+
+  /// The state machine has `freeze()`, so it continues while its snapshot is written.
+  bool machine_freezes = false;
 };
+
+/// Time after which a node no longer keeps a replaced snapshot for a silent receiver.
+inline constexpr interval transfer_patience = std::chrono::seconds{30};
 
 /// Returns the errors in the options, each with names and values; empty if they are valid.
 [[nodiscard]] inline std::vector<std::string> complaints(const core_options& o) {
@@ -80,6 +97,7 @@ struct core_options {
   positive_time("election_timeout_min", o.election_timeout_min);
   positive_time("campaign_step", o.campaign_step);
   positive_time("transfer_limit", o.transfer_limit);
+  positive_time("snapshot_turn_limit", o.snapshot_turn_limit);
   if (o.commit_delay < interval{0})
     found.push_back("commit_delay must not be negative, and is " + ms(o.commit_delay));
   if (o.heartbeat >= o.suspect_after)

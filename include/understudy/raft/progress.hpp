@@ -10,12 +10,14 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/raft/chunk_window.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -25,7 +27,7 @@ namespace understudy {
 enum class flow : std::uint8_t {
   probe,     ///< the point of agreement is unknown: one message at a time
   replicate, ///< the logs agree: as much as the windows allow, without waiting
-  snapshot,  ///< the peer needs compacted entries: one chunk at a time
+  snapshot,  ///< the peer needs compacted entries: chunks, as their window allows
 };
 
 /// The leader's state for one peer. Each leadership, and each new addition of the peer, starts a
@@ -127,35 +129,14 @@ public:
     UNDERSTUDY_ASSERT(image, "a log is compacted only after a snapshot");
     mode_ = flow::snapshot;
     image_ = std::move(image);
-    offset_ = 0;
+    chunks_ = {};
     probing_ = false;
     forget_in_flight();
   }
 
   [[nodiscard]] const std::shared_ptr<const snapshot>& image() const { return image_; }
-  [[nodiscard]] std::uint64_t offset() const { return offset_; }
-
-  /// Returns true if no chunk is in flight, or the last chunk is lost. It counts as lost after
-  /// `patience` without a reply, if the peer has replied to a later heartbeat. This avoids
-  /// repeating chunks over a slow connection or to a dead peer (N9).
-  [[nodiscard]] bool chunk_due(instant now, interval patience, interval heartbeat) const {
-    return !probing_
-           || (now - chunk_sent_at_ >= patience && last_answer >= chunk_sent_at_ + heartbeat);
-  }
-
-  void chunk_sent(instant now) {
-    probing_ = true;
-    chunk_sent_at_ = now;
-  }
-
-  /// Records that the peer holds `received` bytes. Only a new value releases the next chunk, so a
-  /// duplicated reply does not duplicate chunks.
-  void chunk_received(std::uint64_t received) {
-    if (received == offset_)
-      return;
-    offset_ = received;
-    probing_ = false;
-  }
+  [[nodiscard]] chunk_window& chunks() { return chunks_; }
+  [[nodiscard]] const chunk_window& chunks() const { return chunks_; }
 
   void snapshot_done() {
     const auto at = image_->at.index;
@@ -178,8 +159,9 @@ public:
   bool link_lost = false;     ///< the connection broke, and the peer has not replied since
   bool unfit = false;         ///< the peer's state machine has stopped
   bool loading = false;       ///< see `core_state::is_loading`
-  bool full = false;          ///< the peer has accepted entries that its full disk cannot store
-  bool answered = false;      ///< the peer has replied in this stream, which ends its grace period
+  std::optional<instant> busy_since = {}; ///< see `core_state::is_busy`
+  bool full = false;     ///< the peer has accepted entries that its full disk cannot store
+  bool answered = false; ///< the peer has replied in this stream, which ends its grace period
 
   [[nodiscard]] bool in_contact(instant now, interval limit) const {
     return !link_lost && last_answer != instant{} && now - last_answer <= limit;
@@ -227,13 +209,12 @@ private:
   log_index match_;
   log_index next_;
   flow mode_ = flow::probe;
-  bool probing_ = false; ///< a probe or a chunk is in flight
-  instant chunk_sent_at_ = {};
+  bool probing_ = false; ///< a probe is in flight
   std::deque<batch> in_flight_;
   std::size_t entries_in_flight_ = 0;
   std::size_t bytes_in_flight_ = 0;
   std::shared_ptr<const snapshot> image_;
-  std::uint64_t offset_ = 0;
+  chunk_window chunks_;
 };
 
 /// The peers of a leader, ordered by id. They are few, so a linear search is faster than a map.

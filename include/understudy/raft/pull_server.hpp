@@ -7,7 +7,7 @@
 /// A request waits until there are new entries or its time is up (long polling). So listeners lag
 /// by about a round trip, and an idle cluster costs almost nothing. A reply has only committed
 /// entries, which follow the requested position without a gap (M19). A pull counts neither as a
-/// heartbeat nor as a vote.
+/// heartbeat nor as a vote. A puller that lags can allow several replies in a row with `pull_more`.
 ///
 /// Ids such as M19: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
@@ -18,6 +18,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -37,47 +39,59 @@ struct known_leader {
 /// Holds pull requests, and tracks the position of each puller.
 class pull_server {
 public:
+  /// A request, advanced to the position of its next reply.
+  struct question {
+    pull_request what = {.cluster = {}};
+    instant until = {};
+    std::uint32_t sent = 0;
+    std::uint32_t allowed = 1; ///< number of replies that the puller takes
+  };
+
   /// The time of a puller's last request, and the position up to which it has stored the log.
   struct visit {
     log_position stored = {};
     instant at = {};
     bool link_lost = false;
     std::shared_ptr<const snapshot> image = nullptr; ///< the snapshot being sent, kept until done
+    generation ask = {};                             ///< of the last request
+    std::optional<question> rest = {};               ///< continues with a `pull_more`
   };
 
   /// Takes a request, which replaces any older request of that puller.
   ///
   /// If `pullers_max` requests are waiting, replies immediately with data or a refusal. Only
   /// waiting is limited, so a puller always receives the entries that it lacks.
-  void ask(member_id from, const pull_request& what, const core_state& state, known_leader leader,
+  void ask(member_id from, const pull_request& what, core_state& state, known_leader leader,
            instant now, outbox& out) {
     if (visits_.contains(from) || visits_.size() < state.options.pullers_max) {
       auto& seen = visits_[from];
-      seen.stored = what.from;
-      seen.at = now;
-      seen.link_lost = false;
+      seen = {.stored = what.from, .at = now, .image = std::move(seen.image), .ask = what.ask};
     }
-    if (questions_.contains(from) || questions_.size() < state.options.pullers_max)
-      questions_[from] = {what, now + std::min(what.wait, state.options.election_timeout_min)};
-    else
-      reply(from, what.ask,
-            find_answer(from, what, state, false)
-                .value_or(pull_reply{.verdict = pull_verdict::refused}),
-            state, leader, out);
+    hold(from, {what, now + std::min(what.wait, state.options.election_timeout_min)}, state, leader,
+         now, out);
+  }
+
+  /// Allows further replies to the last request of a puller.
+  void ask(member_id from, const pull_more& more, core_state& state, known_leader leader,
+           instant now, outbox& out) {
+    const auto found = visits_.find(from);
+    if (found == visits_.end() || found->second.ask != more.ask)
+      return reply(from, more.ask, {.verdict = pull_verdict::refused}, state, leader, out);
+    auto& seen = found->second;
+    seen.stored = std::max(seen.stored, more.stored);
+    seen.at = now;
+    if (seen.rest)
+      allow(*seen.rest, more);
+    if (seen.rest && seen.rest->sent < seen.rest->allowed)
+      hold(from, *std::exchange(seen.rest, std::nullopt), state, leader, now, out);
+    else if (const auto q = questions_.find(from); q != questions_.end())
+      allow(q->second, more);
   }
 
   /// Replies to each request that has a result or whose time is up.
-  UNDERSTUDY_RARE void serve(const core_state& state, known_leader leader, instant now,
-                             outbox& out) {
-    for (auto q = questions_.begin(); q != questions_.end();) {
-      auto answer = find_answer(q->first, q->second.what, state, now >= q->second.until);
-      if (!answer) {
-        ++q;
-        continue;
-      }
-      reply(q->first, q->second.what.ask, std::move(*answer), state, leader, out);
-      q = questions_.erase(q);
-    }
+  UNDERSTUDY_RARE void serve(core_state& state, known_leader leader, instant now, outbox& out) {
+    for (auto q = questions_.begin(); q != questions_.end();)
+      q = answer(q->first, q->second, state, leader, now, out) ? questions_.erase(q) : std::next(q);
   }
 
   /// Sends the leader's heartbeat to listeners that have not pulled recently. After a long absence
@@ -113,9 +127,13 @@ public:
   [[nodiscard]] std::size_t remembered() const { return visits_.size(); }
 
   /// Returns the lowest index after which a puller still needs entries. Forgets pullers without a
-  /// request within `window`, so that they do not delay compaction (M17).
+  /// request within `window`, so that they do not delay compaction (M17). A puller that receives a
+  /// snapshot has longer, because it asks again only once the snapshot is on its disk.
   [[nodiscard]] log_index needed_from(log_index otherwise, instant now, interval window) {
-    std::erase_if(visits_, [&](const auto& v) { return now - v.second.at > window; });
+    std::erase_if(visits_, [&](const auto& one) {
+      const visit& v = one.second;
+      return now - v.at > (v.image && !v.link_lost ? transfer_patience : window);
+    });
     for (const auto& [who, v] : visits_)
       otherwise = std::min(otherwise,
                            v.image ? std::max(v.stored.index, v.image->at.index) : v.stored.index);
@@ -130,10 +148,55 @@ public:
   }
 
 private:
-  struct question {
-    pull_request what;
-    instant until;
-  };
+  /// Maximum number of replies that one `pull_more` releases.
+  static constexpr std::uint32_t replies_at_once = 64;
+
+  static void allow(question& q, const pull_more& more) {
+    q.allowed = std::max(q.allowed, std::min(more.replies, q.sent + replies_at_once));
+    q.what.bytes_max = more.bytes_max;
+  }
+
+  void hold(member_id from, question q, core_state& state, known_leader leader, instant now,
+            outbox& out) {
+    if (questions_.contains(from) || questions_.size() < state.options.pullers_max) {
+      questions_[from] = q;
+      return;
+    }
+    q.until = instant::max();
+    if (!answer(from, q, state, leader, now, out))
+      reply(from, q.what.ask, {.verdict = pull_verdict::refused}, state, leader, out);
+  }
+
+  /// Sends the replies that the puller allows. Returns false if the request still waits.
+  bool answer(member_id from, question& q, core_state& state, known_leader leader, instant now,
+              outbox& out) {
+    for (; q.sent < q.allowed; ++q.sent) {
+      auto next = find_answer(from, q.what, state, now >= q.until);
+      if (!next && now >= q.until) // the disk is slow, and its reply wakes the core
+        q.until = now + state.options.heartbeat;
+      if (!next)
+        return false;
+      next->commit = state.commit();
+      const bool has_more = next->has_more();
+      if (has_more)
+        advance(q.what, *next);
+      reply(from, q.what.ask, std::move(*next), state, leader, out);
+      if (!has_more)
+        return true;
+    }
+    if (const auto v = visits_.find(from); v != visits_.end())
+      v->second.rest = q;
+    return true;
+  }
+
+  static void advance(pull_request& what, const pull_reply& sent) {
+    if (sent.chunk) {
+      what.resume = sent.chunk->key;
+      what.received = sent.chunk->offset + sent.chunk->data.size();
+    } else {
+      what.from = sent.entries.back().position();
+    }
+  }
 
   static void reply(member_id to, generation ask, pull_reply answer, const core_state& state,
                     known_leader leader, outbox& out) {
@@ -145,45 +208,51 @@ private:
     out.send(to, std::move(answer));
   }
 
+  /// Returns none while there is nothing new, and while the data is read from a file.
   std::optional<pull_reply> find_answer(member_id from, const pull_request& asked,
-                                        const core_state& state, bool time_is_up) {
+                                        core_state& state, bool time_is_up) {
     const auto& known = state.newest();
     if (!known.content || !state.is_voter()
         || (asked.cluster && asked.cluster != known.content->cluster))
       return pull_reply{.verdict = pull_verdict::refused};
-    if (asked.from.index < state.log.base().index)
+    if (asked.from.index < state.log.oldest())
       return with_chunk(from, asked, state);
     if (asked.from.index > state.commit())
       return time_is_up ? std::optional{pull_reply{.verdict = pull_verdict::behind}} : std::nullopt;
-    if (!state.agrees_at(asked.from))
+    if (state.log.position_at(asked.from.index) != asked.from)
       return pull_reply{.verdict = pull_verdict::diverged};
     if (asked.from.index == state.commit() && !time_is_up)
       return std::nullopt;
     if (const auto v = visits_.find(from); v != visits_.end())
       v->second.image.reset();
-    return pull_reply{.previous = asked.from,
-                      .entries = state.log.slice(
-                          asked.from.index.next(), state.commit(), state.options.window_entries,
-                          std::min<std::size_t>(asked.bytes_max, state.options.append_bytes_max))};
+    auto entries = state.entries_from(
+        asked.from.index.next(), state.commit(), state.options.window_entries,
+        std::min<std::size_t>(asked.bytes_max, state.options.append_bytes_max));
+    if (!entries)
+      return std::nullopt;
+    return pull_reply{.previous = asked.from, .entries = std::move(*entries)};
   }
 
   /// Replies with a chunk of the snapshot that covers the compacted entries. The source completes a
   /// snapshot that it has begun to send, even if newer ones exist. Otherwise a slow puller would
   /// never receive a whole one (N7).
-  pull_reply with_chunk(member_id from, const pull_request& asked, const core_state& state) {
+  std::optional<pull_reply> with_chunk(member_id from, const pull_request& asked,
+                                       core_state& state) {
     UNDERSTUDY_ASSERT(state.image, "a log is compacted only after a snapshot");
     auto image = state.image;
     if (const auto v = visits_.find(from); v != visits_.end()) {
       const auto& held = v->second.image;
-      if (held && asked.resume == held->key() && held->at.index >= state.log.base().index)
+      if (held && asked.resume == held->key() && held->at.index >= state.log.oldest())
         image = held;
       v->second.image = image;
     }
     const bool resumes = asked.resume == image->key();
-    return {.verdict = pull_verdict::snapshot,
-            .chunk
-            = chunk_of(*image, resumes ? asked.received : 0,
-                       std::min<std::size_t>(asked.bytes_max, state.options.snapshot_chunk_bytes))};
+    auto chunk = state.reads.chunk(
+        image, resumes ? asked.received : 0,
+        std::min<std::size_t>(asked.bytes_max, state.options.snapshot_chunk_bytes));
+    if (!chunk)
+      return std::nullopt;
+    return pull_reply{.verdict = pull_verdict::snapshot, .chunk = std::move(chunk)};
   }
 
   std::map<member_id, question> questions_;

@@ -47,10 +47,10 @@ public:
   /// which must reach all peers.
   void send(core_state& state, generation read_round, instant now, outbox& out) {
     for (auto& [id, peer] : peers_) {
-      if (peer.mode() != flow::snapshot && peer.next() <= state.log.base().index)
+      if (peer.mode() != flow::snapshot && peer.next() <= state.log.oldest())
         peer.begin_snapshot(state.image);
-      if (peer.mode() == flow::snapshot && !peer.full) // a full disk could not store the snapshot
-        send_chunk(id, peer, state, now, out);
+      if (peer.mode() == flow::snapshot)
+        send_chunks(id, peer, state, now, out);
       const bool sent = send_entries(id, peer, state, read_round, now, out);
       if (!sent && (now >= due_at(peer, state) || peer.round_sent < read_round))
         send_append(id, peer, state, {}, read_round, now, out);
@@ -64,12 +64,13 @@ public:
       return false;
     answered(*peer, now);
     peer->unfit = m.unfit;
-    peer->loading = m.accepted ? m.hint == m.loading_hint() : peer->loading;
+    if (m.accepted)
+      note_load(*peer, m, now);
     peer->full = m.accepted && m.match < m.hint.index;
     peer->read_round = std::max(peer->read_round, m.read_round);
     if (m.accepted)
       peer->accepted(std::min(m.match, state.log.last().index), m.attempt);
-    else // entries below the base cannot be compared, so the peer then needs a snapshot (N6)
+    else // entries before the oldest cannot be compared, so the peer then needs a snapshot (N6)
       peer->refused(
           std::min(m.hint.index, state.log.agreement_at_most(m.hint.index, m.hint.term).index),
           m.attempt);
@@ -86,8 +87,8 @@ public:
       return;
     if (m.done)
       peer->snapshot_done();
-    else if (m.received <= peer->image()->image.size())
-      peer->chunk_received(m.received);
+    else if (m.received <= peer->image()->size())
+      peer->chunks().confirmed(m.received, now);
   }
 
   void lost(member_id who) {
@@ -154,14 +155,23 @@ private:
     peer.link_lost = false;
   }
 
+  static void note_load(progress& peer, const append_reply& m, instant now) {
+    const bool is_busy = m.hint == m.busy_hint();
+    peer.loading = is_busy || m.hint == m.loading_hint();
+    peer.busy_since = is_busy ? peer.busy_since.value_or(now) : std::optional<instant>{};
+  }
+
   bool send_entries(member_id id, progress& peer, core_state& state, generation read_round,
                     instant now, outbox& out) {
     bool any = false;
-    while (peer.next() <= state.log.last().index && peer.next() > state.log.base().index
+    while (peer.next() <= state.log.last().index && peer.next() > state.log.oldest()
            && peer.has_room(state.options.window_entries, state.options.window_bytes)) {
-      auto part = state.log.slice(peer.next(), state.log.last().index,
-                                  state.options.append_entries_max, state.options.append_bytes_max);
-      send_append(id, peer, state, std::move(part), read_round, now, out);
+      auto part
+          = state.entries_from(peer.next(), state.log.last().index,
+                               state.options.append_entries_max, state.options.append_bytes_max);
+      if (!part)
+        break;
+      send_append(id, peer, state, std::move(*part), read_round, now, out);
       any = true;
     }
     return any;
@@ -169,7 +179,7 @@ private:
 
   /// Returns the index of the entry before the next one to send to `peer`.
   static log_index previous_of(const progress& peer, const core_state& state) {
-    return std::max(peer.next().previous(), state.log.base().index);
+    return std::max(peer.next().previous(), state.log.oldest());
   }
 
   /// Sends `part`, or a heartbeat if it is empty. The reply to a heartbeat answers a lost probe as
@@ -195,15 +205,24 @@ private:
                                 .read_round = read_round});
   }
 
-  UNDERSTUDY_RARE static void send_chunk(member_id id, progress& peer, const core_state& state,
-                                         instant now, outbox& out) {
-    if (!peer.chunk_due(now, state.options.suspect_after, state.options.heartbeat))
+  /// Leaves an eighth of `window_bytes` free, which is the size of a connection's queue by default.
+  UNDERSTUDY_RARE static void send_chunks(member_id id, progress& peer, core_state& state,
+                                          instant now, outbox& out) {
+    const auto& o = state.options;
+    if (peer.image() != state.image && now - peer.last_answer > transfer_patience)
+      peer.begin_snapshot(state.image);
+    if (peer.full) // a full disk could not store the snapshot
       return;
-    out.send(id, install_snapshot{.term = state.term(),
-                                  .chunk = chunk_of(*peer.image(), peer.offset(),
-                                                    state.options.snapshot_chunk_bytes),
-                                  .stream = peer.stream()});
-    peer.chunk_sent(now);
+    auto& window = peer.chunks();
+    window.look_for_loss(peer.last_answer, o.suspect_after, o.heartbeat, now);
+    const auto bytes_max = std::min(o.window_bytes / 8 * 7, 32 * o.snapshot_chunk_bytes);
+    while (window.has_room(peer.image()->size(), bytes_max)) {
+      auto chunk = state.reads.chunk(peer.image(), window.next(), o.snapshot_chunk_bytes);
+      if (!chunk)
+        return;
+      window.sent(chunk->data.size(), now);
+      out.send(id, install_snapshot{state.term(), std::move(*chunk), peer.stream()});
+    }
   }
 
   progress_list peers_;

@@ -86,7 +86,9 @@ UNDERSTUDY_SEAM bytes encode_remains(const remains& what) {
   std::vector<bytes> entries;
   for (const auto& e : what.kept.entries)
     entries.push_back(detail::entry_image(e));
-  const auto base = what.kept.base ? *what.kept.base : snapshot{};
+  // An unreadable image leaves a result that `decode_remains` refuses.
+  const auto base
+      = what.kept.base ? what.kept.base->loaded().value_or(*what.kept.base) : snapshot{};
   const auto members = base.members.content ? *base.members.content : configuration{};
   const auto body = wire::encode(what.node, what.runs, what.committed, what.kept.vote,
                                  what.kept.base != nullptr, base.at, base.stamp, base.members.index,

@@ -19,6 +19,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/replica/applied_digests.hpp>
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>
@@ -26,6 +27,7 @@
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
 #include <understudy/replica/waiting_queries.hpp>
+#include <understudy/storage/image_stream.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -58,12 +60,14 @@ public:
   /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 4096;
 
-  /// `knows` lets tests override the newest state machine version that this build supports.
+  /// `knows` lets tests override the newest state machine version that this build supports. Without
+  /// `drafts`, snapshots are written to memory.
   explicit replica(std::unique_ptr<machine_port> machine, applied_hook on_applied = {},
                    std::optional<std::uint32_t> knows = {},
-                   std::size_t watch_bytes = watch_bytes_default)
+                   std::size_t watch_bytes = watch_bytes_default, draft_maker drafts = {})
       : blank_{machine->copy()}, machine_{std::move(machine)}, on_applied_{std::move(on_applied)},
-        knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes} {}
+        knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes},
+        drafts_{std::move(drafts)} {}
 
   void on(apply_entries& m, instant, outbox& out) {
     if (failed_)
@@ -95,23 +99,19 @@ public:
     UNDERSTUDY_ASSERT(m.image, "a request to restore has a snapshot");
     if (failed_ || m.image->at.index <= at_.index)
       return;
-    if (auto restored = restore(*m.image); !restored)
-      stop(m.image->at.index, "snapshot: " + restored.error().detail, false, out);
+    if (auto restored = restore(*m.image); !restored) {
+      const auto& why = restored.error();
+      stop(m.image->at.index, "snapshot: " + why.detail, false, out);
+      if (why.code == errc::storage_failed || why.code == errc::storage_damaged)
+        out.tell(store_failed{why.detail});
+    }
     answer_ready(out);
   }
 
-  void on(take_snapshot&, instant, outbox& out) {
+  void on(take_snapshot& m, instant, outbox& out) {
     if (failed_)
       return;
-    const auto why = thrown_by([&] {
-      if (auto state = machine_->freeze()) {
-        out.tell(write_down{.at = at_, .stamp = stamp_, .image = image_of(std::move(state))});
-      } else {
-        auto image = write_image();
-        const auto digest = digest_of(image.view());
-        out.tell(snapshot_taken{at_, stamp_, std::move(image), digest});
-      }
-    });
+    const auto why = thrown_by([&] { take({at_, stamp_, std::move(m.members), true}, out); });
     if (why) {
       not_written failed{*why};
       on(failed, {}, out);
@@ -133,7 +133,17 @@ public:
     restore_snapshot first{std::move(m.base)};
     if (first.image)
       again.on(first, {}, ignored);
+    for (const auto& run : m.older) {
+      auto entries = run.read().value_or(std::vector<entry>{});
+      std::erase_if(entries, [&](const entry& e) { return e.index > at_.index; });
+      if (entries.empty() || run.first > again.at_.index.next())
+        break;
+      apply_entries some{std::move(entries)};
+      again.on(some, {}, ignored);
+    }
     apply_entries then{std::move(m.entries)};
+    if (!then.entries.empty() && then.entries.front().index > again.at_.index.next())
+      then = {}; // the disk has lost the entries before
     again.on(then, {}, ignored);
     state_ = again.failed_ || again.at_ != at_ ? trust::lost : trust::sound;
     machine_ = std::move(again.machine_);
@@ -214,16 +224,19 @@ public:
 
   /// Returns a digest of the replicated state. It is equal on all nodes at the same applied index,
   /// if equal state machines encode to equal bytes.
-  [[nodiscard]] std::uint64_t digest() const { return digest_of(write_image().view()); }
+  [[nodiscard]] std::uint64_t digest() const {
+    return digest_of(storage::encode_image([&](auto& to) { write_image(to); }).view());
+  }
 
 private:
   static constexpr std::uint32_t image_version = 1;
+  static constexpr std::uint64_t beside_state_bytes_max = 16 << 20;
 
   /// The consistency of the state machine with the log.
   enum class trust : std::uint8_t {
     sound,
     torn, ///< the state machine threw halfway
-    lost, ///< the state machine threw halfway, and the rebuild failed
+    lost, ///< the rebuild has failed, or a snapshot for which the state had to make space
   };
 
   /// The memory of one session's consecutive replies in a batch, which are dropped together.
@@ -410,7 +423,8 @@ private:
   /// Stops applying before an entry. Reports the outcomes of earlier entries first.
   void stop(log_index before, const std::string& why, bool torn, outbox& out) {
     tell_outcomes(out);
-    state_ = torn ? trust::torn : trust::sound;
+    if (torn)
+      state_ = trust::torn;
     failed_ = machine_failed{.index = before,
                              .why = "before entry " + std::to_string(before.value) + ": " + why,
                              .torn = torn};
@@ -423,25 +437,38 @@ private:
 
   // -- snapshots ---------------------------------------------------------------------------------
 
-  [[nodiscard]] bytes write_image() const {
-    wire::output_archive archive;
-    archive(image_version, at_, stamp_, sessions_);
-    machine_->save(archive);
-    return archive.take();
+  /// Freezes the state for the snapshot writer, or else encodes it here.
+  void take(snapshot_head head, outbox& out) const {
+    std::shared_ptr<snapshot_draft> draft = drafts_ ? drafts_(head) : nullptr;
+    if (auto state = machine_->freeze())
+      return out.tell(write_down{std::move(head), image_of(std::move(state)), std::move(draft)});
+    const auto write = [&](wire::output_archive& to) { write_image(to); };
+    if (draft) {
+      storage::encode_image(write, *draft);
+      return out.tell(write_down{.head = std::move(head), .draft = std::move(draft)});
+    }
+    auto image = storage::encode_image(write);
+    const auto digest = digest_of(image.view());
+    out.tell(snapshot_taken{at_, stamp_, std::move(image), digest});
+  }
+
+  void write_image(wire::output_archive& to) const {
+    to(image_version, at_, stamp_, sessions_);
+    machine_->save(to);
   }
 
   /// Returns a function that writes an image of the current state, even after later entries.
-  [[nodiscard]] std::function<bytes()>
+  [[nodiscard]] std::function<void(wire::output_archive&)>
   image_of(std::function<void(wire::output_archive&)> state) const {
-    return [head = wire::encode(image_version, at_, stamp_, sessions_), state = std::move(state)] {
-      wire::output_archive archive;
-      archive.write(head.view().data(), head.size());
-      state(archive);
-      return archive.take();
+    return [head = wire::encode(image_version, at_, stamp_, sessions_),
+            state = std::move(state)](wire::output_archive& to) {
+      to.write(head.view().data(), head.size());
+      state(to);
     };
   }
 
-  /// Replaces the whole state with a snapshot. A failure leaves the state unchanged.
+  /// Replaces the whole state with a snapshot. A failure leaves the state unchanged, unless the
+  /// snapshot is too large to hold both states in memory.
   expected<void> restore(const snapshot& image) {
     if (!image.intact())
       return fail(errc::undecodable, "its digest is wrong");
@@ -456,7 +483,11 @@ private:
     if (in_use > 1)
       if (auto told = tell_version(*machine, in_use); !told)
         return told;
-    auto read = wire::read_all(image.image.view(), "image", [&](wire::input_archive& from) {
+    if (image.size() > beside_state_bytes_max) {
+      machine_ = blank_->copy();
+      state_ = trust::lost;
+    }
+    auto read = storage::decode_image(image, [&](wire::input_archive& from) {
       from(version, at, stamp, sessions);
       machine->load(from);
     });
@@ -468,6 +499,7 @@ private:
     stamp_ = stamp;
     sessions_ = std::move(sessions);
     machine_ = std::move(machine);
+    state_ = trust::sound;
     version_ = in_use;
     feed_.history().skip(at_.index);
     digests_ = applied_digests{at_.index};
@@ -524,6 +556,7 @@ private:
   trust state_ = trust::sound;
   waiting_queries waiting_;
   change_feed feed_;
+  draft_maker drafts_;
   applied_digests digests_;
 };
 

@@ -10,8 +10,10 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/wire/archive.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <utility>
 
 namespace understudy {
@@ -20,8 +22,10 @@ namespace understudy {
 /// `machine` into a copy of `blank`. Throws what the state machine throws.
 inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const machine_port& blank,
                                 std::uint32_t in_use) {
-  wire::output_archive probe;
-  probe.discard_data();
+  struct ignoring final : wire::byte_sink {
+    void take(std::span<const std::byte>) override {}
+  } nowhere;
+  wire::output_archive probe{nowhere};
   machine->save(probe);
   if (!probe.skipped_fields())
     return;

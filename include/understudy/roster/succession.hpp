@@ -168,8 +168,13 @@ template <class PassedOver, class Ready>
 // -- next for leadership (thesis §3.10) ----------------------------------------------------------
 
 /// Returns true if `peer` votes, replies, and has a running state machine.
-[[nodiscard]] inline bool can_lead(const configuration& in, const peer_progress& peer) {
+[[nodiscard]] inline bool can_lead_soon(const configuration& in, const peer_progress& peer) {
   return peer.in_contact && !peer.unfit && has_vote(in, peer.id);
+}
+
+/// Returns true if `peer` may receive the leadership now. All writes would wait for a busy peer.
+[[nodiscard]] inline bool can_lead(const configuration& in, const peer_progress& peer) {
+  return can_lead_soon(in, peer) && !peer.busy;
 }
 
 namespace detail {

@@ -28,6 +28,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -65,6 +66,9 @@ public:
 
   /// Returns an empty function if the store has no `stager`.
   [[nodiscard]] snapshot_stager stager() { return held_->stager(); }
+  /// Returns an empty function unless the store streams.
+  [[nodiscard]] draft_maker drafts() { return held_->drafts(); }
+  [[nodiscard]] std::vector<stored_run> take_runs() { return held_->take_runs(); }
 
   [[nodiscard]] const store_counters& counters() const { return counters_; }
   /// Returns the date of the snapshot that the store was opened with; the epoch if it is unknown.
@@ -88,11 +92,21 @@ private:
     virtual expected<void> close() = 0;
     virtual expected<void> retire(storage::retirement why) = 0;
     virtual snapshot_stager stager() = 0;
+    virtual draft_maker drafts() = 0;
+    virtual std::vector<stored_run> take_runs() = 0;
   };
 
   template <class S> struct model final : base {
     explicit model(S s) : store{std::move(s)} {}
-    expected<void> write(const store_write& what) override { return store.write(what); }
+    expected<void> write(const store_write& what) override {
+      if (streaming_store<S> || !what.base || !what.base->file)
+        return store.write(what);
+      return what.base->loaded().and_then([&](snapshot base) {
+        auto in_memory = what;
+        in_memory.base = std::make_shared<const snapshot>(std::move(base));
+        return store.write(in_memory);
+      });
+    }
     expected<void> sync() override { return store.sync(); }
     expected<void> sync_ballot() override {
       if constexpr (ballot_keeper<S>)
@@ -118,6 +132,18 @@ private:
     snapshot_stager stager() override {
       if constexpr (requires { store.stager(); })
         return store.stager();
+      else
+        return {};
+    }
+    draft_maker drafts() override {
+      if constexpr (streaming_store<S>)
+        return store.drafts();
+      else
+        return {};
+    }
+    std::vector<stored_run> take_runs() override {
+      if constexpr (streaming_store<S>)
+        return store.take_runs();
       else
         return {};
     }

@@ -25,7 +25,7 @@
 
 namespace understudy::storage {
 
-/// An open file, which the destructor closes. Not thread-safe.
+/// An open file, which the destructor closes. Only `read` may run beside other calls.
 ///
 /// Every error is `storage_failed`, or `storage_full` if the disk is full. The text names the file
 /// and the call. A failed `sync` is always `storage_failed`, because data may be lost and a retry
@@ -66,7 +66,7 @@ public:
   }
 };
 
-/// A directory and its files. A second thread may create, use and remove files whose names no other
+/// A directory and its files. Other threads may create, use and remove files whose names no other
 /// thread uses at that time. Names have the form "name" or "sub/name".
 class directory {
 public:

@@ -29,10 +29,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
-/// The durable log store. Only its `stager()` may run in another thread.
+/// The durable log store. Only its stager, its drafts and its runs may be used in other threads.
 ///
 /// After `storage_full`, writes wait in memory in their order, and the next `sync` tries again. The
 /// raft core limits how much waits. Any other failure is final: all later calls return the same
@@ -84,6 +85,13 @@ public:
         return done;
     if (replaces_log(what))
       waiting_.clear(); // the snapshot replaces them all
+    // A drafted snapshot overtakes the waiting writes, which may need the space that it frees.
+    if (!waiting_.empty() && what.base && what.base->file && log_.holds(what.base->at)) {
+      std::size_t unused = 0;
+      if (auto done = take({.base = what.base}, unused);
+          !done && done.error().code != errc::storage_full)
+        return give_up(done);
+    }
     std::size_t steps = 0;
     if (waiting_.empty()) {
       auto done = take(what, steps);
@@ -132,11 +140,20 @@ public:
 
   [[nodiscard]] node_identity identity() const { return {owner().node, owner().start}; }
 
-  /// Returns a function that writes snapshots while the store continues. The function keeps the
-  /// directory locked, so destroy it before you open another store there.
+  /// Returns a function that writes snapshots while the store continues.
   [[nodiscard]] snapshot_stager stager() const {
     return [staging = staging_](const snapshot& s) { return staging->stage(s); };
   }
+
+  /// Returns a function that begins snapshots in files; empty unless the layout streams.
+  [[nodiscard]] draft_maker drafts() const {
+    if (!streams_)
+      return {};
+    return [staging = staging_](const snapshot_head& head) { return staging->begin(head); };
+  }
+
+  /// Moves out the runs of committed entries that no earlier call has returned.
+  [[nodiscard]] std::vector<stored_run> take_runs() { return log_.take_runs(); }
 
   /// Returns the end of the log.
   [[nodiscard]] log_position last() const { return log_.last(); }
@@ -168,11 +185,13 @@ private:
     std::size_t steps = 0;
   };
 
-  durable_store(std::shared_ptr<storage::directory> in, storage::restored_store parts)
+  durable_store(std::shared_ptr<storage::directory> in, storage::restored_store parts,
+                const storage::log_layout& layout)
       : in_{std::move(in)}, ballots_{std::move(parts.ballots)}, log_{std::move(parts.log)},
         base_{parts.recovered.base ? std::optional{parts.recovered.base->at} : std::nullopt},
         recovered_{std::move(parts.recovered)},
-        staging_{std::make_shared<storage::snapshot_staging>(in_, owner())} {}
+        staging_{std::make_shared<storage::snapshot_staging>(in_, owner(), layout.piece_bytes())},
+        streams_{layout.streams} {}
 
   static expected<durable_store> open_anyhow(std::unique_ptr<storage::directory> in,
                                              const storage::file_owner& newcomer,
@@ -180,7 +199,7 @@ private:
                                              const load_hook& on_loading) {
     if (auto done = storage::archive_retired_files(*in); !done)
       return tl::unexpected<failure>{done.error()};
-    auto found = storage::recover_store(*in, newcomer, on_loading);
+    auto found = storage::recover_store(*in, newcomer, on_loading, layout);
     if (!found)
       return tl::unexpected<failure>{with_remedy(std::move(found.error()))};
     const bool is_new = found->files.empty();
@@ -190,7 +209,7 @@ private:
         storage::undo_new(*in);
       return tl::unexpected<failure>{parts.error()};
     }
-    return durable_store{std::move(in), std::move(*parts)};
+    return durable_store{std::move(in), std::move(*parts), layout};
   }
 
   /// Adds instructions for replacing the node to a `storage_damaged` error.
@@ -254,11 +273,12 @@ private:
     if (auto done = log_.sync(); !done)
       return done;
     const bool of_own_log = log_.holds(base.at);
-    const auto staged = of_own_log ? staging_->adopt(base) : expected<bool>{false};
+    const auto staged = staging_->adopt(*in_, base, of_own_log);
     if (!staged)
       return tl::unexpected<failure>{staged.error()};
-    auto done
-        = *staged ? expected<void>{} : storage::write_snapshot(*in_, base, owner(), of_own_log);
+    expected<void> done;
+    if (!*staged)
+      done = storage::write_snapshot(*in_, base, owner(), of_own_log).map([](const snapshot&) {});
     // The log contains all entries of the snapshot, so the log can stay if there is no space.
     if (!done && of_own_log && done.error().code == errc::storage_full) {
       left_out_ = base.at.index;
@@ -289,7 +309,6 @@ private:
     if (!named)
       return {};
     log_.enter(named);
-    staging_->enter(named);
     return ballots_.enter(named);
   }
 
@@ -301,12 +320,13 @@ private:
   std::optional<log_position> placed_; ///< a stored snapshot that is not the base yet
   recovered_state recovered_;
   std::shared_ptr<storage::snapshot_staging> staging_;
+  bool streams_;
   std::deque<held_up> waiting_;
   std::optional<ballot> vote_;
   std::optional<failure> broken_;
 };
 
 static_assert(node_store<durable_store> && ballot_keeper<durable_store>
-              && snapshot_leaver<durable_store>);
+              && snapshot_leaver<durable_store> && streaming_store<durable_store>);
 
 } // namespace understudy

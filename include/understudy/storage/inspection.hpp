@@ -121,7 +121,7 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
     file.damage = read.error().detail;
     return file;
   }
-  file.content = std::to_string(read->content->image.size()) + " bytes";
+  file.content = std::to_string(read->content->size()) + " bytes";
   if (const auto& members = read->content->members.content)
     file.content += ", configuration of entry " + std::to_string(read->content->members.index.value)
                     + ": " + text_of(*members);

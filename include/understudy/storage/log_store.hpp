@@ -8,10 +8,13 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>
+#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/core/store_write.hpp>
+#include <understudy/core/stored_run.hpp>
 
 #include <concepts>
 #include <functional>
+#include <vector>
 
 namespace understudy {
 
@@ -51,6 +54,18 @@ concept snapshot_leaver = log_store<S> && requires(const S store) {
   { store.left_out() } -> std::same_as<log_index>;
 };
 
+/// A log store that lets the node keep images and older entries out of its memory.
+///
+/// - `drafts` begins the snapshots that `write` receives later. `write` also accepts a snapshot
+///   whose image is in another file, and `recover` may return an image in a file.
+/// - `take_runs` returns the entries that a `store_write::commit` or a snapshot has shown to be
+///   committed, each once and in order. It may hold the newest entries back.
+template <class S>
+concept streaming_store = log_store<S> && requires(S store) {
+  { store.drafts() } -> std::same_as<draft_maker>;
+  { store.take_runs() } -> std::same_as<std::vector<stored_run>>;
+};
+
 /// A log store that also stores the identity of its node, so that a node can start on it.
 ///
 /// `identity` returns the node that created the store, even after restarts. `close` syncs and
@@ -58,8 +73,9 @@ concept snapshot_leaver = log_store<S> && requires(const S store) {
 /// data as that of a previous incarnation. The next opening moves the data aside and creates a new
 /// store.
 ///
-/// A store may also be a `ballot_keeper` and a `snapshot_leaver`. It may have a `stager()`, which
-/// returns a `snapshot_stager`. Without a stager, the log stalls while a snapshot is written.
+/// A store may also be a `ballot_keeper`, a `snapshot_leaver` and a `streaming_store`. It may have
+/// a `stager()`, which returns a `snapshot_stager`. Without a stager or drafts, the log stalls
+/// while a snapshot is written.
 template <class S>
 concept node_store = log_store<S> && std::movable<S> && requires(S store) {
   { store.identity() } -> std::same_as<node_identity>;

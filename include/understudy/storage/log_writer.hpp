@@ -45,6 +45,9 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
+    if constexpr (streaming_store<Store>)
+      if (auto runs = store_.take_runs(); !runs.empty())
+        out.tell(entries_stored{std::move(runs)});
     if (broken_ || !unsynced_)
       return;
     if (full_ && now < try_at_) {

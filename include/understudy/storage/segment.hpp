@@ -50,7 +50,7 @@ struct segment_header {
 struct open_segment {
   segment_header header = {};
   std::uint64_t salt = 0;
-  std::unique_ptr<file> content = nullptr;
+  std::shared_ptr<file> content = nullptr;
 
   [[nodiscard]] chain_end first_record() const { return {file_header::size_bytes, salt}; }
 };

@@ -15,6 +15,7 @@
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_replay.hpp>
 #include <understudy/storage/record_reader.hpp>
+#include <understudy/storage/run_index.hpp>
 #include <understudy/storage/segment.hpp>
 #include <understudy/storage/synced_mark.hpp>
 
@@ -43,6 +44,7 @@ struct replayed_segments {
   record_boundary synced = {};       ///< the position in `current` up to which all data was synced
   std::vector<record> unsynced = {}; ///< valid records after `synced`
   bool clean = true;                 ///< only zeros follow the valid records
+  run_index runs = run_index{};      ///< of all records, including `unsynced`
 };
 
 namespace detail {
@@ -92,8 +94,10 @@ private:
 /// Reads the segments once, from the oldest to the newest.
 class segment_pass {
 public:
-  segment_pass(directory& in, const file_owner& owner, log_position base, load_meter& meter)
-      : in_{&in}, owner_{owner}, meter_{&meter}, found_{.log = log_replay{base}} {}
+  segment_pass(directory& in, const file_owner& owner, log_position base, load_meter& meter,
+               run_index runs)
+      : in_{&in}, owner_{owner}, meter_{&meter},
+        found_{.log = log_replay{base}, .runs = std::move(runs)} {}
 
   [[nodiscard]] expected<void> choose(const std::vector<segment_name>& names) {
     auto name = names.rbegin();
@@ -148,7 +152,7 @@ public:
       return tl::unexpected<failure>{size.error()};
     sync_tracker tracker{{segment.first_record(), found_.log.last()}};
     record_reader reader{*segment.content, segment.salt, segment.first_record(), *size};
-    if (auto done = read_records(reader, name, &tracker); !done)
+    if (auto done = read_records(reader, segment, &tracker); !done)
       return done;
     const bool marked = mark && mark->segment == name.sequence;
     if (auto done = judge_end(reader, tracker, marked ? &*mark : nullptr, *size); !done)
@@ -162,8 +166,9 @@ public:
   [[nodiscard]] replayed_segments take() { return std::move(found_); }
 
 private:
-  expected<void> read_records(record_reader& reader, const segment_name& name,
+  expected<void> read_records(record_reader& reader, const open_segment& segment,
                               sync_tracker* tracker) {
+    const auto name = segment.header.name();
     for (;;) {
       const record_boundary start{reader.end(), found_.log.last()};
       auto next = reader.next();
@@ -177,6 +182,7 @@ private:
         return damaged_at(*in_, name, start.in_file.offset,
                           "the record's synced offset " + std::to_string((*next)->synced)
                               + " is not the end of a record");
+      found_.runs.add(segment, start.in_file, reader.end().offset, lowest_index_in(**next));
       meter_->read_up_to(reader.end().offset);
     }
   }
@@ -198,7 +204,7 @@ private:
       return tl::unexpected<failure>{size.error()};
     record_reader reader{*segment.content, segment.salt, segment.first_record(),
                          std::min(end.offset, *size)};
-    if (auto done = read_records(reader, name, nullptr); !done)
+    if (auto done = read_records(reader, segment, nullptr); !done)
       return done;
     if (reader.end() != end)
       return damaged_at(*in_, name, reader.end().offset,
@@ -244,13 +250,14 @@ private:
 
 /// Reads the log in the segments `names`, and changes nothing. `base` is the position of the newest
 /// snapshot. `mark` is the position up to which the log was recorded as synced. `meter` counts the
-/// bytes that are read.
+/// bytes that are read. `runs` receives the places of the records.
 ///
 /// The text of `storage_damaged` names file, offset and reason.
 [[nodiscard]] inline expected<replayed_segments>
 replay_segments(directory& in, const std::vector<segment_name>& names, const file_owner& owner,
-                log_position base, const std::optional<synced_position>& mark, load_meter& meter) {
-  detail::segment_pass pass{in, owner, base, meter};
+                log_position base, const std::optional<synced_position>& mark, load_meter& meter,
+                run_index runs = run_index{}) {
+  detail::segment_pass pass{in, owner, base, meter, std::move(runs)};
   if (auto done = pass.choose(names); !done)
     return tl::unexpected<failure>{done.error()};
   if (auto done = pass.read_all(); !done)

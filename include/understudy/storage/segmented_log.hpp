@@ -12,8 +12,10 @@
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/log_replay.hpp>
 #include <understudy/storage/record.hpp>
+#include <understudy/storage/run_index.hpp>
 #include <understudy/storage/segment.hpp>
 #include <understudy/storage/segment_replay.hpp>
+#include <understudy/storage/snapshot_records.hpp>
 #include <understudy/storage/synced_mark.hpp>
 #include <understudy/storage/term_runs.hpp>
 
@@ -33,6 +35,18 @@ struct log_layout {
   /// Size of a segment; at least 4 KiB. A larger record gets a segment of its own size.
   std::uint64_t segment_bytes = std::uint64_t{64} << 20;
   std::uint64_t seed = 0; ///< seed of the segments' random marks; must differ at each start
+  /// Images and older entries stay in their files, and each segment stays open. Otherwise the store
+  /// returns all data in memory.
+  bool streams = false;
+
+  /// Returns the number of bytes in a piece of an image, and in a run of entries.
+  [[nodiscard]] std::size_t piece_bytes() const {
+    const auto wanted = streams ? segment_bytes / 64 : snapshot_piece_bytes;
+    return static_cast<std::size_t>(std::clamp<std::uint64_t>(wanted, 64, snapshot_piece_bytes));
+  }
+
+  /// Returns an empty index, which stays empty unless the store streams.
+  [[nodiscard]] run_index runs() const { return run_index{streams ? piece_bytes() : 0}; }
 };
 
 /// The log of one directory.
@@ -43,7 +57,7 @@ class segmented_log {
 public:
   segmented_log(directory& in, const file_owner& owner, const log_layout& layout, synced_mark mark)
       : in_{&in}, owner_{owner}, layout_{layout}, mark_{std::move(mark)},
-        random_{layout.seed ^ owner.start} {}
+        random_{layout.seed ^ owner.start}, runs_{layout.runs()} {}
 
   /// Resumes at the end of `found`. `terms` must describe the same log.
   [[nodiscard]] expected<void> resume(replayed_segments&& found, term_runs terms) {
@@ -59,8 +73,12 @@ public:
     batch_.move_to(current_.salt, synced_.in_file);
     // Records after the synced part may be only in the page cache. An earlier sync may have failed,
     // which the system reports only once (D4). So they are written again, to a new segment.
-    for (const auto& r : found.unsynced)
+    runs_ = std::move(found.runs);
+    runs_.cut(current_, synced_.in_file.offset);
+    for (const auto& r : found.unsynced) {
+      touch(lowest_index_in(r));
       batch_.add(r.kind, synced_.in_file.offset, r.payload.view());
+    }
     return found.clean && batch_.empty() ? expected<void>{} : follow_on(0);
   }
 
@@ -68,7 +86,7 @@ public:
   [[nodiscard]] expected<void> append(const entry& e) {
     const entry_record image{e};
     return add(
-        record_kind::entry, image.size_bytes(), [&](std::byte* to) { image.write(to); },
+        record_kind::entry, e.index, image.size_bytes(), [&](std::byte* to) { image.write(to); },
         [&] { terms_.add(e.position()); });
   }
 
@@ -81,8 +99,8 @@ public:
     kept.truncate(keep);
     const auto image = truncation_to(kept.last());
     return add(
-        record_kind::truncation, image.size(), [&](std::byte* to) { std::ranges::copy(image, to); },
-        [&] { terms_ = std::move(kept); });
+        record_kind::truncation, keep.next(), image.size(),
+        [&](std::byte* to) { std::ranges::copy(image, to); }, [&] { terms_ = std::move(kept); });
   }
 
   /// Discards the whole log, which a snapshot at `at` replaces. This is durable on return.
@@ -90,6 +108,7 @@ public:
     if (auto done = begin(at, {}, 0); !done)
       return done;
     terms_.restart(at);
+    runs_.clear();
     while (segments_.size() > 1)
       if (auto done = drop_oldest(); !done)
         return done;
@@ -99,6 +118,7 @@ public:
   /// Removes the segments that contain only entries up to `covered`, the index of a snapshot.
   [[nodiscard]] expected<void> drop_through(log_index covered) {
     terms_.drop_below(covered);
+    runs_.commit(covered);
     while (segments_.size() > 1 && segments_[1].begins.index <= covered)
       if (auto done = drop_oldest(); !done)
         return done;
@@ -120,6 +140,13 @@ public:
   /// Records that an entry of the synced log is committed, without a sync.
   [[nodiscard]] expected<void> note_commit(log_position at) {
     return mark_.record_commit(at, owner_);
+  }
+
+  /// Moves out the runs of committed entries that no earlier call has returned.
+  [[nodiscard]] std::vector<stored_run> take_runs() {
+    if (holds(mark_.commit()))
+      runs_.commit(mark_.commit().index);
+    return runs_.take();
   }
 
   /// Sets the cluster for the headers of new segments.
@@ -146,15 +173,20 @@ private:
   static constexpr std::size_t piece_bytes_max = std::size_t{512} << 10;
 
   template <class Write, class Done>
-  expected<void> add(record_kind kind, std::size_t length, Write write, Done done) {
+  expected<void> add(record_kind kind, log_index lowest, std::size_t length, Write write,
+                     Done done) {
     const auto size = record_bytes(length);
     if (!segment_holds(size) || !piece_holds(size)) [[unlikely]]
       if (auto room = make_room(size); !room)
         return room;
     done();
+    touch(lowest);
     batch_.add(kind, synced_.in_file.offset, length, write);
     return {};
   }
+
+  /// Records that the next record of the batch adds or drops the entry at `index`.
+  void touch(log_index index) { lowest_ = batch_.empty() ? index : std::min(lowest_, index); }
 
   [[nodiscard]] bool segment_holds(std::uint64_t more) const {
     return current_.content && batch_.end().offset + more <= current_bytes_;
@@ -172,6 +204,7 @@ private:
       return {};
     if (auto done = current_.content->write(batch_.start().offset, batch_.view()); !done)
       return done;
+    runs_.add(current_, batch_.start(), batch_.end().offset, lowest_);
     batch_.clear();
     return {};
   }
@@ -237,6 +270,8 @@ private:
     current_ = std::move(*made);
     current_bytes_ = bytes;
     segments_.push_back({next.name(), next.begins});
+    if (!first.empty())
+      runs_.add(current_, first.start(), first.end().offset, lowest_);
     synced_ = {first.end(), previous ? terms_.last() : at};
     batch_.move_to(current_.salt, first.end());
     if (auto done = record_mark(); !done)
@@ -263,11 +298,13 @@ private:
   log_layout layout_;
   synced_mark mark_;
   random_source random_;
+  run_index runs_;
   std::vector<place> segments_; ///< oldest first; the last one is `current_`
   open_segment current_;
   std::uint64_t current_bytes_ = 0;
   record_boundary synced_; ///< in `current_`; later records wait in `batch_` or in the file
   record_batch batch_{0, {}};
+  log_index lowest_; ///< the lowest index that `batch_` adds or drops
   term_runs terms_;
 };
 

@@ -2,85 +2,79 @@
 #pragma once
 
 /// \file
-/// Writes a snapshot of the node's own log to the disk while the log continues.
+/// Lets other threads write snapshots to the disk while the log continues.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/storage/directory.hpp>
+#include <understudy/storage/file_draft.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/snapshot_file.hpp>
 
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
 
 namespace understudy::storage {
 
-/// Shared by two threads. The staging thread writes the file, which is slow. The store's thread
-/// renames it, which is fast. In their shared directory, the staging thread only creates and
-/// removes files whose names no other thread uses.
+/// Other threads write the files, which is slow. The store's thread renames them, which is fast.
+/// Each draft has a name of its own, so the threads can share the directory.
 class snapshot_staging {
 public:
-  snapshot_staging(std::shared_ptr<directory> in, const file_owner& owner)
-      : in_{std::move(in)}, owner_{owner} {}
+  snapshot_staging(std::weak_ptr<directory> in, const file_owner& owner, std::size_t piece_bytes)
+      : in_{std::move(in)}, owner_{owner}, piece_bytes_{piece_bytes} {}
 
-  /// Writes and syncs `s` under an unfinished name. Replaces a staged snapshot that was not
-  /// adopted.
+  [[nodiscard]] std::unique_ptr<snapshot_draft> begin(const snapshot_head& head) {
+    auto owner = owner_;
+    if (!owner.cluster && head.members.content)
+      owner.cluster = head.members.content->cluster;
+    // Older releases also take this for an unfinished snapshot. No snapshot has index 0.
+    const auto name = snapshot_name({{}, {++drafts_}}) + std::string{unfinished_suffix};
+    return std::make_unique<file_draft>(std::make_unique<draft_name>(in_, name), head, owner,
+                                        piece_bytes_);
+  }
+
+  /// Writes a snapshot of the store's own log in advance. Replaces one that was not adopted.
   [[nodiscard]] expected<void> stage(const snapshot& s) {
-    if (auto done = prepare_snapshot(*in_, s, begin(), true); !done)
-      return done;
-    const std::lock_guard hold{mutex_};
-    ready_ = s.key();
-    return {};
+    drop();
+    const auto draft = begin({s.at, s.stamp, s.members, true});
+    return s.read_all([&](const bytes& piece) { return draft->append(piece.view()); })
+        .and_then([&] { return draft->finish(); })
+        .map([&](snapshot made) { exchange(std::move(made)); });
   }
 
-  /// Durably gives `s` its final name if it was staged. Returns true if it was.
-  [[nodiscard]] expected<bool> adopt(const snapshot& s) {
-    {
-      const std::lock_guard hold{mutex_};
-      if (ready_ != s.key())
-        return false;
-      ready_.reset();
-    }
-    if (auto done = name_file(*in_, snapshot_name(s.at)); !done)
-      return tl::unexpected<failure>{done.error()};
-    return true;
+  /// Durably gives `s` its final name in `in`, if it was drafted or staged. Returns true if it was.
+  [[nodiscard]] expected<bool> adopt(directory& in, const snapshot& s, bool is_in_log) {
+    const auto image = s.file ? s.file : take_staged(s.key());
+    const auto* drafted = dynamic_cast<const drafted_file*>(image.get());
+    return drafted ? drafted->adopt(in, is_in_log) : false;
   }
 
-  /// Removes the staged snapshot to free its space. Returns true if a file was removed.
-  bool drop() {
-    const std::lock_guard hold{mutex_};
-    return forget();
-  }
-
-  /// Sets the cluster for the headers of new snapshots.
-  void enter(cluster_id cluster) {
-    const std::lock_guard hold{mutex_};
-    owner_.cluster = cluster;
-  }
+  /// Removes the staged snapshot to free its space. Returns true if there was one.
+  bool drop() { return exchange({}).file != nullptr; }
 
 private:
-  file_owner begin() {
+  snapshot exchange(snapshot next) {
     const std::lock_guard hold{mutex_};
-    forget();
-    return owner_;
+    return std::exchange(staged_, std::move(next));
   }
 
-  /// Removes the staged file. Hold the mutex, because a thread that finds nothing staged may reuse
-  /// the name immediately.
-  bool forget() {
-    const auto before = std::exchange(ready_, std::nullopt);
-    return before && in_->remove(detail::unfinished_name(snapshot_name(before->at)));
+  std::shared_ptr<const image_file> take_staged(const snapshot_key& key) {
+    const std::lock_guard hold{mutex_};
+    return staged_.key() == key ? std::exchange(staged_, {}).file : nullptr;
   }
 
-  std::shared_ptr<directory> in_;
-  std::mutex mutex_;
+  std::weak_ptr<directory> in_;
   file_owner owner_;
-  std::optional<snapshot_key> ready_; ///< written and synced, and not yet named
+  std::size_t piece_bytes_;
+  std::atomic<std::uint64_t> drafts_ = 0;
+  std::mutex mutex_;
+  snapshot staged_; ///< the result of `stage`; without a file if there is none
 };
 
 } // namespace understudy::storage

@@ -36,6 +36,9 @@ namespace storage {
 /// Returns an opener for the durable store in the directory `path`. The directory must exist and
 /// belong only to this node. The opener fails as `posix_directory::open` and `durable_store::open`
 /// do, and with `service_mismatch` for a directory of another service.
+///
+/// Segments below 8 MiB would need too many open files. The node then keeps its image and its log
+/// in memory.
 [[nodiscard]] inline store_opener
 store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.segment_bytes) {
   return [path = std::move(path), segment_bytes](const store_wish& wish) -> expected<any_store> {
@@ -49,7 +52,8 @@ store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.s
         return tl::unexpected<failure>{std::move(done.error())};
     auto store = durable_store::open(
         std::move(*held), {.node = wish.newcomer.id, .start = wish.newcomer.start},
-        {.segment_bytes = segment_bytes, .seed = wish.seed}, wish.on_loading);
+        {.segment_bytes = segment_bytes, .seed = wish.seed, .streams = segment_bytes >= 8 << 20},
+        wish.on_loading);
     if (!store)
       return tl::unexpected<failure>{std::move(store.error())};
     const auto in = storage::posix_directory::open(path, storage::access::look);

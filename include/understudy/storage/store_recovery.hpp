@@ -21,6 +21,7 @@
 #include <understudy/storage/synced_mark.hpp>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -121,9 +122,11 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
 } // namespace detail
 
 /// Reads and verifies `in`, and reports its progress to `on_loading`. For an empty directory,
-/// returns a store of `newcomer` without files.
+/// returns a store of `newcomer` without files. `layout` decides whether the image stays in its
+/// file.
 [[nodiscard]] inline expected<found_store> recover_store(directory& in, const file_owner& newcomer,
-                                                         const load_hook& on_loading = {}) {
+                                                         const load_hook& on_loading = {},
+                                                         const log_layout& layout = {}) {
   auto files = survey_of(in);
   if (!files)
     return tl::unexpected<failure>{files.error()};
@@ -138,6 +141,12 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
   auto base = detail::newest_snapshot(in, *files, owner, meter);
   if (!base)
     return tl::unexpected<failure>{base.error()};
+  if (base->content && !layout.streams) {
+    auto loaded = base->content->loaded();
+    if (!loaded)
+      return tl::unexpected<failure>{loaded.error()};
+    base->content = std::make_shared<const snapshot>(std::move(*loaded));
+  }
   const auto at = base->content ? base->content->at : log_position{};
   const auto synced = synced_mark::read(in, owner);
   if (!synced)
@@ -148,7 +157,7 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
                                            + ": the log is missing; it had been synced up to "
                                              "entry "
                                            + std::to_string(mark->last.value));
-  auto segments = replay_segments(in, files->segments, owner, at, mark, meter);
+  auto segments = replay_segments(in, files->segments, owner, at, mark, meter, layout.runs());
   if (!segments)
     return tl::unexpected<failure>{segments.error()};
   meter.finish();
@@ -190,13 +199,20 @@ namespace detail {
 /// The synced mark names a segment only after that segment and all earlier ones have durable names.
 /// A snapshot can be newer than the mark.
 [[nodiscard]] inline expected<void> recreate(directory& in, found_store& found) {
-  const auto& [base, of_own_log] = found.base;
-  if (needs_base(found))
-    if (auto done = write_snapshot(in, *base, found.ballots.owner, of_own_log); !done)
-      return done;
+  auto& [base, of_own_log] = found.base;
+  if (needs_base(found)) {
+    auto copy = write_snapshot(in, *base, found.ballots.owner, of_own_log);
+    if (!copy)
+      return tl::unexpected<failure>{copy.error()};
+    if (base->file) // frees the space of the replaced file
+      base = std::make_shared<const snapshot>(std::move(*copy));
+  }
   if (found.marked || !found.segments.current.content)
     return {};
-  return recreate(in, found.segments.current);
+  const auto replaced = found.segments.current.content;
+  return recreate(in, found.segments.current).map([&] {
+    found.segments.runs.replace(replaced, found.segments.current.content);
+  });
 }
 
 [[nodiscard]] inline expected<void> remove_all(directory& in,

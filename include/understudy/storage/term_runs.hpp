@@ -49,6 +49,19 @@ public:
     return covers(at.index) && run_of(at.index)->term == at.term;
   }
 
+  /// Returns the position at `i`, which must be from `first()` to the last index.
+  [[nodiscard]] log_position at(log_index i) const { return {i, run_of(i)->term}; }
+
+  /// Returns the newest position up to `from` whose term is at most `limit`, but at least the
+  /// first.
+  [[nodiscard]] log_position newest_at_most(log_index from, term_number limit) const {
+    const auto newer = std::ranges::upper_bound(runs_, limit, {}, &log_position::term);
+    if (newer == runs_.begin())
+      return runs_.front();
+    return at(
+        std::clamp(from, first(), newer == runs_.end() ? last_.index : newer->index.previous()));
+  }
+
   [[nodiscard]] log_index first() const { return runs_.front().index; }
   [[nodiscard]] log_position last() const { return last_; }
 

@@ -20,6 +20,7 @@
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <concepts>
@@ -70,6 +71,9 @@ struct field_versions {
 inline constexpr field_versions unversioned{.used = 0, .known = 0};
 
 namespace detail {
+
+/// Maximum part of a long value that passes through the buffer of a sink or a source at once.
+inline constexpr std::size_t step_bytes = std::size_t{64} << 10;
 
 /// Holds a separate archive for the added fields of each version.
 template <class Archive> class layers {
@@ -164,6 +168,26 @@ template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::d
 
 } // namespace detail
 
+/// Receives the bytes of an `output_archive` piece by piece.
+class byte_sink {
+public:
+  virtual void take(std::span<const std::byte> piece) = 0;
+
+protected:
+  ~byte_sink() = default;
+};
+
+/// Provides the bytes of an `input_archive` piece by piece.
+class byte_source {
+public:
+  /// Returns `rest` and the bytes that follow it, at least `size` in all. `rest` is the end of the
+  /// previous result, which becomes invalid. Throws if the bytes cannot be read.
+  virtual std::span<const std::byte> extend(std::span<const std::byte> rest, std::size_t size) = 0;
+
+protected:
+  ~byte_source() = default;
+};
+
 /// Writes values into a buffer.
 ///
 /// A short value is built on the stack and copied once, into an allocation of its exact size. A
@@ -172,6 +196,8 @@ class output_archive : public cereal::OutputArchive<output_archive, cereal::Allo
                        public detail::field_selector<output_archive> {
 public:
   output_archive() : OutputArchive{this} {}
+  /// Passes all bytes on to `sink` through a small buffer. Call `drain` at the end, and not `take`.
+  explicit output_archive(byte_sink& sink) : OutputArchive{this}, sink_{&sink} {}
   output_archive(const output_archive&) = delete;
   output_archive& operator=(const output_archive&) = delete;
   ~output_archive() override = default;
@@ -188,21 +214,17 @@ public:
       grow(size);
   }
 
-  /// Makes `write` drop data instead of allocating, for a caller that only needs `skipped_fields`.
-  void discard_data() { discards_ = true; }
-
   void write(const void* from, std::size_t size, std::size_t width = 1) {
-    if (!make_space(size))
-      return;
-    detail::copy_items(data_ + size_, static_cast<const std::byte*>(from), size, width);
-    size_ += size;
+    const auto* next = static_cast<const std::byte*>(from);
+    if (size > capacity_ - size_) [[unlikely]]
+      return write_long(next, size, width);
+    append(next, size, width);
   }
 
   /// Writes the same bytes as `archive(values...)`, with one check for space.
   template <number... Ts> void write_numbers(Ts... values) {
     constexpr auto size = (sizeof(Ts) + ...);
-    if (!make_space(size))
-      return;
+    reserve(size);
     auto* to = data_ + std::exchange(size_, size_ + size);
     ((detail::copy_number<sizeof(Ts)>(to, &values), to += sizeof(Ts)), ...);
   }
@@ -219,7 +241,13 @@ public:
   }
 
   /// Returns the number of bytes written.
-  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] std::size_t size() const { return drained_ + size_; }
+
+  /// Passes the buffered bytes to the sink.
+  void drain() {
+    drained_ += size_;
+    sink_->take(flush());
+  }
 
   /// Returns the written bytes, which are valid until the next write. That write reuses the buffer.
   [[nodiscard]] std::span<const std::byte> flush() { return {data_, std::exchange(size_, 0)}; }
@@ -251,17 +279,25 @@ private:
     }
   }
 
-  /// Enlarges the buffer unless data is discarded. Returns true if `size` more bytes fit.
-  bool make_space(std::size_t size) {
-    if (size <= capacity_ - size_) [[likely]]
-      return true;
-    if (!discards_)
-      grow(size);
-    return !discards_;
+  void append(const std::byte* from, std::size_t size, std::size_t width) {
+    detail::copy_items(data_ + size_, from, size, width);
+    size_ += size;
   }
 
-  /// Enlarges the buffer. It stays out of line, so that the compiler inlines the writing functions.
+  [[gnu::noinline]] void write_long(const std::byte* from, std::size_t size, std::size_t width) {
+    while (size > 0) {
+      const auto part = sink_ ? std::min(size, detail::step_bytes) : size;
+      reserve(part);
+      append(std::exchange(from, from + part), part, width);
+      size -= part;
+    }
+  }
+
+  /// Enlarges or drains the buffer. It stays out of line, so that the compiler inlines the writing
+  /// functions.
   [[gnu::noinline]] void grow(std::size_t more) {
+    if (sink_ && capacity_ >= std::max(more, detail::step_bytes))
+      return drain();
     auto capacity = capacity_ * 2;
     if (capacity - size_ < more)
       capacity = size_ + more;
@@ -278,7 +314,8 @@ private:
   std::size_t size_ = 0;
   std::size_t capacity_ = small_bytes;
   detail::depth_gauge depth_;
-  bool discards_ = false;
+  byte_sink* sink_ = nullptr;
+  std::size_t drained_ = 0; ///< bytes that the sink has received
 };
 
 /// Reads values back. Throws `malformed` instead of reading past the end.
@@ -286,6 +323,9 @@ class input_archive : public cereal::InputArchive<input_archive, cereal::AllowEm
                       public detail::field_selector<input_archive> {
 public:
   explicit input_archive(std::span<const std::byte> from) : InputArchive{this}, left_{from} {}
+  /// Reads `size` bytes from `source`. A result of `take` is then valid only until the next read.
+  input_archive(byte_source& source, std::size_t size)
+      : InputArchive{this}, source_{&source}, unread_{size} {}
   input_archive(const input_archive&) = delete;
   input_archive& operator=(const input_archive&) = delete;
   ~input_archive() override = default;
@@ -298,8 +338,8 @@ public:
 
   /// Returns the next `size` bytes, without a copy.
   [[nodiscard]] std::span<const std::byte> take(std::size_t size) {
-    if (size > left_.size())
-      refuse(size - left_.size());
+    if (size > left_.size()) [[unlikely]]
+      extend(size);
     const auto taken = left_.first(size);
     left_ = left_.subspan(size);
     return taken;
@@ -315,7 +355,10 @@ public:
   }
 
   void read(void* to, std::size_t size, std::size_t width = 1) {
-    detail::copy_items(static_cast<std::byte*>(to), take(size).data(), size, width);
+    auto* next = static_cast<std::byte*>(to);
+    if (size > left_.size()) [[unlikely]]
+      return read_long(next, size, width);
+    detail::copy_items(next, take(size).data(), size, width);
   }
 
   /// Reads the same bytes as `archive(values...)`, with one check for the end.
@@ -337,9 +380,9 @@ public:
       if (digit < 0x80)
         break;
     }
-    if (size > left_.size() / item_bytes)
+    if (size > left() / item_bytes)
       throw malformed{"a size is too large: items " + std::to_string(size) + ", remaining bytes "
-                      + std::to_string(left_.size())};
+                      + std::to_string(left())};
     return static_cast<std::size_t>(size);
   }
 
@@ -358,7 +401,7 @@ public:
   }
 
   /// Returns the number of unread bytes.
-  [[nodiscard]] std::size_t left() const { return left_.size(); }
+  [[nodiscard]] std::size_t left() const { return left_.size() + unread_; }
 
   void enter() { depth_.enter(); }
   void leave() { depth_.leave(); }
@@ -377,11 +420,30 @@ private:
     }
   }
 
-  [[noreturn]] static void refuse(std::size_t missing) {
-    throw malformed{"missing bytes at the end: " + std::to_string(missing)};
+  void require(std::size_t size) const {
+    if (size > left())
+      throw malformed{"missing bytes at the end: " + std::to_string(size - left())};
+  }
+
+  [[gnu::noinline]] void extend(std::size_t size) {
+    require(size);
+    const auto all = left();
+    left_ = source_->extend(left_, size);
+    unread_ = all - left_.size();
+  }
+
+  [[gnu::noinline]] void read_long(std::byte* to, std::size_t size, std::size_t width) {
+    require(size);
+    while (size > 0) {
+      const auto part = std::min(size, detail::step_bytes);
+      detail::copy_items(std::exchange(to, to + part), take(part).data(), part, width);
+      size -= part;
+    }
   }
 
   std::span<const std::byte> left_;
+  byte_source* source_ = nullptr;
+  std::size_t unread_ = 0; ///< bytes that the source has not provided yet
   const bytes* whole_ = nullptr;
   bool* duplicate_found_ = nullptr;
   detail::depth_gauge depth_;

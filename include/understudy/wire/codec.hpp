@@ -70,13 +70,11 @@ template <codable... Ts> [[nodiscard]] bytes encode(const Ts&... values) {
   return archive.take();
 }
 
-/// Calls `read(input_archive&)`, which must read all of `data`. The error begins with `what`.
+/// Calls `read(archive)`, which must read all of its bytes. The error begins with `what`.
 template <std::invocable<input_archive&> Read>
-[[nodiscard]] expected<void> read_all(std::span<const std::byte> data, std::string_view what,
-                                      Read read) {
+[[nodiscard]] expected<void> read_all(input_archive& archive, std::string_view what, Read read) {
   std::string why;
   try {
-    input_archive archive{data};
     read(archive);
     if (archive.left() == 0)
       return {};
@@ -87,6 +85,14 @@ template <std::invocable<input_archive&> Read>
     why = "decoding threw an unknown exception";
   }
   return fail(errc::undecodable, std::string{what} + ": " + why);
+}
+
+/// Calls `read(input_archive&)`, which must read all of `data`. The error begins with `what`.
+template <std::invocable<input_archive&> Read>
+[[nodiscard]] expected<void> read_all(std::span<const std::byte> data, std::string_view what,
+                                      Read read) {
+  input_archive archive{data};
+  return read_all(archive, what, std::move(read));
 }
 
 /// Reads `values`, one after the other, from all of `data`. The error begins with `what`. After a

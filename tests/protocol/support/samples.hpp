@@ -226,7 +226,9 @@ inline std::vector<peer_message> values_of_version_6() {
 
 /// Returns samples of the messages that version 6 has added.
 inline std::vector<peer_message> messages_of_version_6() {
-  return {digest_report{.is_reply = true, .sums = {{{7}, 8}, {{9}, 10}}}};
+  return {digest_report{.is_reply = true, .sums = {{{7}, 8}, {{9}, 10}}},
+          pull_more{.ask = {1}, .replies = 2, .bytes_max = 3, .stored = {{4}, {5}}},
+          turn_request{{6}}, turn_reply{{7}, true}};
 }
 
 inline std::vector<peer_message> all() {

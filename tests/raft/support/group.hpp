@@ -10,6 +10,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
+#include <understudy/storage/snapshot_writer.hpp>
 
 #include <doctest/doctest.h>
 
@@ -119,11 +120,14 @@ public:
   /// The bodies of all commands that a node has applied, one after the other.
   std::string applied(std::uint64_t id) { return at({id}).state; }
 
-  /// From now on the state machine reports no progress, like one that loads a large snapshot.
+  /// From now on the state machine reports no progress, like one that loads or writes a large
+  /// snapshot.
   void stall_machine(std::uint64_t id) { at({id}).machine_stalled = true; }
 
   void finish_machine(std::uint64_t id) {
     at({id}).machine_stalled = false;
+    if (std::exchange(at({id}).owes_snapshot, false))
+      attend({id}, at({id}), take_snapshot{});
     report_applied({id}, at({id}));
   }
 
@@ -268,6 +272,8 @@ private:
     generation unwritten = {};
     std::string state = {};
     log_position applied = {};
+    std::unique_ptr<snapshot_writer> writer = std::make_unique<snapshot_writer>();
+    bool owes_snapshot = false;
   };
 
   node& at(member_id id) { return *nodes_.at(id); }
@@ -322,7 +328,14 @@ private:
   }
   void attend(member_id id, node& n, const take_snapshot&) {
     const bytes image{n.state};
-    tell(id.value, snapshot_taken{n.applied, {}, image, digest_of(image.view())});
+    n.owes_snapshot = n.machine_stalled;
+    if (!n.owes_snapshot)
+      tell(id.value, snapshot_taken{n.applied, {}, image, digest_of(image.view())});
+  }
+  void attend(member_id id, node& n, store_chunk c) {
+    outbox out;
+    n.writer->on(c, now, out);
+    tell(id.value, out.notices.front().get<chunk_stored>());
   }
   void attend(member_id id, node&, const stage_snapshot& s) {
     tell(id.value, snapshot_staged{s.what->key()});

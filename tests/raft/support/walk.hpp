@@ -13,6 +13,7 @@
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/storage/memory_store.hpp>
+#include <understudy/storage/snapshot_writer.hpp>
 
 #include "raft/support/entries.hpp"
 #include "raft/support/walk_facts.hpp"
@@ -127,6 +128,7 @@ private:
     log_position seen = {};
     log_index commit = {};
     std::optional<instant> wake_at = {};
+    std::unique_ptr<snapshot_writer> writer = std::make_unique<snapshot_writer>();
   };
   struct mail {
     member_id from;
@@ -272,6 +274,11 @@ private:
     tell(n, snapshot_taken{n.applied, {}, image, digest_of(image.view())});
   }
   void attend(node& n, const stage_snapshot& s) { tell(n, snapshot_staged{s.what->key()}); }
+  void attend(node& n, store_chunk c) {
+    outbox out;
+    n.writer->on(c, now_, out);
+    tell(n, out.notices.front().get<chunk_stored>());
+  }
   void attend(node& n, const apply_entries& a) {
     for (const auto& e : a.entries) {
       if (e.index != n.applied.index.next())

@@ -13,12 +13,14 @@
 #include <understudy/testing/simulator/node_disk.hpp>
 #include <understudy/testing/simulator/observation.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <limits>
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 namespace understudy::testing {
 
@@ -71,6 +73,8 @@ public:
   }
 
   [[nodiscard]] snapshot_stager stager() override { return store_->stager(); }
+  [[nodiscard]] draft_maker drafts() override { return store_->drafts(); }
+  [[nodiscard]] std::vector<stored_run> take_runs() override { return store_->take_runs(); }
 
   /// Preallocated space stays writable on a full disk.
   void be_full(bool full) override {
@@ -84,10 +88,6 @@ public:
     stop_at_work(random);
     const auto last = store_->last();
     const auto vote = newest_;
-    if (random.chance(0.5))
-      files_->kill();
-    else
-      files_->crash(any_subset(random));
     be_full(false);
     open();
     return store_->last() != last || newest_ != vote;
@@ -131,9 +131,26 @@ private:
                        .written = random.below(bytes),
                        .lasts = true,
                        .is_kill = random.chance(0.5)});
+    const auto draft = layout_.streams && random.chance(0.25) ? begin_snapshot(random) : nullptr;
     if (hand_over())
       static_cast<void>(store_->sync()); // the node never receives the result
     files_->clear_faults();
+    end_process(random);
+  }
+
+  /// Lets the crash also hit a snapshot that another thread is writing.
+  std::unique_ptr<snapshot_draft> begin_snapshot(random_stream& random) const {
+    auto draft = store_->drafts()({.at = store_->last(), .of_own_log = true});
+    const std::vector<std::byte> image(random.below(20 * layout_.piece_bytes()), std::byte{1});
+    static_cast<void>(draft->append(image));
+    return draft;
+  }
+
+  void end_process(random_stream& random) {
+    if (random.chance(0.5))
+      files_->kill();
+    else
+      files_->crash(any_subset(random));
   }
 
   [[nodiscard]] durable_store opened(std::shared_ptr<faulty_disk> files) const {

@@ -63,13 +63,15 @@ struct incarnation {
   bool refused = false;  ///< members have refused the disk as a copy
   bool on_files = false; ///< it keeps its log in a durable store
 
-  /// Gives a durable node a durable store with this segment size. Call it before the first start.
+  /// Gives a durable node a durable store with this segment size, which mostly streams. Call it
+  /// before the first start.
   void use_files(std::uint64_t segment_bytes) {
     on_files = self.durable && segment_bytes > 0;
     if (on_files)
-      disk = std::make_shared<file_disk>(
-          storage::file_owner{.node = self.id, .start = self.start},
-          storage::log_layout{.segment_bytes = segment_bytes, .seed = self.start});
+      disk = std::make_shared<file_disk>(storage::file_owner{.node = self.id, .start = self.start},
+                                         storage::log_layout{.segment_bytes = segment_bytes,
+                                                             .seed = self.start,
+                                                             .streams = self.start % 4 != 0});
   }
 
   /// Returns true if another process could resume from the disk if this process ended now.

@@ -364,6 +364,7 @@ private:
   void check_sent(const node_record& n, const observation& o, cluster_record& home,
                   const letter& sent) {
     check_size(o, sent);
+    counters_.count_sent(sent.what, o.log.base().index, o.image);
     if (const auto* m = sent.what.as<vote_reply>()) {
       if (m->verdict == verdict::granted && m->round == round::vote)
         home.votes.granted(o.id, sent.to, m->asked, o.stored ? o.stored->vote : o.vote);
@@ -374,7 +375,9 @@ private:
     } else if (const auto* got = sent.what.as<snapshot_reply>()) {
       check_confirmed(o, *got);
     } else if (const auto* question = sent.what.as<pull_request>()) {
-      check_asked(o, *question);
+      check_asked(o, question->from);
+    } else if (const auto* more = sent.what.as<pull_more>()) {
+      check_asked(o, more->stored);
     } else if (const auto* news = sent.what.as<pull_reply>()) {
       check_pulled(o, home.past, *news);
     }

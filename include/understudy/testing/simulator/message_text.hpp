@@ -62,6 +62,16 @@ struct peer_summaries {
     return {.labels = {"ask", "behind", "of"},
             .values = {m.ask.value, m.from.index.value, m.from.term.value}};
   }
+  summary operator()(const pull_more& m) const {
+    return {.labels = {"ask", "replies", "stored"},
+            .values = {m.ask.value, m.replies, m.stored.index.value}};
+  }
+  summary operator()(const turn_request& m) const {
+    return {.labels = {"term"}, .values = {m.term.value}};
+  }
+  summary operator()(const turn_reply& m) const {
+    return {.labels = {"term", "granted"}, .values = {m.term.value, m.granted ? 1u : 0u}};
+  }
   summary operator()(const pull_reply& m) const {
     return {.labels = {"ask", "verdict", "count", "commit"},
             .values = {m.ask.value, static_cast<std::uint64_t>(m.verdict), m.entries.size(),
@@ -130,7 +140,9 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "leave_ended",      "sent_away",         "drain_calls",         "calls_drained",
     "members_heard",    "seed_places",       "cluster_met",         "lead_alone",
     "seed_refused",     "peer_reached",      "found_together",      "peer_connected",
-    "enter_again",      "compare_digests",   "digests_compared"};
+    "enter_again",      "compare_digests",   "digests_compared",    "entries_stored",
+    "read_stored",      "stored_read",       "store_chunk",         "drop_chunks",
+    "chunk_stored",     "discard_later"};
 
 } // namespace detail
 

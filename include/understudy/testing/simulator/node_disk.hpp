@@ -14,6 +14,7 @@
 
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace understudy::testing {
 
@@ -41,6 +42,10 @@ public:
 
   /// Returns a function that writes snapshots beside the store. If empty, the store writes them.
   [[nodiscard]] virtual snapshot_stager stager() { return {}; }
+
+  /// `drafts` and `take_runs` behave as in `streaming_store`. By default all data stays in memory.
+  [[nodiscard]] virtual draft_maker drafts() { return {}; }
+  [[nodiscard]] virtual std::vector<stored_run> take_runs() { return {}; }
 
   /// Sets whether the disk is full. A full disk still stores ballots.
   virtual void be_full(bool full) = 0;
@@ -74,6 +79,8 @@ public:
   expected<void> sync() { return disk_->sync(); }
   expected<void> sync_ballot() { return disk_->sync_ballot(); }
   expected<recovered_state> recover() { return disk_->recover(); }
+  draft_maker drafts() { return disk_->drafts(); }
+  std::vector<stored_run> take_runs() { return disk_->take_runs(); }
 
   [[nodiscard]] const stored_state& stored() const { return disk_->stored(); }
 
@@ -81,6 +88,6 @@ private:
   std::shared_ptr<node_disk> disk_;
 };
 
-static_assert(ballot_keeper<disk_store>);
+static_assert(ballot_keeper<disk_store> && streaming_store<disk_store>);
 
 } // namespace understudy::testing

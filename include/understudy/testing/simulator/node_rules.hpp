@@ -102,7 +102,8 @@ inline void check_order(const node_state& before, const observation& o) {
   require(o.durable <= o.log.last().index, "more entries are stored than the log has");
   require(o.commit >= before.commit, "the commit index went back");
   require(o.applied >= before.applied, "the applied index went back");
-  require(!o.image || o.log.base().index <= o.image->at.index,
+  const auto oldest = o.in_files != log_index{} ? o.in_files.previous() : o.log.base().index;
+  require(!o.image || oldest <= o.image->at.index,
           "entries are missing between the newest snapshot and the log");
   require(!o.image || o.image->at.index <= o.handed,
           "a snapshot covers entries that the replica has not received");
@@ -187,10 +188,10 @@ inline void check_confirmed(const observation& o, const snapshot_reply& m) {
 }
 
 /// I14: a puller has stored its log up to the position in its request.
-inline void check_asked(const observation& o, const pull_request& m) {
-  if (m.from.index > durable_of(o))
+inline void check_asked(const observation& o, log_position from) {
+  if (from.index > durable_of(o))
     throw invariant_violated{"I14", o.id,
-                             "a puller reports entry " + std::to_string(m.from.index.value)
+                             "a puller reports entry " + std::to_string(from.index.value)
                                  + " as stored, but has not stored it"};
 }
 

@@ -81,7 +81,8 @@ struct observation {
   std::string_view name = {};
   ballot vote = {};
   log_view log = {};
-  log_index durable = {}; ///< the last index that the node reports as stored
+  log_index in_files = {}; ///< the first entry before the log's base that a file has; 0: none
+  log_index durable = {};  ///< the last index that the node reports as stored
   log_index commit = {};
   log_index handed = {};             ///< handed to the replica
   log_index applied = {};            ///< applied by the replica

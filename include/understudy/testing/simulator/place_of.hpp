@@ -14,6 +14,7 @@ enum class place_of : std::uint8_t {
   monitor,
   forwarder,
   snapshots,
+  reader,
   added_parts
 };
 

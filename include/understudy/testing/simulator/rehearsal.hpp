@@ -18,6 +18,7 @@
 #include <understudy/core/snapshot.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/storage/image_stream.hpp>
 #include <understudy/testing/simulator/history.hpp>
 #include <understudy/wire/archive.hpp>
 
@@ -124,7 +125,7 @@ private:
       made->image = std::move(image);
     };
     if (const auto* frozen = out.notices.back().as<write_down>())
-      fill(*frozen, frozen->image());
+      fill(frozen->head, storage::encode_image(frozen->write));
     else if (auto* taken = out.notices.back().as<snapshot_taken>())
       fill(*taken, std::move(taken->image));
     made->digest = digest_of(made->image.view());

@@ -116,13 +116,17 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   std::size_t below = 0;
   for (auto i = log.first(); i <= log.last().index; ++i)
     (i > covered ? above : below) += log.at(i).weight_bytes();
-  const auto trigger
-      = std::max(core.state().options.snapshot_after_bytes, image ? image->image.size() : 0);
+  for (const auto& run : log.stored().between(covered, log.base().index))
+    for (const auto& e : run.read().value_or(std::vector<entry>{}))
+      above += e.index > covered && e.index <= log.base().index ? e.weight_bytes() : 0;
+  const auto trigger = std::max<std::uint64_t>(core.state().options.snapshot_after_bytes,
+                                               image ? image->size() : 0);
   if (above >= trigger)
     return std::to_string(above)
            + " bytes of log follow the newest snapshot, but a new one is due after "
            + std::to_string(trigger);
-  if (below > core.state().options.retain_bytes_max)
+  // Entries that continue the files stay in memory until the store has returned their run.
+  if (log.oldest() == log.base().index && below > core.state().options.retain_bytes_max)
     return std::to_string(below) + " bytes of log precede the newest snapshot, but the maximum is "
            + std::to_string(core.state().options.retain_bytes_max);
   return {};

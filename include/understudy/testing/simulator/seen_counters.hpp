@@ -3,6 +3,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/messages.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 
 #include <algorithm>
@@ -32,6 +33,29 @@ struct seen_counters {
   std::uint64_t replicas_busy = 0;      ///< observations of a full apply window
   std::uint64_t versions = 0;           ///< committed changes to a newer state machine version
   std::uint64_t lease_reads = 0;        ///< reads that a leader served under its lease
+  std::uint64_t entries_from_files = 0; ///< messages with entries that had left the memory
+  std::uint64_t replaced_chunks = 0;    ///< chunks of a snapshot that their source had replaced
+  std::uint64_t pulls_ahead = 0;        ///< requests for further replies to a pull
+  std::uint64_t turns = 0;              ///< granted turns to write a snapshot
+
+  /// Counts a message of a node whose memory has the entries after `base`.
+  void count_sent(const peer_message& what, log_index base, const snapshot* newest) {
+    const auto count_entries = [&](const entry_run& all) {
+      entries_from_files += !all.empty() && all.front().index <= base ? 1 : 0;
+    };
+    const auto count_chunk = [&](const snapshot_chunk& chunk) {
+      replaced_chunks += newest && chunk.key != newest->key() ? 1 : 0;
+    };
+    if (const auto* news = what.as<append_entries>())
+      count_entries(news->entries);
+    else if (const auto* piece = what.as<install_snapshot>())
+      count_chunk(piece->chunk);
+    else if (const auto* pulled = what.as<pull_reply>())
+      pulled->chunk ? count_chunk(*pulled->chunk) : count_entries(pulled->entries);
+    else if (const auto* turn = what.as<turn_reply>())
+      turns += turn->granted ? 1 : 0;
+    pulls_ahead += what.is<pull_more>() ? 1 : 0;
+  }
 
   /// Counts the change between two consecutive committed configurations under `leader`.
   void count_change(const configuration& from, const configuration& to, member_id leader) {
@@ -86,6 +110,10 @@ struct seen_counters {
     replicas_busy += other.replicas_busy;
     versions += other.versions;
     lease_reads += other.lease_reads;
+    entries_from_files += other.entries_from_files;
+    replaced_chunks += other.replaced_chunks;
+    pulls_ahead += other.pulls_ahead;
+    turns += other.turns;
     return *this;
   }
 };

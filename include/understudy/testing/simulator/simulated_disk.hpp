@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -69,7 +70,10 @@ public:
   }
 
   void begin_with(const recovered_state& what) override {
-    static_cast<void>(write({.base = what.base, .entries = what.entries, .vote = what.vote}));
+    auto base = what.base;
+    if (base) // the image may be in a file of another disk
+      base = std::make_shared<const snapshot>(base->loaded().value());
+    static_cast<void>(write({.base = base, .entries = what.entries, .vote = what.vote}));
     static_cast<void>(sync()); // the disk has space
   }
 

@@ -16,6 +16,7 @@
 #include <understudy/replica/replica.hpp>
 #include <understudy/storage/log_writer.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/storage/store_reader.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/added_parts.hpp>
 #include <understudy/testing/simulator/incarnation.hpp>
@@ -37,8 +38,9 @@
 namespace understudy::testing {
 
 /// All components of a node, the raft core first.
-using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part<puller>,
-                           with_part<monitor>, with_part<forwarder>, snapshot_writer, added_parts>;
+using node_host
+    = ensemble<raft_core, log_writer<disk_store>, replica, with_part<puller>, with_part<monitor>,
+               with_part<forwarder>, snapshot_writer, store_reader, added_parts>;
 
 /// Returns a node that has just started or restarted.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
@@ -48,6 +50,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   const auto life = how.returning ? node_life::resumed : node_life::first;
   options.core.volatile_log = options.core.volatile_log && !own.self.durable;
   options.core.asks_to_lead_alone = true;
+  options.core.machine_freezes = machine->kind().can_freeze;
   if (!options.parts.empty())
     options.forwarder.check = machine->kind().check;
   auto& membership = options.membership;
@@ -77,12 +80,17 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   return node_host{
       raft_core{id, options.core, random.next(), own.disk->recover()},
       log_writer<disk_store>{disk_store{own.disk}},
-      replica{std::move(machine), {}, own.self.machine_version},
+      replica{std::move(machine),
+              {},
+              own.self.machine_version,
+              watch_bytes_default,
+              own.disk->drafts()},
       {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
       {monitor{membership, random_source{random.next()}}, instance_at(part_place::monitor)},
       {forwarder{id, options.forwarder, random_source{random.next()}, life},
        instance_at(part_place::forwarder)},
-      snapshot_writer{own.disk->stager()},
+      snapshot_writer{own.disk->stager(), own.disk->drafts(), options.core.snapshot_bytes_max},
+      store_reader{},
       std::move(additions)};
 }
 
@@ -108,27 +116,29 @@ using client_host = ensemble<client>;
   const auto& state = node.get<replica>();
   const auto seen
       = [](const placed_configuration& c) { return seen_configuration{c.index, c.content.get()}; };
-  observation o{.id = id,
-                .name = name,
-                .vote = core.vote(),
-                .log = log_view{core.log()},
-                .durable = core.durable(),
-                .commit = core.commit(),
-                .handed = core.handed(),
-                .applied = state.applied(),
-                .machine_version = state.knows(),
-                .leads = core.leads(),
-                .campaigning = core.campaigning_now(),
-                .leased = at != instant{} && core.leadership()
-                          && core.leadership()->leased(core.state(), at),
-                .lease_reads = core.state().counts.lease_reads,
-                .newest = seen(core.newest()),
-                .committed = seen(core.committed()),
-                .confirmed = core.state().confirmed(),
-                .image = core.image().get(),
-                .peers = core.leads() ? &core.leadership()->peers() : nullptr,
-                .limits = &core.state().options,
-                .holdings = holdings_of(node)};
+  observation o{
+      .id = id,
+      .name = name,
+      .vote = core.vote(),
+      .log = log_view{core.log()},
+      .in_files
+      = core.log().oldest() < core.log().base().index ? core.log().oldest().next() : log_index{},
+      .durable = core.durable(),
+      .commit = core.commit(),
+      .handed = core.handed(),
+      .applied = state.applied(),
+      .machine_version = state.knows(),
+      .leads = core.leads(),
+      .campaigning = core.campaigning_now(),
+      .leased = at != instant{} && core.leadership() && core.leadership()->leased(core.state(), at),
+      .lease_reads = core.state().counts.lease_reads,
+      .newest = seen(core.newest()),
+      .committed = seen(core.committed()),
+      .confirmed = core.state().confirmed(),
+      .image = core.image().get(),
+      .peers = core.leads() ? &core.leadership()->peers() : nullptr,
+      .limits = &core.state().options,
+      .holdings = holdings_of(node)};
   if (!core.state().options.volatile_log)
     o.stored = node.get<log_writer<disk_store>>().store().stored();
   if (with_digest && state.sound())

@@ -46,7 +46,7 @@ public:
       return;
     const auto at = random_.pick(nodes);
     const auto applied = run_.look(at).applied;
-    const auto made = backup_of(remains_of(run_.part<raft_core>(at), at), applied);
+    const auto made = backup_of(data_of(at), applied);
     require(made.has_value(), "a node cannot back up the entries that it has applied");
     if (!is_ours(*made))
       return;
@@ -101,6 +101,12 @@ private:
     bool has_uncommitted = false;
   };
 
+  [[nodiscard]] remains data_of(member_id node) const {
+    auto all = remains_of(run_.part<raft_core>(node), node).read();
+    require(all.has_value(), "a node cannot read its log back");
+    return std::move(*all);
+  }
+
   [[nodiscard]] bool is_ours(const remains& one) const {
     const auto in = one.members().content;
     return in && !run_.rules().clusters().empty() && in->cluster == run_.rules().clusters().front();
@@ -120,7 +126,7 @@ private:
   [[nodiscard]] std::optional<source> best_survivor() {
     std::vector<remains> left;
     for (const auto id : run_.nodes())
-      left.push_back(remains_of(run_.part<raft_core>(id), id));
+      left.push_back(data_of(id));
     for (const auto id : run_.sleepers())
       left.push_back({.node = id, .kept = run_.life_of(id).disk->recover()});
     std::erase_if(left, [this](const remains& one) { return !is_ours(one); });

@@ -160,13 +160,32 @@ inline void draw_disks(run_plan& plan, random_stream random) {
     plan.options.segment_bytes = random.between<std::uint64_t>(4 << 10, 64 << 10);
 }
 
+/// Sizes the log in memory, the pulls and the turns for snapshots. Turns move the leadership
+/// without a fault, so runs with turns omit the checks that expect a constant leader.
+inline void draw_transfers(run_plan& plan, random_stream random) {
+  using namespace std::chrono_literals;
+  auto& o = plan.options;
+  o.core.tail_bytes = random.between<std::size_t>(0, random.chance(0.5) ? 500 : 5'000);
+  if (random.chance(0.5))
+    o.puller.window_bytes = o.puller.bytes_max * random.between(1u, 32u);
+  if (random.chance(0.7))
+    o.puller.bytes_max = answer_bytes_least;
+  if (!random.chance(0.1))
+    return;
+  o.core.snapshot_turn_bytes = 1;
+  o.core.snapshot_turn_limit = random.between(100ms, 1'000ms);
+  plan.calm = 0;
+  plan.thins_out = plan.replaces = plan.holds = plan.refounds = false;
+  plan.meets_strangers = plan.obeys = false;
+}
+
 inline void draw_pace(run_plan& plan, random_stream random) {
   using namespace std::chrono_literals;
   auto& pace = plan.options.pace;
   pace.timer_late_max = random.chance(0.5) ? random.between(10us, 3'000us) : interval{0};
   pace.batch = random.chance(0.5) ? 0.5 : 0;
   pace.batch_max = random.between(10us, 2'000us);
-  pace.mailboxes.resize(static_cast<std::size_t>(place_of::snapshots) + 1);
+  pace.mailboxes.resize(static_cast<std::size_t>(place_of::reader) + 1);
   for (auto& box : pace.mailboxes)
     if (random.chance(0.3))
       box = {0.3, random.between(10us, 2'000us)};
@@ -261,6 +280,7 @@ inline void draw_extras(run_plan& plan, random_stream random) {
   detail::draw_pace(plan, random.fork("pace"));
   detail::draw_faults(plan, random.fork("faults"));
   detail::draw_rest(plan, random.fork("rest"));
+  detail::draw_transfers(plan, random.fork("transfers"));
   detail::draw_lease(plan, random.fork("lease"));
   detail::draw_updates(plan, random.fork("updates"));
   detail::draw_founders(plan, random.fork("founders"));

@@ -97,7 +97,7 @@ namespace detail {
           {"outdated nodes updated", s.hands.outdated}};
 }
 
-/// Returns the rows for locks, watchers, lost clusters and copied directories.
+/// Returns the rows for locks, watchers, transfers, lost clusters and copied directories.
 [[nodiscard]] inline std::vector<coverage_row> extra_rows(const run_summary& s) {
   return {{"locks granted", s.locks.grants},
           {"locks expired", s.locks.expired},
@@ -109,6 +109,10 @@ namespace detail {
           {"changes watched", s.locks.watched},
           {"parts of changes watched", s.locks.watched_parts},
           {"watchers without history", s.locks.histories_lost},
+          {"entries sent from files", s.seen.entries_from_files},
+          {"chunks of replaced snapshots", s.seen.replaced_chunks},
+          {"pulls with several replies", s.seen.pulls_ahead},
+          {"turns for snapshots", s.seen.turns},
           {"clusters recovered", s.recovery.recoveries},
           {"uncommitted logs recovered", s.recovery.uncommitted_kept},
           {"backups restored", s.recovery.restores},

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Encodes and decodes the image of a snapshot without holding all of it in memory.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/snapshot.hpp>
+#include <understudy/core/snapshot_draft.hpp>
+#include <understudy/wire/archive.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace understudy::storage {
+
+namespace detail {
+
+class draft_sink final : public wire::byte_sink {
+public:
+  explicit draft_sink(snapshot_draft& to) : to_{&to} {}
+
+  void take(std::span<const std::byte> piece) override {
+    static_cast<void>(to_->append(piece)); // `finish` reports an error
+  }
+
+private:
+  snapshot_draft* to_;
+};
+
+class file_source final : public wire::byte_source {
+public:
+  explicit file_source(const image_file& from) : from_{&from} {}
+
+  std::span<const std::byte> extend(std::span<const std::byte> rest, std::size_t size) override {
+    held_.erase(held_.begin(), held_.end() - static_cast<std::ptrdiff_t>(rest.size()));
+    while (held_.size() < size) {
+      const auto piece = from_->read(offset_);
+      if (!piece) {
+        error_ = piece.error();
+        throw wire::malformed{piece.error().detail};
+      }
+      held_.insert(held_.end(), piece->view().begin(), piece->view().end());
+      offset_ += piece->size();
+    }
+    return held_;
+  }
+
+  [[nodiscard]] const std::optional<failure>& error() const { return error_; }
+
+private:
+  const image_file* from_;
+  std::uint64_t offset_ = 0;
+  std::vector<std::byte> held_;
+  std::optional<failure> error_;
+};
+
+} // namespace detail
+
+/// Returns the bytes that `write(wire::output_archive&)` writes. Throws what `write` throws.
+template <class Write> [[nodiscard]] bytes encode_image(Write write) {
+  wire::output_archive archive;
+  write(archive);
+  return archive.take();
+}
+
+/// Appends the bytes that `write(wire::output_archive&)` writes to `to`. Throws what `write`
+/// throws. The draft keeps its own errors until `finish`.
+template <class Write> void encode_image(Write write, snapshot_draft& to) {
+  detail::draft_sink sink{to};
+  wire::output_archive archive{sink};
+  write(archive);
+  archive.drain();
+}
+
+/// Calls `read(wire::input_archive&)`, which must read the whole image of `from`. Fails with
+/// `undecodable`, or with the error of the file.
+template <class Read> [[nodiscard]] expected<void> decode_image(const snapshot& from, Read read) {
+  if (!from.file)
+    return wire::read_all(from.image.view(), "image", read);
+  detail::file_source source{*from.file};
+  wire::input_archive archive{source, static_cast<std::size_t>(from.size())};
+  auto done = wire::read_all(archive, "image", read);
+  if (source.error())
+    return tl::unexpected<failure>{*source.error()};
+  return done;
+}
+
+} // namespace understudy::storage

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: BSL-1.0
+
+#include <understudy/storage/durable_store.hpp>
+#include <understudy/storage/run_index.hpp>
+
+#include <doctest/doctest.h>
+
+#include "storage/support/store_workload.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace run_index_test {
+
+using namespace support;
+
+namespace {
+
+/// Appends, truncates, commits and crashes at random, and compares all runs with its own log.
+class random_log {
+public:
+  explicit random_log(std::uint64_t seed)
+      : random_{seed},
+        layout_{.segment_bytes = random_.between<std::uint64_t>(4'096, 40'000), .streams = true} {
+    open();
+  }
+
+  void step() {
+    for (auto writes = random_.between(1, 3); writes > 0; --writes)
+      write();
+    if (random_.chance(0.1))
+      return crash();
+    REQUIRE(store_->sync());
+    committed_ = random_.between<std::size_t>(committed_, log_.size());
+    if (committed_ > 0)
+      REQUIRE(store_->write({.commit = log_[committed_ - 1].position()}));
+    for (const auto& run : store_->take_runs())
+      check(run);
+  }
+
+  [[nodiscard]] std::uint64_t in_runs() const { return next_.value - 1; }
+  [[nodiscard]] std::uint64_t committed() const { return committed_; }
+
+private:
+  void write() {
+    store_write what;
+    if (random_.chance(0.3)) {
+      log_.resize(random_.between<std::size_t>(committed_, log_.size()));
+      what.keep = log_index{log_.size()};
+      ++term_;
+    }
+    for (auto count = random_.below(6); count > 0; --count) {
+      const auto body = std::to_string(term_) + std::string(random_.below(200), 'x');
+      what.entries.push_back(log_.emplace_back(entry_of(log_.size() + 1, term_, body.c_str())));
+    }
+    REQUIRE(store_->write(what));
+  }
+
+  void crash() {
+    disk_->fail_call({.nth = random_.between<std::uint64_t>(1, 4), .lasts = true, .is_kill = true});
+    static_cast<void>(store_->sync());
+    disk_->clear_faults();
+    if (random_.chance(0.5))
+      disk_->kill();
+    else
+      disk_->crash(any_subset(random_));
+    open();
+  }
+
+  void open() {
+    store_.reset();
+    ++layout_.seed;
+    store_.emplace(open_store(disk_, layout_).value());
+    log_ = store_->recover()->entries;
+    next_ = {1};
+  }
+
+  void check(const stored_run& run) {
+    REQUIRE(run.first == next_);
+    REQUIRE(run.last.value <= committed_);
+    const auto read = run.read();
+    REQUIRE_MESSAGE(read, read.error().detail);
+    REQUIRE(read->size() == run.last - run.first + 1);
+    for (const auto& e : *read) {
+      const auto& expected = log_[next_.value - 1];
+      REQUIRE((e.position() == expected.position() && *e.what == *expected.what));
+      ++next_;
+    }
+  }
+
+  random_stream random_;
+  storage::log_layout layout_;
+  std::shared_ptr<faulty_disk> disk_ = std::make_shared<faulty_disk>();
+  std::optional<durable_store> store_;
+  std::vector<entry> log_;
+  std::size_t committed_ = 0;
+  std::uint64_t term_ = 1;
+  log_index next_;
+};
+
+} // namespace
+
+TEST_CASE("the runs of a store are its committed entries, through truncations and crashes") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    CAPTURE(seed);
+    random_log log{seed};
+    std::uint64_t most = 0;
+    for (int i = 0; i < 60; ++i) {
+      log.step();
+      most = std::max(most, log.in_runs());
+    }
+    CHECK(most > log.committed() / 2);
+  }
+}
+
+TEST_CASE("a store that does not stream returns no runs") {
+  auto store = open_store(std::make_shared<faulty_disk>()).value();
+  for (std::uint64_t i = 1; i <= 100; ++i) {
+    REQUIRE(store.write({.entries = {entry_of(i, 1)}}));
+    REQUIRE(store.sync());
+  }
+  REQUIRE(store.write({.commit = store.last()}));
+  CHECK(store.take_runs().empty());
+  CHECK_FALSE(store.drafts());
+}
+
+} // namespace run_index_test
