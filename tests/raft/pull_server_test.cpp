@@ -290,4 +290,16 @@ TEST_CASE("a source serves entries that are only in its files, and compares thei
   CHECK(s.serve()->verdict == pull_verdict::diverged);
 }
 
+TEST_CASE("a puller may pause for long within a snapshot, and within the entries after it") {
+  source s{{.append_bytes_max = 64}};
+  s.state.image = std::make_shared<snapshot>(snapshot{.at = {{3}, {1}}, .image = bytes{"state"}});
+  s.state.log.compact_through({3});
+  for (const log_position from : {log_position{}, log_position{{3}, {1}}}) {
+    s.ask(from);
+    REQUIRE(s.serve());
+    CHECK(s.pulls.needed_from({6}, start + 30s, 600ms) == log_index{3});
+  }
+  CHECK(s.pulls.needed_from({6}, start + 31s, 600ms) == log_index{6});
+}
+
 } // namespace pull_server_test

@@ -609,4 +609,21 @@ TEST_CASE("C2: while the voters change, a majority of each half confirms a read"
   CHECK(g.told<read_ready>(1).size() == 1);
 }
 
+TEST_CASE("a voter that has taken nothing of a snapshot is offered the newest one") {
+  group g{made_of({1, 2, 3}, {1, 2, 3}), {.retain_entries = 0, .retain_bytes_max = 0}};
+  g.elect(1);
+  g.hold([](const mail& m) {
+    const auto* news = m.as<append_entries>();
+    return m.to.value == 3 && (m.as<install_snapshot>() || (news && !news->entries.empty()));
+  });
+  for (const char* text : {"older", "newer"}) {
+    g.propose(1, text);
+    g.pass_time(100ms);
+    g.tell(1, order_snapshot{{1}});
+    g.pass_time(1s);
+    REQUIRE(g.held.back().as<install_snapshot>());
+    CHECK(g.held.back().as<install_snapshot>()->chunk.key == g[1].image()->key());
+  }
+}
+
 } // namespace replication_test

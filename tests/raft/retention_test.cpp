@@ -19,7 +19,13 @@ namespace {
 
 /// A log of 100 committed entries, of which files have 90. The term changes at entry 36.
 struct bench {
-  bench() {
+  explicit bench(bool is_volatile = true)
+      : state{{1},
+              {.retain_entries = 0,
+               .retain_bytes_max = 0,
+               .volatile_log = is_volatile,
+               .tail_bytes = 25 * 64},
+              1} {
     for (std::uint64_t i = 1; i <= 100; ++i)
       state.append(entry_of(i, i <= 35 ? 1 : 3));
     state.advance_commit({100});
@@ -44,7 +50,7 @@ struct bench {
     return state.log.oldest().value;
   }
 
-  core_state state{{1}, {.retain_entries = 0, .retain_bytes_max = 0, .tail_bytes = 25 * 64}, 1};
+  core_state state;
   retention rule;
   outbox out;
 };
@@ -115,6 +121,17 @@ TEST_CASE("a state machine that threw is rebuilt from the snapshot, the files an
   CHECK(order.older.front().first == log_index{61});
   CHECK(order.entries.front().index == log_index{81});
   CHECK(order.entries.back().index == log_index{94});
+}
+
+TEST_CASE("a full disk gets the space of replaced files before the snapshot is confirmed") {
+  bench b{false};
+  b.cut();
+  b.take_snapshot_at(70, 100 * 64);
+  b.state.durable.snapshot_taken(b.state.image);
+  b.state.durable.flush({}, b.out);
+  CHECK(b.release(100) == 0);
+  b.state.durable.confirmed({.ballots = b.state.durable.covering()}, {}, b.out);
+  CHECK(b.release(0) == 70);
 }
 
 } // namespace retention_test

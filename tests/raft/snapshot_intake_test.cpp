@@ -163,6 +163,7 @@ TEST_CASE("a sender that ignores the replies cannot queue more than a limit at t
   for (std::uint64_t offset = 0; offset < 200; ++offset)
     intake.take(chunk_of(sent, offset, 1), start, out);
   CHECK(out.notices.size() == snapshot_intake::chunks_max);
+  CHECK(intake.accepted() == 8); // immediately, and no further until the writer has caught up
 }
 
 TEST_CASE("chunks that lie about their size are refused (I15)") {

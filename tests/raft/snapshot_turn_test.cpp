@@ -136,4 +136,28 @@ TEST_CASE("a leader without a possible successor writes its snapshot itself") {
   CHECK(g.leader() == 1);
 }
 
+TEST_CASE("a leader does not make way for voters that are leaving, which would hand back") {
+  voters g;
+  for (const auto id : {2u, 3u})
+    g.tell(1, change_roster{mark_member{{id}, standing::leaving}});
+  g.tell(1, order_snapshot{{1}});
+  CHECK(g.begin_within(1s) == numbers{1});
+  CHECK(g.leader() == 1);
+}
+
+TEST_CASE("a listener gets no seat while it loads its snapshot") {
+  group g{made_of({1, 2, 3}, {1}), {.retain_entries = 0}};
+  g.elect(1);
+  g.propose(1, "state");
+  g.tell(1, order_snapshot{{1}});
+  g.stall_machine(3);
+  g.catch_up(1, {2, 3});
+  g.pass_time(200ms);
+  REQUIRE(g[3].commit() == g[1].commit());
+  CHECK_FALSE(g.change_voters(1, {1, 2, 3}).index);
+  g.finish_machine(3);
+  g.pass_time(200ms);
+  CHECK(g.change_voters(1, {1, 2, 3}).index);
+}
+
 } // namespace snapshot_turn_test

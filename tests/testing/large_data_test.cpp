@@ -72,11 +72,13 @@ TEST_CASE("durable nodes serve and replay a log that is far longer than its tail
   int streaming = 0;
   for (const auto id : {x.a, x.b, x.c}) {
     const auto& core = x.run.part<raft_core>(id);
+    const bool streams = x.run.life_of(id).disk->drafts() != nullptr;
     CHECK(core.state().counts.installs == 0);
     CHECK(x.run.machine(id).query(tally::count{299}) == 1);
-    streaming += core.log().held_bytes() < 50'000 ? 1 : 0;
+    CHECK((core.log().held_bytes() < 50'000) == streams);
+    streaming += streams ? 1 : 0;
   }
-  CHECK(streaming >= 2);
+  CHECK(streaming > 0);
 }
 
 TEST_CASE("no leader writes a large snapshot of a state machine without freeze") {

@@ -5,8 +5,9 @@
 /// Adapts the size and the number of pull replies in flight to the speed of the connection (N9).
 ///
 /// A connection may be too slow to carry a full reply within `source_timeout`. So the size halves
-/// after each timeout. After a large reply, the bytes in flight grow if twice as many would still
-/// arrive in time. That takes twice as long on the wire, but no further round trip.
+/// after each timeout, and doubles if a reply of twice the size would have arrived in time. The
+/// number grows until replies wait in queues for most of the timeout. That cannot cause a timeout,
+/// which counts from the previous reply.
 ///
 /// Ids such as N9: tests/scenarios/README.md.
 
@@ -16,52 +17,53 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 
 namespace understudy {
 
-/// The bytes to keep in flight, from `answer_bytes_least` to `puller_options::window_bytes`. All
-/// sources share them, because the bottleneck is usually this node's own network.
+/// The time that a reply took.
+struct reply_time {
+  interval since_request{0};
+  interval since_previous{0}; ///< at most `since_request`, and at least its time on the wire
+};
+
+/// The size of a reply, from `answer_bytes_least` to `puller_options::bytes_max`, and the number of
+/// replies. All sources share both, because the bottleneck is usually this node's own network.
 class answer_size {
 public:
   /// Maximum number of replies in flight.
-  static constexpr std::uint64_t replies_max = 32;
+  static constexpr std::size_t replies_max = 32;
 
   explicit answer_size(const puller_options& o)
-      : most_{o.bytes_max},
-        window_max_{std::clamp<std::uint64_t>(o.window_bytes, most_, replies_max * most_)},
-        window_{most_}, wait_{o.wait}, limit_{o.source_timeout * 3 / 4} {}
+      : most_{o.bytes_max}, bytes_{o.bytes_max}, window_bytes_{o.window_bytes},
+        limit_{o.source_timeout * 3 / 4} {}
 
-  /// Returns the size of one reply.
-  [[nodiscard]] std::uint32_t bytes() const {
-    return static_cast<std::uint32_t>(std::min(window_, most_));
-  }
+  [[nodiscard]] std::uint32_t bytes() const { return bytes_; }
 
   /// Returns the number of replies that may be in flight or wait for the disk.
-  [[nodiscard]] std::size_t replies() const { return static_cast<std::size_t>(window_ / bytes()); }
+  [[nodiscard]] std::size_t replies() const { return replies_; }
 
   /// Records a timeout.
-  void missed() { window_ = std::max(bytes() / 2, answer_bytes_least); }
+  void missed() {
+    bytes_ = std::max(bytes_ / 2, answer_bytes_least);
+    replies_ = 1;
+  }
 
-  /// Records a reply of `size` that arrived `after` it was requested. A small reply shows only the
-  /// round trip, to which the source may have added its wait.
-  void came(std::size_t size, bool has_more, interval after) {
-    if (size <= answer_bytes_least)
-      round_trip_ = std::min(round_trip_.value_or(after), std::max(after - wait_, interval{0}));
-    const bool is_quick = 2 * after - round_trip_.value_or(interval{0}) <= limit_;
-    if (window_ < most_ && is_quick && size >= window_ / 2)
-      window_ = std::min(2 * window_, most_);
-    else if (window_ >= most_ && has_more)
-      window_ = std::clamp(is_quick ? window_ + most_ : window_ - most_ / 2, most_, window_max_);
+  /// Records a reply of `size`. A small reply does not show the speed of the connection.
+  void came(std::size_t size, bool has_more, reply_time took) {
+    if (size >= bytes_ / 2 && took.since_request + took.since_previous <= limit_)
+      bytes_ = bytes_ > most_ / 2 ? most_ : bytes_ * 2;
+    if (has_more)
+      replies_ = took.since_request <= limit_ ? replies_ + 1 : replies_ - 1;
+    replies_ = std::max<std::size_t>(
+        std::min<std::size_t>({replies_, window_bytes_ / bytes_, replies_max}), 1);
   }
 
 private:
-  std::uint64_t most_; ///< of one reply
-  std::uint64_t window_max_;
-  std::uint64_t window_;
-  interval wait_;
+  std::uint32_t most_;
+  std::uint32_t bytes_;
+  std::uint32_t window_bytes_;
+  std::size_t replies_ = 1;
   interval limit_;
-  std::optional<interval> round_trip_; ///< a lower bound
 };
 
 } // namespace understudy

@@ -6,6 +6,7 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/listener/answer_size.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -49,8 +50,9 @@ public:
                    : m.verdict == pull_verdict::entries && m.previous == end_;
   }
 
-  /// Takes the next reply. Returns the time since it was allowed.
-  interval take(const pull_reply& m, instant now) {
+  /// Takes the next reply.
+  reply_time take(const pull_reply& m, instant now) {
+    const reply_time took{now - allowed_at_.front(), now - waits_since()};
     ++received_;
     heard_at_ = now;
     if (m.chunk) {
@@ -59,9 +61,8 @@ public:
     } else if (!m.entries.empty()) {
       end_ = m.entries.back().position();
     }
-    const auto after = now - allowed_at_.front();
     allowed_at_.pop_front();
-    return after;
+    return took;
   }
 
   /// Allows `more` replies. Returns the number of all replies that are allowed now.

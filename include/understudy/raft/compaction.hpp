@@ -30,7 +30,15 @@ public:
     return is_staged_ && (!made_->file || made_->at.index <= state.durable.acknowledged());
   }
 
+  /// Returns true if the last snapshot did not fit on the disk.
+  [[nodiscard]] bool lacks_space() const { return pause_ > interval{0}; }
+
   void consider(core_state& state, instant now, outbox& out) {
+    if (installs_ != state.counts.installs) {
+      installs_ = state.counts.installs;
+      appended_at_last_ = state.log.appended_bytes() - state.log.held_bytes();
+      pause_ = {};
+    }
     if (made_ && is_overtaken(state))
       end(state, out);
     else if (is_staged_ && state.durable.is_full()) // the log needs the space of the draft
@@ -152,7 +160,7 @@ private:
   /// Leaves the log as it is. A timer retries, because nothing reports free space.
   UNDERSTUDY_RARE void give_up(errc why, core_state& state, instant now, outbox& out) {
     orders_.refuse(why, out);
-    pause_ = std::clamp(pause_ * 2, pause_min, pause_max);
+    pause_ = std::clamp(pause_ * 2, pause_min, needs_turn(state) ? turn_pause_max : pause_max);
     retry_at_ = now + pause_;
     end(state, out);
   }
@@ -167,20 +175,31 @@ private:
     orders_.taken(state.covered(), state.durable);
   }
 
+  /// Returns true if all members have a disk, and a release as new as this node's.
+  [[nodiscard]] static bool all_stream(const core_state& state) {
+    const auto& roster = *state.newest().content;
+    const auto* own = find(roster, state.self);
+    return !own || std::ranges::all_of(roster.members, [&](const member& m) {
+      return m.durable && m.protocol_version >= std::min(own->protocol_version, pull_streams_since);
+    });
+  }
+
   /// Warns from half the limit on, because the next snapshot may be twice as large.
   static void warn_of_size(const core_state& state, outbox& out) {
     const auto limit = state.options.snapshot_bytes_max;
-    if (state.image->file || state.image->size() <= limit / 2)
+    if (state.image->size() <= limit / 2 || (state.image->file && all_stream(state)))
       return;
     out.tell(node_event{.what = node_event::kind::snapshot_warning,
                         .index = state.covered(),
                         .detail = "the snapshot has " + std::to_string(state.image->size())
-                                  + " bytes, and a node without a directory receives at most "
+                                  + " bytes, and a node that keeps it in memory takes at most "
                                   + std::to_string(limit) + ": raise core.snapshot_bytes_max"});
   }
 
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{8};
+  static constexpr interval turn_pause_max
+      = std::chrono::minutes{2}; ///< a turn may move the leader
 
   /// Returns true if the log since the last snapshot has reached both `snapshot_after_bytes` and
   /// the size of that snapshot.
@@ -196,6 +215,7 @@ private:
   std::shared_ptr<const snapshot> made_; ///< the replica's reply
   bool is_staged_ = false;               ///< `made_` is on the disk, or needs no disk
   std::size_t appended_at_last_ = 0;
+  std::uint64_t installs_ = 0;
   interval pause_{0}; ///< backoff after consecutive snapshots that did not fit on the disk
   instant retry_at_ = {};
 };

@@ -83,7 +83,8 @@ public:
   void on(member_id from, timeout_now& m, instant now, outbox& out) {
     const auto* follower = roles_.as<following>();
     if (!follower || m.term != state_.term() || follower->leader() != from || !state_.is_voter()
-        || !state_.may_campaign() || state_.disk_stalls(now) || state_.is_busy())
+        || !state_.may_campaign() || state_.disk_stalls(now) || state_.is_busy()
+        || state_.turn == turn_step::granted)
       return;
     state_.next = become_candidate{.round = round::vote, .by_transfer = true};
     take_role(now, out);
@@ -352,7 +353,8 @@ private:
     if (now < next_release_)
       return;
     next_release_ = now + state_.options.heartbeat;
-    retention::release(state_, needed_from(now), out);
+    const auto needed = needed_from(now);
+    retention::release(state_, compaction_.lacks_space() ? state_.commit() : needed, out);
   }
 
   /// Returns the lowest index after which a peer or puller still needs entries.
@@ -360,7 +362,7 @@ private:
     const auto pulled
         = pulls_.needed_from(state_.commit(), now, state_.options.election_timeout_max);
     const auto* leader = roles_.as<leading>();
-    return leader ? leader->needed_from(pulled) : pulled;
+    return leader ? leader->needed_from(pulled, now) : pulled;
   }
 
   [[nodiscard]] member_id leader_now(instant now) const {

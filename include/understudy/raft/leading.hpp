@@ -129,12 +129,16 @@ public:
   /// Hands over once it is this leader's turn to write a snapshot. Returns false if no other voter
   /// could lead, so that the wait is in vain.
   [[nodiscard]] UNDERSTUDY_RARE bool make_way(core_state& state, instant now) {
-    if (!transfer_.active() && turns_.ask(state.self, peers(), state, now)) {
-      if (!has_successor_soon(state, now))
-        return false;
-      on(transfer_leadership{}, state, now);
-    }
-    return true;
+    if (transfer_.active() || !turns_.ask(state.self, peers(), state, now))
+      return true;
+    const auto& in_force = *state.newest().content;
+    auto line = report(state, now); // a marked voter would hand the leadership back
+    std::erase_if(line, [sitting = detail::sitting(in_force), &in_force](const peer_progress& p) {
+      return !detail::is_among(sitting, p.id) || !can_lead_soon(in_force, p);
+    });
+    if (const auto to = any_successor(in_force, line))
+      on(transfer_leadership{to}, state, now);
+    return !line.empty();
   }
 
   // -- replies of peers ---------------------------------------------------------------------
@@ -239,10 +243,12 @@ public:
     });
   }
 
-  /// Returns the lowest index, at most `otherwise`, after which a peer still needs entries.
-  [[nodiscard]] log_index needed_from(log_index otherwise) const {
+  /// Returns the lowest index, at most `otherwise`, after which a peer still needs entries. Ignores
+  /// peers that have been silent for `transfer_patience`.
+  [[nodiscard]] log_index needed_from(log_index otherwise, instant now) const {
     for (const auto& [id, peer] : replication_.peers())
-      otherwise = std::min(otherwise, peer.needs_behind());
+      if (now - peer.last_answer <= transfer_patience)
+        otherwise = std::min(otherwise, peer.needs_behind());
     return otherwise;
   }
 
@@ -417,16 +423,12 @@ private:
     return peer && can_lead(*state.newest().content, progress_of(id, *peer, state, now));
   }
 
-  [[nodiscard]] bool has_successor_soon(const core_state& state, instant now) const {
-    return std::ranges::any_of(report(state, now), [&](const peer_progress& peer) {
-      return can_lead_soon(*state.newest().content, peer);
-    });
-  }
-
   /// Returns the error for proposals after the state machine has stopped. `machine_stopped` means
   /// that no other voter can lead either.
   [[nodiscard]] UNDERSTUDY_RARE failure why_halted(const core_state& state, instant now) const {
-    if (has_successor_soon(state, now))
+    const auto can_take_over
+        = [&](const peer_progress& peer) { return can_lead_soon(*state.newest().content, peer); };
+    if (std::ranges::any_of(report(state, now), can_take_over))
       return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
               state.self};
     return {errc::machine_stopped, state.why_stopped, state.self};
@@ -498,10 +500,15 @@ private:
 
   [[nodiscard]] bool is_ready(member_id id, const core_state& state, instant now) const {
     const auto* peer = replication_.find(id);
-    return peer && caught_up(*peer, state, now);
+    return peer && caught_up(id, *peer, state, now);
   }
 
-  [[nodiscard]] bool caught_up(const progress& peer, const core_state& state, instant now) const {
+  /// A listener must also have loaded its snapshot. Otherwise a replacement could leave only voters
+  /// that cannot serve.
+  [[nodiscard]] bool caught_up(member_id id, const progress& peer, const core_state& state,
+                               instant now) const {
+    if (peer.busy_since && !has_vote(*state.newest().content, id))
+      return false;
     return peer.caught_up(first_index_, state.log.last().index, state.options.catch_up_gap)
            && peer.is_of_use(now, state.options.suspect_after);
   }
@@ -510,7 +517,7 @@ private:
                                           const core_state& state, instant now) const {
     return {.id = id,
             .match = peer.match(),
-            .caught_up = caught_up(peer, state, now),
+            .caught_up = caught_up(id, peer, state, now),
             .in_contact = peer.has_answered(now, state.options.suspect_after),
             .unfit = peer.unfit,
             .loading = peer.loading,

@@ -38,22 +38,23 @@ public:
     take(m.chunk, state, now, out);
   }
 
-  /// Takes a chunk from the leader of the current term. The reply waits for the snapshot writer,
-  /// so that the leader sends no faster than the disk writes.
+  /// Takes a chunk from the leader of the current term.
   void on(member_id leader, const install_snapshot& m, core_state& state, instant now,
           outbox& out) {
     sender_ = {leader, {.term = m.term, .key = m.chunk.key, .stream = m.stream}};
-    if (!take(m.chunk, state, now, out))
-      confirm(state, out);
+    take(m.chunk, state, now, out);
+    confirm(state, out);
   }
 
   /// Takes the snapshot writer's reply, and installs a whole snapshot.
   void on(chunk_stored& m, core_state& state, instant now, outbox& out) {
     const auto key = chunks_.key();
+    const auto accepted = chunks_.accepted();
     if (auto whole = chunks_.on(m, now, out))
       state.install(std::move(whole), out);
     has_news_ = true;
-    if (sender_.reply.term == state.term() && sender_.reply.key == key && sender_.id)
+    const bool has_changed = chunks_.key() != key || chunks_.accepted() != accepted;
+    if (has_changed && sender_.id && sender_.reply.term == state.term() && sender_.reply.key == key)
       confirm(state, out);
   }
 
@@ -96,14 +97,15 @@ private:
     snapshot_reply reply = {.term = {}};
   };
 
-  bool take(const snapshot_chunk& chunk, const core_state& state, instant now, outbox& out) {
-    return chunk.key.at.index > state.commit() && chunks_.take(chunk, now, out);
+  void take(const snapshot_chunk& chunk, const core_state& state, instant now, outbox& out) {
+    if (chunk.key.at.index > state.commit())
+      chunks_.take(chunk, now, out);
   }
 
   void confirm(core_state& state, outbox& out) const {
     auto reply = sender_.reply;
     reply.done = reply.key.at.index <= state.commit();
-    reply.received = chunks_.key() == reply.key ? chunks_.received() : 0;
+    reply.received = chunks_.key() == reply.key ? chunks_.accepted() : 0;
     if (reply.done)
       state.durable.send_when_durable(out, sender_.id, reply);
     else // this reply confirms nothing durable, so a full disk need not cause resent chunks

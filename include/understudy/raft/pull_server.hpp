@@ -55,6 +55,7 @@ public:
     std::shared_ptr<const snapshot> image = nullptr; ///< the snapshot being sent, kept until done
     generation ask = {};                             ///< of the last request
     std::optional<question> rest = {};               ///< continues with a `pull_more`
+    bool is_in_transfer = false; ///< has received a chunk, and has not caught up since
   };
 
   /// Takes a request, which replaces any older request of that puller.
@@ -65,7 +66,11 @@ public:
            instant now, outbox& out) {
     if (visits_.contains(from) || visits_.size() < state.options.pullers_max) {
       auto& seen = visits_[from];
-      seen = {.stored = what.from, .at = now, .image = std::move(seen.image), .ask = what.ask};
+      seen = {.stored = what.from,
+              .at = now,
+              .image = std::move(seen.image),
+              .ask = what.ask,
+              .is_in_transfer = seen.is_in_transfer};
     }
     hold(from, {what, now + std::min(what.wait, state.options.election_timeout_min)}, state, leader,
          now, out);
@@ -128,11 +133,11 @@ public:
 
   /// Returns the lowest index after which a puller still needs entries. Forgets pullers without a
   /// request within `window`, so that they do not delay compaction (M17). A puller that receives a
-  /// snapshot has longer, because it asks again only once the snapshot is on its disk.
+  /// snapshot or the entries after it has longer, because it would have to begin again.
   [[nodiscard]] log_index needed_from(log_index otherwise, instant now, interval window) {
     std::erase_if(visits_, [&](const auto& one) {
       const visit& v = one.second;
-      return now - v.at > (v.image && !v.link_lost ? transfer_patience : window);
+      return now - v.at > (v.is_in_transfer ? transfer_patience : window);
     });
     for (const auto& [who, v] : visits_)
       otherwise = std::min(otherwise,
@@ -178,6 +183,8 @@ private:
         return false;
       next->commit = state.commit();
       const bool has_more = next->has_more();
+      if (const auto v = visits_.find(from); v != visits_.end())
+        v->second.is_in_transfer = next->chunk || (v->second.is_in_transfer && has_more);
       if (has_more)
         advance(q.what, *next);
       reply(from, q.what.ask, std::move(*next), state, leader, out);

@@ -209,12 +209,15 @@ private:
   UNDERSTUDY_RARE static void send_chunks(member_id id, progress& peer, core_state& state,
                                           instant now, outbox& out) {
     const auto& o = state.options;
-    if (peer.image() != state.image && now - peer.last_answer > transfer_patience)
+    auto& window = peer.chunks();
+    window.look_for_loss(peer.last_answer, o.suspect_after, o.heartbeat, now);
+    // A replaced snapshot is of use only to a peer that has a part of it, and with its entries.
+    if (peer.image() != state.image
+        && (window.next() == 0 || peer.image()->at.index < state.log.oldest()
+            || now - peer.last_answer > transfer_patience))
       peer.begin_snapshot(state.image);
     if (peer.full) // a full disk could not store the snapshot
       return;
-    auto& window = peer.chunks();
-    window.look_for_loss(peer.last_answer, o.suspect_after, o.heartbeat, now);
     const auto bytes_max = std::min(o.window_bytes / 8 * 7, 32 * o.snapshot_chunk_bytes);
     while (window.has_room(peer.image()->size(), bytes_max)) {
       auto chunk = state.reads.chunk(peer.image(), window.next(), o.snapshot_chunk_bytes);

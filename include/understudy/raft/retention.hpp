@@ -50,8 +50,10 @@ public:
   /// Frees replaced snapshots, and the covered runs up to `needed_from`. The other covered runs
   /// stay up to twice the size of the snapshot, so that a transfer outlasts one further snapshot.
   static void release(core_state& state, log_index needed_from, outbox& out) {
-    if (!state.durable.has_snapshot())
-      return; // the files must lose their names first, or the log writer would free their space
+    // The files should lose their names first, or the log writer would have to free their space.
+    // On a full disk, the write that confirms the snapshot may wait for that very space.
+    if (!state.durable.has_snapshot() && !state.durable.is_full())
+      return;
     const auto& stored = state.log.stored();
     const auto limit
         = state.durable.is_full() || !state.image

@@ -32,21 +32,19 @@ public:
 
   explicit snapshot_intake(interval patience) : patience_{patience} {}
 
-  /// Takes a chunk. Returns true if a `chunk_stored` follows.
-  bool take(const snapshot_chunk& chunk, instant now, outbox& out) {
+  void take(const snapshot_chunk& chunk, instant now, outbox& out) {
     if (pauses(now) || chunk.offset > chunk.size || chunk.data.size() > chunk.size - chunk.offset)
-      return false;
+      return;
     if (chunk.key != key_ && !start(chunk, now))
-      return false;
+      return;
     if (chunk.size != size_ || sent_ - answered_ >= chunks_max)
-      return false;
+      return;
     if (chunk.offset > passed_ && early_.size() < chunks_max)
       early_.emplace(chunk.offset, chunk);
-    if (!pass(chunk, now, out))
-      return false;
+    pass(chunk, now, out);
     for (; !early_.empty() && early_.begin()->first <= passed_; early_.erase(early_.begin()))
       pass(early_.begin()->second, now, out);
-    return true;
+    accept();
   }
 
   /// Takes the writer's reply. Returns the snapshot once it is whole and its digest is right.
@@ -58,6 +56,7 @@ public:
       return nullptr;
     }
     stored_ = m.received;
+    accept();
     grew_at_ = now;
     if (m.why.code != errc::none)
       give_up(m.why, now, out);
@@ -85,6 +84,10 @@ public:
   /// Returns the number of bytes of the partial snapshot that the writer has taken.
   [[nodiscard]] std::uint64_t received() const { return stored_; }
 
+  /// Returns the number of bytes to confirm to a leader. It is ahead of the writer by a few chunks.
+  /// So a reply keeps its place before that to the next heartbeat, unless the disk is too slow.
+  [[nodiscard]] std::uint64_t accepted() const { return accepted_; }
+
   /// Returns true during the pause after a snapshot that this node could not take.
   [[nodiscard]] bool pauses(instant now) const { return now < paused_until_; }
 
@@ -96,6 +99,7 @@ public:
   [[nodiscard]] std::uint64_t answered() const { return answered_; }
 
 private:
+  static constexpr std::size_t chunks_ahead = 8;
   static constexpr interval pause_min = std::chrono::milliseconds{250};
   static constexpr interval pause_max = std::chrono::seconds{4};
 
@@ -111,18 +115,22 @@ private:
     return true;
   }
 
+  void accept() {
+    if (sent_ - answered_ <= chunks_ahead)
+      accepted_ = passed_;
+  }
+
   /// Sends the part of `chunk` that continues the image, if there is one.
-  bool pass(snapshot_chunk chunk, instant now, outbox& out) {
+  void pass(snapshot_chunk chunk, instant now, outbox& out) {
     const auto end = chunk.offset + chunk.data.size();
     if (is_complete_ || chunk.offset > passed_ || (end <= passed_ && !chunk.last()))
-      return false;
+      return;
     chunk.data = chunk.data.part(static_cast<std::size_t>(passed_ - chunk.offset), SIZE_MAX);
     chunk.offset = std::exchange(passed_, end);
     is_complete_ = chunk.last();
     grew_at_ = now;
     ++sent_;
     out.tell(store_chunk{attempt_, std::move(chunk)});
-    return true;
   }
 
   void give_up(const failure& why, instant now, outbox& out) {
@@ -142,7 +150,7 @@ private:
 
   void reset() {
     key_ = {};
-    size_ = passed_ = stored_ = 0;
+    size_ = passed_ = accepted_ = stored_ = 0;
     is_complete_ = false;
     early_.clear();
   }
@@ -153,6 +161,7 @@ private:
   snapshot_key key_;
   std::uint64_t size_ = 0;
   std::uint64_t passed_ = 0; ///< bytes that were sent to the writer
+  std::uint64_t accepted_ = 0;
   std::uint64_t stored_ = 0;
   bool is_complete_ = false;                      ///< the writer has received the last chunk
   std::map<std::uint64_t, snapshot_chunk> early_; ///< by offset

@@ -21,12 +21,16 @@ namespace understudy::storage {
 
 namespace detail {
 
+/// Ends the encoding for a draft that has failed.
+struct draft_failed {};
+
 class draft_sink final : public wire::byte_sink {
 public:
   explicit draft_sink(snapshot_draft& to) : to_{&to} {}
 
   void take(std::span<const std::byte> piece) override {
-    static_cast<void>(to_->append(piece)); // `finish` reports an error
+    if (!to_->append(piece))
+      throw draft_failed{};
   }
 
 private:
@@ -70,12 +74,16 @@ template <class Write> [[nodiscard]] bytes encode_image(Write write) {
 }
 
 /// Appends the bytes that `write(wire::output_archive&)` writes to `to`. Throws what `write`
-/// throws. The draft keeps its own errors until `finish`.
+/// throws. Stops at an error of the draft, which its `finish` reports.
 template <class Write> void encode_image(Write write, snapshot_draft& to) {
   detail::draft_sink sink{to};
   wire::output_archive archive{sink};
-  write(archive);
-  archive.drain();
+  try {
+    write(archive);
+    archive.drain();
+  } catch (const detail::draft_failed&) {
+    return;
+  }
 }
 
 /// Calls `read(wire::input_archive&)`, which must read the whole image of `from`. Fails with

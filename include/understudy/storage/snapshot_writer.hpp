@@ -67,7 +67,11 @@ public:
   }
 
   void on(drop_chunks&, instant, outbox&) { receiver_.drop(); }
-  void on(discard_later& m, instant, outbox&) { discarded_.push_back(std::move(m.what)); }
+
+  void on(discard_later& m, instant, outbox&) {
+    std::erase(discarded_, m.what); // a second pointer here would count as another owner
+    discarded_.push_back(std::move(m.what));
+  }
 
   void wake(instant, outbox&) {}
 
