@@ -63,6 +63,7 @@ public:
       lose_the_cluster();
     calm_down();
     converge();
+    finish_update();
     serve();
     release_locks();
     converge();
@@ -179,6 +180,25 @@ private:
     if (whole && run_.look(leader).newest.index != newest.index)
       run_.fail_run("L5", "the configuration changed, and nothing had happened");
     trials_.check_readiness(leader);
+  }
+
+  /// Replaces the older builds one by one, and then uses the newest versions. Random faults rarely
+  /// get that far, and only then do the added fields of all nodes have to agree (I4).
+  void finish_update() {
+    constexpr auto newest = newest_lock_machine::machine_version;
+    if (ended() || !plan_.locks || plan_.faults[fault::update] == 0)
+      return;
+    for (const auto id : run_.nodes())
+      if (run_.runs(id) && run_.look(id).machine_version < newest
+          && (run_.keeps_log(id) || can_do_without(run_, id))) {
+        faults_.start_again(id);
+        converge();
+      }
+    if (ended())
+      return;
+    run_.give_order(run_.leader(), use_machine_version{newest});
+    run_.give_order(run_.leader(), use_protocol_version{});
+    run_.run_for(patience() * 4);
   }
 
   /// Checks that every node replies to a command and a query.
