@@ -80,6 +80,26 @@ TEST_CASE("it does not lead while another leader of its cluster answers") {
   CHECK(b.node(1).may_lead_alone);
 }
 
+TEST_CASE("it may take over from a listener that leads, once it has caught up with it") {
+  drill b{1};
+  auto o = drill::options(1, {9});
+  o.returning = own_record{b.content().cluster, b.content().members.front()};
+  lone_voter voter{std::make_shared<const monitor_options>(o)};
+  core_view view{.leader = {9}, .leader_commit = {20}};
+  view.newest = {{5}, std::make_shared<const configuration>(b.content())};
+  const auto may_lead_with = [&](log_index commit) {
+    const instant now{1h};
+    outbox out;
+    view.commit = commit;
+    voter.heard({9}, {.cluster = b.content().cluster, .leader = {9}, .committed = {5}}, view, now,
+                out);
+    voter.pump(view, now, out);
+    return !out.notices.empty() && out.notices.front().get<lead_alone>().allowed;
+  };
+  CHECK_FALSE(may_lead_with({19}));
+  CHECK(may_lead_with({20}));
+}
+
 TEST_CASE("a member's report of another leader may be out of date") {
   drill b{1};
   resume_alone(b, {9});

@@ -62,7 +62,8 @@ public:
   void learn(const seed_places& m) { seeds_.learn(m); }
 
   /// Takes a node's reply. This node keeps waiting while another leader of its cluster or a member
-  /// with a newer roster replies. In both cases its own log is an old copy.
+  /// with a newer roster replies. In both cases its own log is an old copy, unless it has caught up
+  /// with that leader: a listener that has stepped in waits to hand the leadership back.
   void heard(member_id from, const census_reply& reply, const core_view& view, instant now,
              outbox& out) {
     const auto own = view.newest.content ? view.newest.content->cluster : cluster_id{};
@@ -70,7 +71,8 @@ public:
       return met({.cluster = reply.cluster, .address = "member " + std::to_string(from.value)},
                  view, out);
     if (own && reply.cluster == own
-        && (reply.leader == from || reply.committed > view.newest.index)) {
+        && ((reply.leader == from && !has_caught_up(from, reply, view))
+            || reply.committed > view.newest.index)) {
       answered_.erase(from);
       until_ = now + patience;
     } else {
@@ -110,6 +112,13 @@ public:
   static constexpr interval patience = std::chrono::seconds{2};
 
 private:
+  /// Returns true if this node follows `leader`, and has all that it has committed.
+  [[nodiscard]] static bool has_caught_up(member_id leader, const census_reply& reply,
+                                          const core_view& view) {
+    return view.leader == leader && reply.committed == view.newest.index
+           && view.leader_commit >= reply.committed && view.commit >= view.leader_commit;
+  }
+
   [[nodiscard]] bool votes_alone(const core_view& view) const {
     const auto& now = *view.newest.content;
     return !now.joint() && now.voters == std::vector{options_->self.id};
