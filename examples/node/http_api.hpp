@@ -323,11 +323,15 @@ private:
       return {.body = dump(nlohmann::ordered_json{{"ready", true}})};
     if (state == failed)
       return get_live({}, {});
-    return error_answer("not_ready", state == stopping    ? "the node is stopping"
-                                     : !now.cluster       ? now.why_not_voter
-                                     : !now.leader        ? "this node knows no leader"
-                                     : state == no_leader ? "this node cannot reach the leader"
-                                                          : "the node is still catching up");
+    std::string why = state == stopping ? "the node is stopping"
+                      : state == catching_up && (now.cluster || now.catch_up.is_active())
+                          ? "the node is still catching up"
+                      : !now.cluster ? now.why_not_voter
+                      : !now.leader  ? "this node knows no leader"
+                                     : "this node cannot reach the leader";
+    if (const auto progress = progress_of(now); !progress.empty())
+      why += "; " + progress;
+    return error_answer("not_ready", why);
   }
 
   http_answer list_routes(const http_request&, const std::string&) { return list_of(routes); }

@@ -43,6 +43,17 @@ namespace detail {
   return {{"error", to_string(f.code)}, {"detail", f.detail}};
 }
 
+/// Returns null unless the node catches up.
+[[nodiscard]] inline nlohmann::ordered_json catch_up_as_json(const understudy::node_status& s) {
+  const auto text = progress_of(s);
+  if (text.empty())
+    return nullptr;
+  return {{"detail", text},
+          {"incoming_bytes", s.catch_up.incoming},
+          {"received_bytes", s.catch_up.received},
+          {"loading_bytes", s.catch_up.loading}};
+}
+
 } // namespace detail
 
 [[nodiscard]] inline nlohmann::ordered_json status_as_json(const understudy::node_status& s,
@@ -80,6 +91,7 @@ namespace detail {
       {"term", s.term.value},
       {"log", {{"last", s.last.value}, {"commit", s.commit.value}, {"applied", s.applied.value}}},
       {"lag", s.lag},
+      {"catch_up", detail::catch_up_as_json(s)},
       {"copies", s.copies},
       {"voters", std::move(voters)},
       {"changing", s.changing},

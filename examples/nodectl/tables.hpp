@@ -86,6 +86,8 @@ inline void add_remark(std::string& to, const std::string& what) {
   if (part_in(member, "present") == false)
     add_remark(text, "marked as leaving or evicted");
   const auto leaving = text_in(own, "leaving");
+  if (const auto progress = text_in(part_in(own, "catch_up"), "detail"); !progress.empty())
+    add_remark(text, "catching up: " + progress);
   add_remark(text, text_in(own, "why_not_voter"));
   if (is_true(member, "pinned") && text.find("pinned") == std::string::npos)
     add_remark(text, "pinned");

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/actors/own_report.hpp>
 #include <understudy/actors/status_board.hpp>
 
 #include <doctest/doctest.h>
@@ -57,6 +58,31 @@ TEST_CASE("a node that has entered nothing is joining, and says what is in the w
   s = board.read();
   CHECK(s.obstacle.code == errc::no_seed_answers);
   CHECK(s.why_not_voter == "has not entered a cluster: none of 2 seeds answers");
+}
+
+TEST_CASE("a node that catches up reports each step, also to other members") {
+  status_board board{{4}};
+  const auto problem_after = [&](auto change) {
+    board.update(change);
+    return problem_of(board.read());
+  };
+  CHECK(problem_after([](status_notes& notes) { notes.core.incoming = {150'000'000, 412'000'000}; })
+        == "catching up: 150 of 412 MB of a snapshot received (36 %)");
+  auto view = view_of(four());
+  view.fresh_at = {};
+  write(board, view, 0);
+  CHECK(problem_after([](status_notes& notes) {
+          notes.covered = {7};
+          notes.covered_bytes = 412'000'000;
+        })
+        == "catching up: loading a snapshot of 412 MB");
+  CHECK(problem_after([](status_notes& notes) { notes.applied = {7}; })
+        == "catching up: 3 entries to apply");
+  std::ostringstream line;
+  line << board.read();
+  CHECK(line.str().find(", catching up: 3 entries to apply") != std::string::npos);
+  write(board, view_of(four()));
+  CHECK(problem_of(board.read()).empty());
 }
 
 TEST_CASE("roles, ranks and the reason for having no vote follow from the roster") {

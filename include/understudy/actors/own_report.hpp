@@ -15,20 +15,23 @@
 
 namespace understudy {
 
-/// Returns the reason why a node is not ready, or an empty text.
+/// Returns the reason why a node is not ready, and its progress if it catches up. Returns an empty
+/// text if there is neither.
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
   const auto state = readiness_of(now);
-  if (state == readiness::ready)
+  const auto progress = progress_of(now);
+  if (state == readiness::ready && progress.empty())
     return {};
   if (state == readiness::failed)
     return now.trouble.detail.substr(0, 500);
   if (state == readiness::stopping)
     return "stopping";
-  if (now.obstacle.code != errc::none)
+  if (now.obstacle.code != errc::none && !now.catch_up.is_active())
     return now.obstacle.detail;
-  if (state == readiness::no_leader)
-    return now.leader ? "cannot reach the leader" : "knows no leader";
-  return "catching up";
+  if (state != readiness::no_leader)
+    return progress.empty() ? "catching up" : "catching up: " + progress;
+  const std::string reason = now.leader ? "cannot reach the leader" : "knows no leader";
+  return now.catch_up.is_active() ? reason + "; " + progress : reason;
 }
 
 [[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,

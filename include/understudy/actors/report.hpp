@@ -43,6 +43,8 @@ inline void report(const raft_core& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.last = from.log().last().index;
     notes.commit = from.commit();
+    notes.covered = from.state().covered();
+    notes.covered_bytes = from.image() ? from.image()->size() : 0;
     const auto before = notes.measures.snapshots();
     notes.measures.core = from.state().counts;
     if (notes.measures.snapshots() != before)

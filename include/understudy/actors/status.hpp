@@ -85,6 +85,15 @@ struct node_measures {
   [[nodiscard]] std::uint64_t snapshots() const { return core.snapshots + core.installs; }
 };
 
+/// The snapshots with which a node catches up. All sizes are in bytes, and 0 without a snapshot.
+struct snapshot_progress {
+  std::uint64_t incoming = 0; ///< the size of the snapshot that the node is receiving
+  std::uint64_t received = 0; ///< the part of `incoming` that it has stored
+  std::uint64_t loading = 0;  ///< the size of the snapshot that its state machine is loading
+
+  [[nodiscard]] bool is_active() const { return incoming > 0 || loading > 0; }
+};
+
 /// The state of one node at one moment.
 struct node_status {
   member_id id = {};
@@ -130,6 +139,7 @@ struct node_status {
   bool cut_off = false;
   /// The members that have applied entries differently, each until it leaves the roster.
   std::vector<divergence> divergences = {};
+  snapshot_progress catch_up = {};
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)
@@ -151,6 +161,24 @@ struct cluster_survey {
     return m.protocol_version >= surveys_since || !self || self->protocol_version < surveys_since;
   }
 };
+
+/// Returns the progress of a node that catches up, such as `150 of 412 MB of a snapshot received
+/// (36 %)`, `loading a snapshot of 412 MB` or `900 entries to apply`. Returns an empty text for any
+/// other node. A ready node reports only snapshots, because it often lags by a few entries.
+[[nodiscard]] inline std::string progress_of(const node_status& s) {
+  const auto mb = [](std::uint64_t bytes) { return std::to_string((bytes + 999'999) / 1'000'000); };
+  const auto& now = s.catch_up;
+  if (s.stopped || s.trouble.code != errc::none)
+    return {};
+  if (now.incoming > 0)
+    return mb(now.received) + " of " + mb(now.incoming) + " MB of a snapshot received ("
+           + std::to_string(now.received * 100 / now.incoming) + " %)";
+  if (now.loading > 0)
+    return "loading a snapshot of " + mb(now.loading) + " MB";
+  if (s.ready || s.lag == 0 || s.leaving != leave_step{})
+    return {};
+  return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
+}
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`
 UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s);

@@ -51,6 +51,8 @@ struct status_notes {
   log_index last = {};
   log_index commit = {};
   log_index applied = {};
+  log_index covered = {};          ///< the last entry in the newest snapshot
+  std::uint64_t covered_bytes = 0; ///< the size of that snapshot
   std::size_t sessions = 0;
   member_id source = {};
   std::uint64_t pull_lag = 0;
@@ -125,6 +127,9 @@ inline void note_leadership(status_notes& notes) {
   s.commit = notes.commit;
   s.applied = notes.applied;
   s.lag = std::max(notes.pull_lag, s.commit - s.applied);
+  s.catch_up = {.incoming = core.incoming.size,
+                .received = core.incoming.received,
+                .loading = notes.applied < notes.covered ? notes.covered_bytes : 0};
   s.copies = core.leads ? core.copies : 0;
   s.sessions = notes.sessions;
   s.source = notes.source;

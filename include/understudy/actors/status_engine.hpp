@@ -19,6 +19,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ' ' << name_of(v);
   if (s.copies != 0)
     out << ", copies " << s.copies;
+  if (const auto progress = progress_of(s); !progress.empty())
+    out << ", catching up: " << progress;
   if (!s.why_not_voter.empty())
     out << ", not a voter: " << s.why_not_voter;
   for (const auto& d : s.divergences)
