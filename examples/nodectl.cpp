@@ -34,8 +34,12 @@ exit_code run(const options& told) {
   }
   http_admin_client nodes{
       {.timeout = as_duration(told.timeout), .authority = told.authority, .token = *token}};
-  return commands{told, nodes, std::cout, std::cerr,
-                  ::isatty(STDOUT_FILENO) ? terminal_rows : nullptr}
+  return commands{told,
+                  nodes,
+                  std::cout,
+                  std::cerr,
+                  ::isatty(STDOUT_FILENO) ? terminal_rows : nullptr,
+                  ::isatty(STDERR_FILENO) == 1}
       .run();
 }
 

@@ -67,7 +67,8 @@ private:
     const auto arguments = arguments_of(row, asked, now);
     if (!arguments)
       return arguments.error();
-    auto served = row.serve({row, service_, now, *limit, *arguments, asked.body});
+    auto served = row.serve(
+        {row, service_, now, *limit, *arguments, asked.body, asked.header("Accept").value_or("")});
     return served ? std::move(*served) : refusal(served.error());
   }
 

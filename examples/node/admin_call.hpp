@@ -35,6 +35,7 @@ struct admin_call {
   understudy::interval limit;                   ///< the parameter `timeout`
   const std::vector<admin_argument>& arguments; ///< in the order of the query
   const std::string& body;
+  std::string accept = {}; ///< the header `Accept`
 
   /// Returns the value of a parameter. The value is empty if the parameter was omitted.
   [[nodiscard]] admin_argument operator[](std::string_view name) const {

@@ -5,13 +5,13 @@
 /// The interface between the admin API and a node. Tests of the API replace the node.
 
 #include <understudy/actors/status.hpp>
-#include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/membership/forecast.hpp>
 #include <understudy/membership/journal_line.hpp>
+#include <understudy/recovery/remains.hpp>
 
 #include "admin_events.hpp"
 
@@ -44,11 +44,10 @@ public:
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.
   [[nodiscard]] virtual expected<understudy::leave_ended> leave() = 0;
   [[nodiscard]] virtual expected<understudy::log_index> snapshot(interval limit) = 0;
-  /// Returns all data of this node, encoded by `understudy::encode_remains`.
-  [[nodiscard]] virtual expected<understudy::bytes> remains(interval limit) = 0;
-  /// Returns committed data with every write that was acknowledged before the call, encoded by
-  /// `understudy::encode_remains`.
-  [[nodiscard]] virtual expected<understudy::bytes> backup(interval limit) = 0;
+  /// Returns all data of this node, which stays in its files.
+  [[nodiscard]] virtual expected<understudy::remains> remains(interval limit) = 0;
+  /// Returns committed data with every write that was acknowledged before the call.
+  [[nodiscard]] virtual expected<understudy::remains> backup(interval limit) = 0;
 
   /// Sends an admin request to the leader. Returns the index of the resulting entry.
   [[nodiscard]] virtual expected<understudy::log_index> execute(const understudy::order& what,

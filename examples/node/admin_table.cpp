@@ -14,11 +14,13 @@
 #include "admin_json.hpp"
 #include "error_answer.hpp"
 #include "member_names.hpp"
+#include "remains_answer.hpp"
 #include "status_json.hpp"
 
 #include <algorithm>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace node_program {
@@ -31,10 +33,6 @@ using response = understudy::expected<http_answer>;
 
 http_answer json_answer(const nlohmann::ordered_json& body) {
   return {.body = dump(body)};
-}
-
-http_answer file_answer(const understudy::bytes& image) {
-  return {.type = "application/octet-stream", .body = std::string{image.text()}};
 }
 
 // -- this node ------------------------------------------------------------------------------------
@@ -82,11 +80,15 @@ response take_snapshot(const admin_call& call) {
 }
 
 response get_backup(const admin_call& call) {
-  return call.node.backup(call.limit).map(file_answer);
+  return call.node.backup(call.limit).and_then([&](understudy::remains data) {
+    return remains_answer(std::move(data), call.accept);
+  });
 }
 
 response get_remains(const admin_call& call) {
-  return call.node.remains(call.limit).map(file_answer);
+  return call.node.remains(call.limit).and_then([&](understudy::remains data) {
+    return remains_answer(std::move(data), call.accept);
+  });
 }
 
 // -- the cluster ----------------------------------------------------------------------------------

@@ -22,6 +22,11 @@ namespace node_program {
 
 struct admin_call;
 
+/// The value of the header `Accept` that requests a backup or remains in version 2.
+inline constexpr const char* remains_type_2 = "application/vnd.understudy.remains.2";
+/// The header with the approximate size of such a response, in bytes.
+inline constexpr const char* estimated_length_header = "Estimated-Length";
+
 enum class parameter_kind : std::uint8_t {
   member,    ///< the name or the id of a member
   successor, ///< an optional member; without it, the response names the new leader

@@ -6,7 +6,6 @@
 
 #include <understudy/node.hpp>
 #include <understudy/recovery/backup.hpp>
-#include <understudy/recovery/remains_image.hpp>
 
 #include "admin_service.hpp"
 #include "give_up_vote.hpp"
@@ -54,13 +53,11 @@ public:
                       "no reply in time; the snapshot may still be stored");
   }
 
-  expected<understudy::bytes> remains(interval limit) override {
-    return answer_to(node_.look_at_remains(), limit).map([](const understudy::remains& left) {
-      return understudy::encode_remains(left);
-    });
+  expected<understudy::remains> remains(interval limit) override {
+    return answer_to(node_.open_remains(), limit);
   }
 
-  expected<understudy::bytes> backup(interval limit) override {
+  expected<understudy::remains> backup(interval limit) override {
     const auto end = std::chrono::steady_clock::now() + limit;
     const auto left = [&] { return end - std::chrono::steady_clock::now(); };
     // The index of a linearizable read covers every acknowledged write.
@@ -75,9 +72,8 @@ public:
       return understudy::fail(understudy::errc::stale,
                               "this node has not applied entry " + std::to_string(newest.value)
                                   + " yet; take the backup from another node");
-    return answer_to(node_.look_at_remains(), left())
-        .and_then([&](understudy::remains all) { return backup_of(std::move(all), newest); })
-        .map(understudy::encode_remains);
+    return remains(left()).and_then(
+        [&](understudy::remains all) { return backup_of(std::move(all), newest); });
   }
 
   expected<log_index> execute(const understudy::order& what, interval limit) override {

@@ -67,11 +67,13 @@ struct trust {
 
 /// Returns the node's options. `from` must be valid, as checked by `complaints`.
 [[nodiscard]] inline understudy::expected<understudy::node_options>
-make_node_options(const program_options& from, const trust& trusted) {
+make_node_options(const program_options& from, const trust& trusted,
+                  understudy::load_hook on_loading = {}) {
   understudy::node_options made{.name = from.name,
                                 .found = from.found,
                                 .expect = static_cast<std::uint32_t>(from.expect),
                                 .directory = from.data,
+                                .on_loading = std::move(on_loading),
                                 .log = {},
                                 .rejoin = true};
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
@@ -80,7 +82,7 @@ make_node_options(const program_options& from, const trust& trusted) {
   if (from.leave_limit > 0)
     made.monitor.leave_limit = seconds(from.leave_limit);
   if (!from.recover.empty()) {
-    auto left = understudy::remains_at(from.recover);
+    auto left = understudy::open_remains(from.recover, made.on_loading);
     if (!left)
       return tl::unexpected<understudy::failure>{std::move(left.error())};
     made.recover = std::move(*left);

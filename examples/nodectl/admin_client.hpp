@@ -28,6 +28,9 @@ struct request {
   std::optional<std::chrono::milliseconds> timeout = {}; ///< replaces `--timeout`
   /// Receives the parts of a response that is a stream. Returns false to end the stream.
   std::function<bool(std::string_view)> on_stream = {};
+  /// Receives the parts of a response that is a file, and its approximate size. Returns false to
+  /// end the transfer.
+  std::function<bool(std::string_view, std::uint64_t size)> on_file = {};
 };
 
 /// Returns the request of a command in `admin_table`, without arguments.
@@ -46,7 +49,6 @@ struct reply {
   contact how = contact::answered;
   int status = 0;
   nlohmann::json body = {}; ///< an object, if the node replied
-  std::string raw = {};     ///< the body if it is a file, such as from `GET /admin/remains`
   std::string why = {};     ///< reason, if the node did not reply
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }

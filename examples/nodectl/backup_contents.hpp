@@ -14,8 +14,13 @@
 
 #include "../node/key_value.hpp"
 #include "json_text.hpp"
+#include "progress_line.hpp"
 #include "tables.hpp"
 
+#include <array>
+#include <chrono>
+#include <ctime>
+#include <ostream>
 #include <string>
 
 namespace nodectl {
@@ -27,6 +32,16 @@ namespace nodectl {
 }
 
 namespace detail {
+
+/// Returns a text such as `2027-01-31T03:00:00Z`.
+[[nodiscard]] inline std::string date_text(std::chrono::sys_seconds when) {
+  const std::time_t seconds = when.time_since_epoch().count();
+  std::tm parts{};
+  if (seconds == 0 || ::gmtime_r(&seconds, &parts) == nullptr)
+    return "an unknown time";
+  std::array<char, 64> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
+}
 
 /// Returns the rows that `verify` prints. `data` must name a cluster.
 [[nodiscard]] inline std::string contents_table(const understudy::remains& data,
@@ -47,6 +62,7 @@ namespace detail {
     end += "; entries after " + std::to_string(data.committed.value) + " may be uncommitted";
   return table({{"cluster", std::to_string(roster->cluster.value)},
                 {"taken from", source},
+                {"taken at", date_text(data.taken)},
                 {"voters", voters},
                 {"listeners", listeners.empty() ? "none" : listeners},
                 {"ends with", end},
@@ -58,17 +74,22 @@ namespace detail {
 } // namespace detail
 
 /// Rebuilds the table from the backup at `path`, as a restore would. Returns a human-readable
-/// description, or the reason why the backup cannot be restored.
-[[nodiscard]] inline understudy::expected<std::string> backup_contents(const std::string& path) {
+/// description, or the reason why the backup cannot be restored. `terminal` may be null.
+[[nodiscard]] inline understudy::expected<std::string> backup_contents(const std::string& path,
+                                                                       std::ostream* terminal) {
   using node_program::key_value;
-  const auto data = understudy::remains_at(path);
+  progress_line progress{terminal};
+  const auto data = understudy::open_remains(path, progress.of("checking"));
   if (!data)
     return tl::unexpected{data.error()};
   if (!data->members().content)
     return understudy::fail(understudy::errc::invalid_option,
                             path + ": has no data, because its node had not entered a cluster");
   understudy::replica state{understudy::make_port<key_value>()};
-  auto why = understudy::thrown_by([&] { replay(*data, state); });
+  understudy::expected<void> read;
+  auto why = understudy::thrown_by([&] { read = replay(*data, state, progress.of("rebuilding")); });
+  if (!read)
+    return tl::unexpected{read.error()};
   if (state.stopped())
     why = state.stopped()->why;
   if (why)

@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/recovery/remains_draft.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/recovery/survivors.hpp>
 
@@ -17,13 +18,17 @@
 #include "events.hpp"
 #include "json_text.hpp"
 #include "options.hpp"
+#include "progress_line.hpp"
 #include "restore.hpp"
 #include "tables.hpp"
 #include "top.hpp"
 
+#include <cstdint>
+#include <optional>
 #include <ostream>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -32,8 +37,9 @@ namespace nodectl {
 class commands {
 public:
   commands(const options& told, admin_client& nodes, std::ostream& out, std::ostream& err,
-           terminal_height height = {})
-      : told_{told}, nodes_{nodes}, out_{out}, err_{err}, height_{std::move(height)} {}
+           terminal_height height = {}, bool shows_progress = false)
+      : told_{told}, nodes_{nodes}, out_{out}, err_{err}, height_{std::move(height)},
+        terminal_{shows_progress ? &err : nullptr} {}
 
   [[nodiscard]] exit_code run() {
     const auto& c = told_.command;
@@ -181,32 +187,56 @@ private:
 
   /// Writes the data of the first node that sends it intact to the file.
   exit_code download(const std::vector<std::string>& places, const request& what) {
+    const auto then
+        = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
     for (const auto& at : places) {
-      const auto got = nodes_.ask(at, what);
-      if (!got.succeeded()) {
-        complain(at, got);
-        continue;
-      }
-      const auto image = std::as_bytes(std::span{got.raw});
-      const auto data = understudy::decode_remains(image);
-      if (!data) {
-        complain(at, {.how = contact::silent, .why = data.error().detail});
-        continue;
-      }
-      const auto then
-          = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
-      if (const auto done = understudy::keep_remains(image, told_.file, then); !done)
+      understudy::remains_draft draft{told_.file, then};
+      if (const auto done = draft.begin(); !done)
         return refuse(done.error());
-      out_ << "saved " << image.size() << " bytes, up to " << last_entry_of(*data) << '\n';
+      const auto data = receive(at, what, draft);
+      if (!data)
+        return refuse(data.error());
+      if (!*data)
+        continue;
+      if (const auto done = draft.keep(); !done)
+        return refuse(done.error());
+      out_ << "saved " << draft.size() << " bytes, up to " << last_entry_of(**data) << '\n';
       return exit_code::done;
     }
     return show_complaints(exit_code::unknown);
   }
 
+  /// Writes the data of one node to `draft`, and verifies it. Adds a complaint and returns nothing
+  /// if the node sends no intact data. Fails if the file cannot be written.
+  understudy::expected<std::optional<understudy::remains>>
+  receive(const std::string& at, request what, understudy::remains_draft& draft) {
+    progress_line progress{terminal_};
+    const auto show = progress.of("receiving");
+    understudy::expected<void> written;
+    what.on_file = [&](std::string_view part, std::uint64_t size) {
+      written = draft.append(std::as_bytes(std::span{part}));
+      show({draft.size(), size});
+      return written.has_value();
+    };
+    auto got = nodes_.ask(at, what);
+    if (!written)
+      return tl::unexpected{written.error()};
+    if (got.succeeded()) {
+      auto data = draft.verify("the received file", progress.of("checking"));
+      if (data)
+        return std::optional{std::move(*data)};
+      if (data.error().code != understudy::errc::undecodable)
+        return tl::unexpected{data.error()};
+      got = {.how = contact::silent, .why = printable(data.error().detail)};
+    }
+    complain(at, got);
+    return std::nullopt;
+  }
+
   // -- no node, only files ------------------------------------------------------------------------
 
   exit_code verify() {
-    const auto contents = backup_contents(told_.file);
+    const auto contents = backup_contents(told_.file, terminal_);
     if (!contents)
       return refuse(contents.error());
     out_ << printable(told_.file) << " is intact\n" << *contents;
@@ -223,7 +253,7 @@ private:
   exit_code recover() {
     std::vector<understudy::remains> all;
     for (const auto& path : told_.paths) {
-      auto left = understudy::remains_at(path);
+      auto left = understudy::open_remains(path, progress_line{terminal_}.of("checking"));
       if (!left)
         return refuse(left.error());
       all.push_back(std::move(*left));
@@ -298,6 +328,7 @@ private:
   std::ostream& out_;
   std::ostream& err_;
   terminal_height height_;
+  std::ostream* terminal_; ///< shows the progress; may be null
   std::string complaints_; ///< printed if no node replied, or if all nodes were asked
 };
 

@@ -12,8 +12,11 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <cstdlib>
 #include <string>
 #include <utility>
 
@@ -62,6 +65,12 @@ private:
       return client.ssl_context();
   }
 
+  /// Newer versions of httplib limit the size of a response, but a backup can have any size.
+  static void lift_size_limit([[maybe_unused]] auto& client) {
+    if constexpr (requires { client.set_payload_max_length(SIZE_MAX); })
+      client.set_payload_max_length(SIZE_MAX);
+  }
+
   /// Verifies a certificate as OpenSSL does by default, and stores the result in `verdict`.
   static int verify(X509_STORE_CTX* chain, void* verdict) {
     const int good = X509_verify_cert(chain);
@@ -81,7 +90,8 @@ private:
   reply send(httplib::ClientImpl& client, const request& what) const {
     client.set_connection_timeout(what.timeout.value_or(options_.timeout));
     client.set_write_timeout(what.timeout.value_or(options_.timeout));
-    // Longer than the node's own timeout, so that the node can report the timeout.
+    // Longer than the node's own timeout, so that the node can report the timeout. It limits each
+    // silence, and not the whole response.
     client.set_read_timeout(what.timeout.value_or(options_.timeout + std::chrono::seconds{5}));
     client.set_bearer_token_auth(options_.token);
     httplib::Request sent;
@@ -89,17 +99,28 @@ private:
     sent.path = httplib::append_query_params(what.path, {what.query.begin(), what.query.end()});
     sent.body = what.body;
     sent.set_header("Content-Type", "application/json");
+    if (what.on_file) {
+      sent.set_header("Accept", std::string{node_program::remains_type_2} + ", */*");
+      lift_size_limit(client);
+    }
 
     std::string type; // empty for an error
     std::string body;
+    std::uint64_t length = 0;
+    const auto is_file = [&] { return what.on_file && type == "application/octet-stream"; };
     const auto streams = [&] { return what.on_stream && type == "text/event-stream"; };
     sent.response_handler = [&](const httplib::Response& head) {
       type = head.status == 200 ? head.get_header_value("Content-Type") : "";
+      for (const auto* name : {"Content-Length", node_program::estimated_length_header})
+        length = std::max<std::uint64_t>(
+            length, std::strtoull(head.get_header_value(name).c_str(), nullptr, 10));
       return true;
     };
     sent.content_receiver = [&](const char* data, std::size_t size, auto, auto) {
       if (streams())
         return what.on_stream({data, size});
+      if (is_file())
+        return what.on_file({data, size}, length);
       body.append(data, size);
       return true;
     };
@@ -108,8 +129,8 @@ private:
       return {.status = 200, .body = nlohmann::json::object()};
     if (!got)
       return reply_for(got.error());
-    if (type == "application/octet-stream")
-      return {.status = got->status, .body = nlohmann::json::object(), .raw = std::move(body)};
+    if (is_file())
+      return {.status = got->status, .body = nlohmann::json::object()};
     auto parsed = nlohmann::json::parse(body, nullptr, false);
     if (!parsed.is_object())
       return {.how = contact::silent,

@@ -313,7 +313,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
       ->type_name("FILE");
   app.add_option("--token-file", o.token_file, "file with the token of the admin APIs")
       ->type_name("FILE");
-  app.add_option("--timeout", o.timeout, "maximum time to wait for each node")
+  app.add_option("--timeout", o.timeout, "maximum time to wait for a silent node")
       ->type_name("SECONDS")
       ->capture_default_str();
   detail::add_top(app, o);

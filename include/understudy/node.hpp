@@ -113,6 +113,10 @@ public:
   /// Returns this node's copy of the cluster's data, for recovery after the majority is lost.
   future_of<remains> look_at_remains() const { return this->body().look_at_remains(); }
 
+  /// Returns the same data as `look_at_remains`, but leaves it in the node's files. The files keep
+  /// their disk space while the result exists. `save_remains` writes it with little memory.
+  future_of<remains> open_remains() const { return this->body().open_remains(); }
+
   /// Returns this node's newest decisions about seats, with their reasons, oldest first.
   future_of<std::vector<journal_line>> journal() const { return this->body().journal(); }
 

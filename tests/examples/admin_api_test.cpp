@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/setting_table.hpp>
 #include <understudy/membership/admin_handler.hpp>
+#include <understudy/recovery/remains_image.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -42,11 +43,15 @@ public:
     return note("leave", {}, 0s).map([&](log_index) { return end; });
   }
   expected<log_index> snapshot(interval limit) override { return note("snapshot", {}, limit); }
-  expected<understudy::bytes> remains(interval limit) override {
-    return note("remains", {}, limit).map([](log_index) { return understudy::bytes{"all"}; });
+  expected<understudy::remains> remains(interval limit) override {
+    return note("remains", {}, limit).map([](log_index) {
+      return understudy::remains{.node = {1}};
+    });
   }
-  expected<understudy::bytes> backup(interval limit) override {
-    return note("backup", {}, limit).map([](log_index) { return understudy::bytes{"committed"}; });
+  expected<understudy::remains> backup(interval limit) override {
+    return note("backup", {}, limit).map([](log_index) {
+      return understudy::remains{.node = {2}};
+    });
   }
   const event_history& events() const override { return history; }
   expected<log_index> execute(const understudy::order& what, interval limit) override {
@@ -140,13 +145,23 @@ bool says(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
+/// Returns the whole body of a stream.
+std::string file_in(const http_answer& stream) {
+  auto all = stream.body;
+  while (const auto part = stream.more())
+    all += *part;
+  return all;
+}
+
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a node serves its remains unchanged") {
+TEST_CASE_FIXTURE(fixture, "a node serves its remains in version 1, with their length") {
   const auto got = ask("GET", "/admin/remains", {{"timeout", "2"}});
   CHECK(got.status == 200);
   CHECK(got.type == "application/octet-stream");
-  CHECK(got.body == "all");
+  const auto file = file_in(got);
+  CHECK(file == understudy::encode_remains({.node = {1}}).text());
+  CHECK(got.header("Content-Length") == std::to_string(file.size()));
   CHECK(node.told == "remains");
   CHECK(node.asked_limit == 2s);
   node.wanted = {errc::timed_out, "late"};
@@ -360,8 +375,11 @@ TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes 
 TEST_CASE_FIXTURE(fixture, "a backup is a file, or an error with the reason") {
   const auto got = ask("GET", "/admin/backup", {{"timeout", "3"}});
   CHECK(got.type == "application/octet-stream");
-  CHECK(got.body == "committed");
+  CHECK(file_in(got) == understudy::encode_remains({.node = {2}}).text());
   CHECK(node.asked_limit == 3s);
+  const auto newer = admin_api{node}.answer(
+      {.method = "GET", .path = "/admin/backup", .headers = {{"accept", remains_type_2}}});
+  CHECK(file_in(newer).starts_with("understudy rem 2"));
   node.wanted = {errc::stale, ""};
   CHECK(error_of(ask("GET", "/admin/backup")) == "503 stale not_applied");
 }

@@ -6,6 +6,7 @@
 #include "support/scratch.hpp"
 #include <nodectl/commands.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -51,6 +52,10 @@ public:
     const std::lock_guard lock{mutex};
     asked.push_back(address + ' ' + what.method + ' ' + what.path);
     last = what;
+    if (const auto file = files.find(asked.back()); file != files.end()) {
+      what.on_file(file->second, file->second.size());
+      return {.status = 200};
+    }
     const auto found = answers.find(asked.back());
     return found == answers.end()
                ? reply{.how = contact::unreachable, .why = "the connection failed"}
@@ -66,6 +71,7 @@ public:
   }
 
   std::map<std::string, reply> answers;
+  std::map<std::string, std::string> files;
   std::vector<std::string> asked;
   request last;
   std::mutex mutex;
@@ -84,6 +90,7 @@ struct fixture {
   canned_client nodes;
   std::string out;
   std::string err;
+  bool on_terminal = false;
 
   exit_code run(std::vector<const char*> arguments, const char* places = "a:1,b:2,c:3") {
     arguments.insert(arguments.begin(), {"--admin", places});
@@ -91,7 +98,7 @@ struct fixture {
     REQUIRE_MESSAGE(!line.over, line.text);
     std::ostringstream to_out;
     std::ostringstream to_err;
-    const auto status = commands{line.options, nodes, to_out, to_err}.run();
+    const auto status = commands{line.options, nodes, to_out, to_err, {}, on_terminal}.run();
     out = to_out.str();
     err = to_err.str();
     return status;
@@ -226,6 +233,8 @@ TEST_CASE("the help has every command and what the exit status means") {
 
 TEST_CASE_FIXTURE(fixture, "each admin request has a command that calls its route") {
   using node_program::reply_view;
+  const test_support::scratch disk;
+  const auto file = disk.path("file");
   nodes.answer("a:1 GET /admin/status", status_of("11", "ann", "leader"));
   for (const auto& row : node_program::admin_table()) {
     const auto name = row.command_name();
@@ -241,7 +250,7 @@ TEST_CASE_FIXTURE(fixture, "each admin request has a command that calls its rout
     if (row.takes_settings)
       words.push_back("max_voters=1");
     if (row.command.view == reply_view::backup || row.command.view == reply_view::remains)
-      words.push_back("no/such/file");
+      words.push_back(file.c_str());
     run(words, "a:1");
     CHECK(nodes.last.method == row.method);
     CHECK(nodes.last.path == row.path());
@@ -403,7 +412,7 @@ TEST_CASE_FIXTURE(fixture, "save writes a node's remains, and only to a new file
   const test_support::scratch disk;
   const auto file = disk.path("left");
   const auto image = understudy::encode_remains(log_of(4, 8));
-  nodes.answers["a:1 GET /admin/remains"] = {.status = 200, .raw = std::string{image.text()}};
+  nodes.files["a:1 GET /admin/remains"] = image.text();
   CHECK(run({"save", file.c_str()}, "a:1") == exit_code::done);
   CHECK(says(out, "up to entry 8 of term 2\n"));
   CHECK(understudy::remains_at(file).value().node == understudy::member_id{4});
@@ -411,7 +420,7 @@ TEST_CASE_FIXTURE(fixture, "save writes a node's remains, and only to a new file
   CHECK(says(err, "already exists"));
   CHECK(run({"save", disk.path("no/where").c_str()}, "a:1") == exit_code::no);
   CHECK(says(err, "storage_missing"));
-  nodes.answers["a:1 GET /admin/remains"].raw.pop_back();
+  nodes.files["a:1 GET /admin/remains"].pop_back();
   const auto other = disk.path("other");
   CHECK(run({"save", other.c_str()}, "a:1") == exit_code::unknown);
   CHECK(says(err, "does not match its checksum"));
@@ -481,11 +490,11 @@ TEST_CASE_FIXTURE(fixture, "a backup comes from the first node that sends it int
   const test_support::scratch disk;
   const auto file = disk.path("backup");
   nodes.fail("a:1 GET /admin/backup", 404, "no_such_route");
-  nodes.answers["b:2 GET /admin/backup"] = {.status = 200, .raw = image_of(one_key()) + 'x'};
+  nodes.files["b:2 GET /admin/backup"] = image_of(one_key()) + 'x';
   CHECK(run({"backup", file.c_str()}) == exit_code::unknown);
   CHECK(says(err, "older release"));
   CHECK(std::filesystem::is_empty(disk.path()));
-  nodes.answers["c:3 GET /admin/backup"] = {.status = 200, .raw = image_of(one_key())};
+  nodes.files["c:3 GET /admin/backup"] = image_of(one_key());
   CHECK(run({"backup", file.c_str()}) == exit_code::done);
   CHECK(run({"backup", file.c_str()}) == exit_code::no);
   CHECK(run({"backup", file.c_str(), "--replace"}) == exit_code::done);
@@ -493,6 +502,7 @@ TEST_CASE_FIXTURE(fixture, "a backup comes from the first node that sends it int
   CHECK(out == file + R"( is intact
 cluster        77
 taken from     ann
+taken at       an unknown time
 voters         ann
 listeners      none
 ends with      entry 2 of term 1
@@ -521,6 +531,34 @@ TEST_CASE_FIXTURE(fixture, "verify and restore name an unusable file and its fau
   auto disordered = one_key();
   disordered.kept.entries.front().term = {2};
   check_refused(image_of(disordered), "cannot rebuild the table");
+}
+
+TEST_CASE_FIXTURE(fixture, "a backup shows its date, and its progress only on a terminal") {
+  const test_support::scratch disk;
+  const auto file = disk.path("backup");
+  auto data = one_key();
+  const auto body = understudy::encode_command<node_program::key_value>(
+      node_program::key_value::put{"large", std::string(1'000'000, 'x')});
+  data.kept.entries.push_back({{3}, {1}, {}, share(understudy::command{{1}, {2}, {1}, body})});
+  data.taken += std::chrono::seconds{1'800'000'000};
+  REQUIRE(understudy::save_remains(data, file));
+  CHECK(run({"verify", file.c_str()}) == exit_code::done);
+  CHECK(says(out, "taken at       2027-01-15T08:00:00Z\n"));
+  CHECK(err.empty());
+  on_terminal = true;
+  run({"verify", file.c_str()});
+  CHECK(says(err, "\rchecking: 0 of 1 MB (0 %)"));
+  CHECK(err.ends_with("\rrebuilding: 1 of 1 MB (100 %)\033[K\r\033[K"));
+  nodes.files["a:1 GET /admin/backup"] = image_of(data);
+  CHECK(run({"backup", "--replace", file.c_str()}) == exit_code::done);
+  CHECK(says(err, "\rreceiving: 1 of 1 MB (100 %)"));
+}
+
+TEST_CASE("the status table shows the progress of a node that catches up") {
+  auto bob = status_of("12", "bob", "listener");
+  bob["catch_up"] = {{"detail", "9 entries to apply"}};
+  CHECK(says(status_table({status_of("11", "ann", "leader"), bob}),
+             "catching up: 9 entries to apply\n"));
 }
 
 TEST_CASE_FIXTURE(fixture, "verify reports entries that may be uncommitted") {

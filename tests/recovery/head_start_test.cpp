@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <initializer_list>
+#include <memory>
 #include <string>
 
 namespace head_start_test {
@@ -122,10 +123,13 @@ TEST_CASE("a head start survives a restart under the new id") {
   };
   {
     auto store = open();
-    REQUIRE(store_head_start(store, {.vote = {{2}, {}}, .entries = {entry_of(1, 1, "x")}}));
+    const auto base = std::make_shared<snapshot>(snapshot{.at = {{4}, {1}}, .image = bytes{"all"}});
+    const auto stored = store_head_start(store, {{{2}, {}}, base, {entry_of(5, 1, "x")}});
+    CHECK(stored.value().base->file);
   }
   const auto found = open().recover().value();
   CHECK(found.vote == ballot{{2}, {}});
+  CHECK(found.base->loaded().value().image.text() == "all");
   CHECK(found.entries.size() == 1);
 }
 

@@ -50,6 +50,15 @@ struct frozen_diary : diary {
 };
 static_assert(freezable<frozen_diary> && !freezable<diary>);
 
+/// A diary that throws if it has a note to write.
+struct unwritable_diary : diary {
+  template <class Archive> void serialize(Archive& archive) {
+    if (!notes.empty())
+      throw std::runtime_error{"no ink"};
+    archive(notes);
+  }
+};
+
 const member founder{.id = {9}, .name = "i", .start = 4};
 
 /// The log of a member of 1 (its voter), 2 and 3. Session 2 is a client's.
@@ -251,6 +260,35 @@ TEST_CASE("a machine that is frozen for its snapshots leaves the same behind") {
   REQUIRE(frozen);
   CHECK(frozen->base->image == plain.base->image);
   CHECK(frozen->base->intact());
+}
+
+TEST_CASE("the image goes to a draft, and the store opens only if nothing else can fail") {
+  old_log log;
+  log.note(1, "a");
+  std::vector<snapshot_head> heads;
+  bool is_open = false;
+  const refounding_hooks hooks{.open_store = [&]() -> expected<draft_maker> {
+    is_open = true;
+    return draft_maker{[&](const snapshot_head& head) {
+      return std::make_unique<storage::memory_draft>(heads.emplace_back(head));
+    }};
+  }};
+  CHECK(
+      refound(log.left, founder, {55}, make_port<unwritable_diary>(), some_day, hooks).error().code
+      == errc::machine_stopped);
+  CHECK_FALSE(is_open);
+  const auto made = refound(log.left, founder, {55}, make_port<diary>(), some_day, hooks).value();
+  REQUIRE(heads.size() == 1);
+  CHECK_FALSE(heads[0].of_own_log);
+  CHECK(made.base->image == refounded(log.left).base->image);
+
+  is_open = false;
+  log.left.stored.push_back({{1}, {2}, 1, []() -> expected<std::vector<entry>> {
+                               return fail(errc::storage_failed, "unreadable");
+                             }});
+  CHECK(refound(log.left, founder, {55}, make_port<diary>(), some_day, hooks).error().detail
+        == "unreadable");
+  CHECK_FALSE(is_open);
 }
 
 TEST_CASE("a machine that cannot apply the log founds nothing") {

@@ -87,6 +87,7 @@ struct node_body {
   std::future<expected<bool>> safe_to_stop(member_id who) const;
   std::future<expected<std::vector<journal_line>>> journal() const;
   std::future<expected<remains>> look_at_remains() const;
+  std::future<expected<remains>> open_remains() const;
 
   /// Faults for tests: see actors/node_faults.hpp.
   void crash() const;
@@ -105,4 +106,5 @@ struct node_body {
 
 #ifndef UNDERSTUDY_COMPILED
 #include <understudy/actors/node_body_engine.hpp>
+#include <understudy/actors/node_remains_engine.hpp>
 #endif

@@ -28,14 +28,15 @@
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/replica/thrown_by.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/earlier_life.hpp>
 #include <understudy/storage/store_in.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
-#include <exception>
 #include <optional>
 #include <string>
 #include <utility>
@@ -154,9 +155,10 @@ struct node_start {
   if (!plan || !old)
     return plan;
   if (auto& begin = plan->head_start) {
-    if (auto done = store_head_start(*start.store, *begin); !done)
-      return tl::unexpected<failure>{std::move(done.error())};
-    start.found = std::move(*begin);
+    auto stored = store_head_start(*start.store, std::move(*begin));
+    if (!stored)
+      return tl::unexpected<failure>{std::move(stored.error())};
+    start.found = std::move(*stored);
     discard(*old);
   }
   if (o.log)
@@ -274,43 +276,43 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   return opener(wish);
 }
 
-/// Writes the initial state of a recovered cluster to a new store, and syncs it. If that fails, the
-/// next start does not resume from the store.
-[[nodiscard]] inline expected<any_store>
-found_store(const node_options& o, const node_start& founder, std::uint64_t seed) {
-  auto store = open_for_recovery(o, {.newcomer = {founder.self.id, founder.self.start},
-                                     .seed = seed,
-                                     .on_loading = o.on_loading,
-                                     .service = founder.service});
-  if (!store)
-    return store;
-  auto done = store->write(
-      {.write = {1}, .base = founder.found.base, .keep = {}, .vote = founder.found.vote});
-  if (done)
-    done = store->sync();
-  if (!done) {
-    static_cast<void>(store->retire());
-    return fail(done.error().code,
-                done.error().detail + "; nothing was recovered, and the old data was moved aside");
-  }
-  return store;
+/// Returns the state of the recovered cluster, and opens the store of a durable `founder`. Turns
+/// exceptions, from the state machine or from inconsistent data, into a failure.
+[[nodiscard]] inline expected<recovered_state>
+refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
+                const machine_port& machine, random_source& random) {
+  refounding_hooks hooks{.on_loading = o.on_loading};
+  if (founder.self.durable)
+    hooks.open_store = [&] {
+      return open_for_recovery(o, {.newcomer = founder.identity(),
+                                   .seed = random.next(),
+                                   .on_loading = o.on_loading,
+                                   .service = founder.service})
+          .map([&](any_store store) { return founder.store.emplace(std::move(store)).drafts(); });
+    };
+  expected<recovered_state> made;
+  const auto why = thrown_by([&] {
+    made = refound(*o.recover, founder.self, cluster, machine.copy(),
+                   std::chrono::system_clock::now(), hooks);
+  });
+  if (why)
+    return fail(errc::machine_stopped, "the new cluster cannot start from this data: " + *why);
+  return made;
 }
 
-/// Returns the state of the recovered cluster. Turns exceptions, from the state machine or from
-/// inconsistent data, into a failure.
-[[nodiscard]] inline expected<recovered_state> refound_guarded(const remains& from,
-                                                               const member& founder,
-                                                               cluster_id cluster,
-                                                               const machine_port& machine) {
-  std::string why;
-  try {
-    return refound(from, founder, cluster, machine.copy());
-  } catch (const std::exception& e) {
-    why = e.what();
-  } catch (...) {
-    why = "an exception that is not a std::exception";
-  }
-  return fail(errc::machine_stopped, "the new cluster cannot start from this data: " + why);
+/// Writes the initial state of a recovered cluster to its new store, and syncs it. After a failure,
+/// the next start does not resume from the store.
+[[nodiscard]] inline expected<recovered_state> store_first(any_store& store,
+                                                           expected<recovered_state> first) {
+  const auto done = first.and_then([&](const recovered_state& made) {
+    return store.write({.write = {1}, .base = made.base, .keep = {}, .vote = made.vote})
+        .and_then([&] { return store.sync(); });
+  });
+  if (done)
+    return first;
+  static_cast<void>(store.retire());
+  return fail(done.error().code,
+              done.error().detail + "; nothing was recovered, and the old data was moved aside");
 }
 
 /// Starts the founder, and only member, of a new cluster with the data of an old one.
@@ -326,17 +328,13 @@ found_store(const node_options& o, const node_start& founder, std::uint64_t seed
     return tl::unexpected<failure>{std::move(good.error())};
   if (auto done = connect(o, random, system, start); !done)
     return tl::unexpected<failure>{std::move(done.error())};
-  auto found = refound_guarded(*o.recover, start.self, cluster, machine);
+  auto found = refound_guarded(o, start, cluster, machine, random);
+  if (start.store)
+    found = store_first(*start.store, std::move(found));
   if (!found)
     return tl::unexpected<failure>{std::move(found.error())};
   start.found = std::move(*found);
   start.returning = find_own_record(start.found, start.self.id);
-  if (!start.self.durable)
-    return start;
-  auto store = found_store(o, start, random.next());
-  if (!store)
-    return tl::unexpected<failure>{std::move(store.error())};
-  start.store = std::move(*store);
   if (!o.directory.empty()) // as a new durable store reports it
     start.found.commit = log_position{};
   if (auto done = store_start(o.directory, start.identity(), start.starts); !done)

@@ -5,6 +5,7 @@
 /// Takes the data of a running node from its raft core.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/stored_run.hpp>
 #include <understudy/raft/core.hpp>
@@ -16,39 +17,54 @@
 
 namespace understudy {
 
-/// A node's remains, of which some entries are still in its files.
+/// References to the data of a raft core. Another thread turns them into `remains`.
 struct unread_remains {
-  remains newest = {};                ///< lacks the entries in `older`
-  std::vector<stored_run> older = {}; ///< may overlap with the snapshot and with the newest entries
+  remains known = {};        ///< lacks `kept.entries`
+  log_index configured = {}; ///< the newest configuration before `tail`
+  entry_run tail = {};       ///< the entries after `known.stored`
 
-  /// Returns the remains with all entries in memory. Waits for the disk.
-  [[nodiscard]] expected<remains> read() const {
-    auto all = newest;
-    all.kept.entries.clear();
-    const auto add = [&](const std::vector<entry>& some) {
-      for (const auto& e : some)
-        if (e.index > all.last().index)
+  /// Returns the remains, whose image and older entries stay in their files. Waits for the disk.
+  [[nodiscard]] expected<remains> open() const {
+    auto all = known;
+    const auto covered = all.last().index;
+    const auto last = all.stored.empty() ? covered : all.stored.back().last;
+    for (const auto& run : all.stored) {
+      if (run.last != last && (configured < run.first || configured > run.last))
+        continue;
+      const auto some = run.read();
+      if (!some)
+        return tl::unexpected<failure>{some.error()};
+      for (const auto& e : *some)
+        if (e.index > covered && (e.index == configured || e.index == last))
           all.kept.entries.push_back(e);
-    };
-    for (const auto& run : older)
-      if (auto done = run.read().map(add); !done)
-        return tl::unexpected<failure>{done.error()};
-    add(newest.kept.entries);
+    }
+    all.kept.entries.insert(all.kept.entries.end(), tail.begin(), tail.end());
     return all;
+  }
+
+  /// Returns the remains with all data in memory. Waits for the disk.
+  [[nodiscard]] expected<remains> read() const {
+    return open().and_then([](const remains& found) { return found.loaded(); });
   }
 };
 
-/// Returns the snapshot and the log of a running node, without waiting for the disk.
+/// Returns the snapshot and the log of a running node. It neither waits for the disk nor copies an
+/// entry.
 [[nodiscard]] inline unread_remains remains_of(const raft_core& core, member_id self) {
   const auto& log = core.log();
   const auto covered = core.state().covered();
+  const auto base = log.base().index;
   UNDERSTUDY_ASSERT(log.oldest() <= covered, "a snapshot covers all compacted entries");
-  const auto tail = log.slice(std::max(covered, log.base().index).next(), log.last().index);
-  return {.newest = {.node = self,
-                     .runs = true,
-                     .kept = {core.vote(), core.image(), {tail.begin(), tail.end()}},
-                     .committed = std::max(core.commit(), core.heard_commit())},
-          .older = log.stored().between(covered, log.base().index)};
+  auto older = log.stored().between(covered, base);
+  if (!older.empty())
+    older.back().last = base; // the tail has the rest of the run
+  return {.known = {.node = self,
+                    .runs = true,
+                    .kept = {core.vote(), core.image()},
+                    .committed = std::max(core.commit(), core.heard_commit()),
+                    .stored = std::move(older)},
+          .configured = log.configuration_at(base).index,
+          .tail = log.slice(std::max(covered, base).next(), log.last().index)};
 }
 
 } // namespace understudy

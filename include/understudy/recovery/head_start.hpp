@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -85,12 +86,22 @@ namespace detail {
   return best;
 }
 
-/// Stores `begin` durably as the beginning of a new id's log.
-[[nodiscard]] inline expected<void> store_head_start(any_store& into,
-                                                     const recovered_state& begin) {
-  const auto done = into.write(
-      {.write = {1}, .base = begin.base, .entries = begin.entries, .vote = begin.vote});
-  return done ? into.sync() : done;
+/// Stores `begin` durably as the beginning of a new id's log. Returns it with its image in the new
+/// store, so that the old file can free its space.
+[[nodiscard]] inline expected<recovered_state> store_head_start(any_store& into,
+                                                                recovered_state begin) {
+  if (const auto drafts = into.drafts(); drafts && begin.base) {
+    const auto draft = drafts({begin.base->at, begin.base->stamp, begin.base->members});
+    const auto append = [&](const bytes& piece) { return draft->append(piece.view()); };
+    auto copy = begin.base->read_all(append).and_then([&] { return draft->finish(); });
+    if (!copy)
+      return tl::unexpected<failure>{std::move(copy.error())};
+    begin.base = std::make_shared<const snapshot>(std::move(*copy));
+  }
+  return into
+      .write({.write = {1}, .base = begin.base, .entries = begin.entries, .vote = begin.vote})
+      .and_then([&] { return into.sync(); })
+      .map([&] { return std::move(begin); });
 }
 
 } // namespace understudy

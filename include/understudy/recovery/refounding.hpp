@@ -24,39 +24,82 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/recovered_state.hpp>
+#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/replay.hpp>
 #include <understudy/replica/replica.hpp>
+#include <understudy/replica/thrown_by.hpp>
 #include <understudy/roster/roster.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/storage/image_stream.hpp>
+#include <understudy/storage/load_progress.hpp>
+#include <understudy/storage/memory_draft.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace understudy {
 
+/// The founder's part in `refound`. Both functions may be empty.
+struct refounding_hooks {
+  load_hook on_loading = {}; ///< receives the progress of applying the old data
+  /// Opens the store that receives the image. `refound` calls it once only the store can still
+  /// fail. Without the function or without drafts, the image stays in memory.
+  std::function<expected<draft_maker>()> open_store = {};
+};
+
 namespace detail {
 
-/// Returns a snapshot of a replica.
-[[nodiscard]] inline expected<snapshot_taken> written_down(replica& state) {
+/// Drops all bytes.
+struct null_sink final : wire::byte_sink {
+  void take(std::span<const std::byte>) override {}
+};
+
+[[nodiscard]] inline tl::unexpected<failure> snapshot_threw(const std::string& why) {
+  return fail(errc::machine_stopped, "the state machine threw while writing a snapshot: " + why);
+}
+
+/// Begins the first snapshot of a store, whose log is empty.
+[[nodiscard]] inline std::unique_ptr<snapshot_draft> first_draft(const draft_maker& drafts,
+                                                                 snapshot_head head) {
+  head.of_own_log = false;
+  return drafts ? drafts(head) : std::make_unique<storage::memory_draft>(head);
+}
+
+/// Opens the store, after the state machine has shown that it can write a snapshot. To open a store
+/// moves its old data aside.
+[[nodiscard]] inline expected<draft_maker> drafts_for(const replica& state,
+                                                      const refounding_hooks& hooks) {
+  if (const auto& failed = state.stopped())
+    return fail(errc::machine_stopped, failed->why);
+  if (!hooks.open_store)
+    return draft_maker{};
+  null_sink nowhere;
+  wire::output_archive trial{nowhere};
+  if (const auto why = thrown_by([&] { state.machine().save(trial); }))
+    return snapshot_threw(*why);
+  return hooks.open_store();
+}
+
+/// Returns a snapshot of a replica that has drafts.
+[[nodiscard]] inline expected<snapshot> written_down(replica& state, placed_configuration members) {
   outbox out;
-  take_snapshot order;
+  take_snapshot order{std::move(members)};
   state.on(order, {}, out);
   if (const auto& failed = state.stopped())
     return fail(errc::machine_stopped, failed->why);
-  if (auto* frozen = out.notices.back().as<write_down>()) {
-    auto what = std::move(*frozen);
-    snapshot_writer{}.on(what, {}, out);
-  }
-  if (const auto* failed = out.notices.back().as<not_written>())
-    return fail(errc::machine_stopped,
-                "the state machine threw while writing a snapshot: " + failed->why);
-  return std::move(out.notices.back()).get<snapshot_taken>();
+  const auto job = std::move(out.notices.back()).get<write_down>();
+  if (job.write)
+    if (const auto why = thrown_by([&] { storage::encode_image(job.write, *job.draft); }))
+      return snapshot_threw(*why);
+  return job.draft->finish();
 }
 
 } // namespace detail
@@ -68,10 +111,12 @@ namespace detail {
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
 /// `version_unsupported` if the founder lacks a version that the cluster used.
 /// Fails with `invalid_option` if `from` does not name a cluster, or if `now` is too early.
+/// Passes on the errors of the files of `from` and of the store.
 [[nodiscard]] inline expected<recovered_state>
 refound(const remains& from, member founder, cluster_id cluster,
         std::unique_ptr<machine_port> machine,
-        std::chrono::system_clock::time_point now = std::chrono::system_clock::now()) {
+        std::chrono::system_clock::time_point now = std::chrono::system_clock::now(),
+        const refounding_hooks& hooks = {}) {
   const auto old = from.members().content;
   if (!old)
     return fail(errc::invalid_option,
@@ -84,8 +129,12 @@ refound(const remains& from, member founder, cluster_id cluster,
     return fail(errc::invalid_option,
                 "the system clock shows a time before 14 January 2025: set it, because the indexes "
                 "of a recovered cluster depend on it");
-  replica state{std::move(machine)};
-  replay(from, state);
+  draft_maker drafts;
+  const auto begin_draft
+      = [&](const snapshot_head& head) { return detail::first_draft(drafts, head); };
+  replica state{std::move(machine), {}, {}, 0, begin_draft};
+  if (auto done = replay(from, state, hooks.on_loading); !done)
+    return tl::unexpected<failure>{std::move(done.error())};
 
   const auto term = std::max(from.kept.vote.term, from.last().term).next();
   const auto stamp
@@ -114,16 +163,14 @@ refound(const remains& from, member founder, cluster_id cluster,
   outbox out;
   state.on(end, {}, out);
 
-  auto taken = detail::written_down(state);
-  if (!taken)
-    return tl::unexpected<failure>{std::move(taken.error())};
-  return recovered_state{
-      .vote = {term, {}},
-      .base = std::make_shared<const snapshot>(snapshot{.at = {at, term},
-                                                        .stamp = stamp,
-                                                        .members = {at, first},
-                                                        .image = std::move(taken->image),
-                                                        .digest = taken->digest})};
+  return detail::drafts_for(state, hooks)
+      .and_then([&](draft_maker opened) {
+        drafts = std::move(opened);
+        return detail::written_down(state, {at, first});
+      })
+      .map([&](snapshot base) {
+        return recovered_state{{term, {}}, std::make_shared<const snapshot>(std::move(base))};
+      });
 }
 
 } // namespace understudy

@@ -9,20 +9,29 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/stored_run.hpp>
+#include <understudy/storage/load_progress.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace understudy {
 
 /// One node's snapshot and log. Cheap to copy: the data is shared.
+///
+/// `kept.entries` has the whole log after the snapshot, except in a result of `open_remains`. There
+/// the log begins with `stored`, and `entry_reader` reads all of it. Of the stored entries,
+/// `kept.entries` has only configurations and the last entry.
 struct remains {
   member_id node = {};
   bool runs = false; ///< the node was running when its data was read
   recovered_state kept = {};
-  log_index committed = {}; ///< the highest known commit index, possibly after the log's end
+  log_index committed = {};            ///< the highest known commit index, even after the log's end
+  std::vector<stored_run> stored = {}; ///< the first run may begin within the snapshot
+  std::chrono::sys_seconds taken = {}; ///< when a running node was read; the epoch: unknown
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
@@ -37,11 +46,26 @@ struct remains {
 
   /// Returns the configuration in force; none if the node had not received one yet.
   [[nodiscard]] placed_configuration members() const;
+
+  /// Returns these remains with the image and all entries in memory. Waits for the disk.
+  [[nodiscard]] expected<remains> loaded() const;
 };
 
-/// Reads the directory of a stopped node without changing it. Fails with the errors of
-/// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.
+/// Reads the directory of a stopped node without changing it. The image stays in its file. Fails
+/// with the errors of `posix_directory::open` and `durable_store::open`, or with `storage_missing`
+/// if the directory has no store.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path);
+
+namespace detail {
+
+/// Implements `remains_in`. With `leaves_entries`, the older entries stay in their files too.
+[[nodiscard]] UNDERSTUDY_SEAM expected<remains>
+open_directory(const std::string& path, const load_hook& on_loading, bool leaves_entries);
+
+} // namespace detail
+
+/// The action of a function that writes remains if the path already names a regular file.
+enum class if_exists : std::uint8_t { refuse, replace };
 
 /// Minimum number of indexes that a recovery skips. No cluster reaches this index without one.
 inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;

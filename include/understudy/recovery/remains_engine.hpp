@@ -8,11 +8,14 @@
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/store_recovery.hpp>
 
+#include <cstddef>
 #include <filesystem>
+#include <memory>
 #include <new>
 #include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -22,6 +25,31 @@ UNDERSTUDY_SEAM bool remains::can_resume() const {
 
 UNDERSTUDY_SEAM placed_configuration remains::members() const {
   return newest_configuration(kept);
+}
+
+UNDERSTUDY_SEAM expected<remains> remains::loaded() const try {
+  remains all{node, runs, {kept.vote, kept.base, {}, kept.commit}, committed, {}, taken};
+  if (kept.base && kept.base->file) {
+    auto base = kept.base->loaded();
+    if (!base)
+      return tl::unexpected<failure>{std::move(base.error())};
+    all.kept.base = std::make_shared<const snapshot>(std::move(*base));
+  }
+  auto& entries = all.kept.entries;
+  for (const auto& run : stored) {
+    auto some = run.read();
+    if (!some)
+      return tl::unexpected<failure>{std::move(some.error())};
+    for (auto& e : *some)
+      if (e.index > all.last().index && e.index <= run.last)
+        entries.push_back(std::move(e));
+  }
+  for (const auto& e : kept.entries)
+    if (stored.empty() || e.index > stored.back().last)
+      entries.push_back(e);
+  return all;
+} catch (const std::bad_alloc&) {
+  return fail(errc::storage_failed, "not enough memory to load the snapshot and the log");
 }
 
 namespace detail {
@@ -42,13 +70,34 @@ namespace detail {
   return {};
 }
 
-[[nodiscard]] inline expected<remains> read_remains(const std::string& path) {
+/// Replaces the entries of `left` by the runs of its store, as far as there are runs.
+inline void leave_entries(remains& left, storage::run_index& index) {
+  const auto covered = left.kept.base ? left.kept.base->at.index : log_index{};
+  index.commit(left.last().index); // a stopped node drops no entry
+  left.stored = index.take();
+  std::erase_if(left.stored, [&](const stored_run& run) { return run.last <= covered; });
+  const auto last = left.stored.empty() ? covered : left.stored.back().last;
+  std::erase_if(left.kept.entries,
+                [&](const entry& e) { return e.index < last && !e.as<configuration_ptr>(); });
+  left.kept.entries.shrink_to_fit();
+}
+
+/// Returns true if a process can keep all segments of a store open.
+[[nodiscard]] inline bool has_few_segments(storage::directory& in) {
+  constexpr std::size_t open_files_max = 256;
+  const auto files = storage::survey_of(in);
+  return files && files->segments.size() <= open_files_max;
+}
+
+UNDERSTUDY_SEAM expected<remains>
+open_directory(const std::string& path, const load_hook& on_loading, bool leaves_entries) try {
   if (auto done = check_not_moving(path); !done)
     return tl::unexpected<failure>{std::move(done.error())};
   const auto held = storage::posix_directory::open(path, storage::access::hold);
   if (!held)
     return tl::unexpected<failure>{held.error()};
-  auto found = storage::recover_store(**held, {});
+  auto found
+      = storage::recover_store(**held, {}, on_loading, {.streams = has_few_segments(**held)});
   if (!found)
     return tl::unexpected<failure>{std::move(found.error())};
   if (found->files.empty())
@@ -57,19 +106,20 @@ namespace detail {
                .kept = {.vote = found->ballots.vote, .base = found->base.content}};
   if (left.kept.base)
     left.committed = left.kept.base->at.index;
-  if (found->segments.log.holds_base())
-    left.kept.entries = found->segments.log.take_entries();
+  if (!found->segments.log.holds_base())
+    return left;
+  left.kept.entries = found->segments.log.take_entries();
+  if (leaves_entries)
+    leave_entries(left, found->segments.runs);
   return left;
+} catch (const std::bad_alloc&) {
+  return fail(errc::storage_failed, path + ": not enough memory to read the log");
 }
 
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path) {
-  try {
-    return detail::read_remains(path);
-  } catch (const std::bad_alloc&) {
-    return fail(errc::storage_failed, path + ": not enough memory to read the log");
-  }
+  return detail::open_directory(path, {}, false);
 }
 
 } // namespace understudy

@@ -2,46 +2,47 @@
 #pragma once
 
 /// \file
-/// Encodes a node's remains as bytes, for a file or for a transfer from a running node.
-///
-/// | bytes | content |
-/// | --- | --- |
-/// | 0-15 | `understudy rem 1` |
-/// | 16-23 | XXH3 of all that follows |
-/// | 24- | the remains, as `detail::remains_from` reads them; entries as in a log's records |
-///
-/// A node cannot resume from this file under its old id, because a copy must never vote again.
+/// Writes and reads files with a node's remains. remains_format.hpp has their format.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/storage/load_progress.hpp>
 
 #include <cstddef>
-#include <cstdint>
 #include <span>
 #include <string>
 
 namespace understudy {
 
-/// Encodes `what` for `decode_remains`.
-[[nodiscard]] UNDERSTUDY_SEAM bytes encode_remains(const remains& what);
+/// Writes `what` piece by piece to a file of version 2, and otherwise as `keep_remains` does.
+[[nodiscard]] UNDERSTUDY_SEAM expected<void>
+save_remains(const remains& what, const std::string& path, if_exists then = if_exists::refuse);
 
-/// Decodes the result of `encode_remains`. Fails with `undecodable` for other or damaged data.
-[[nodiscard]] UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from);
+/// Verifies a remains file or the directory of a stopped node. The image and the entries stay in
+/// the files, which must not be overwritten while the result is in use. `on_loading` receives the
+/// progress. Fails with `storage_missing` if `path` does not exist, with `undecodable` for a
+/// damaged file, and as `remains_in` does.
+[[nodiscard]] UNDERSTUDY_SEAM expected<remains> open_remains(const std::string& path,
+                                                             const load_hook& on_loading = {});
 
-/// Reads a node's directory with `remains_in`, or a file with the result of `encode_remains`. Fails
-/// with `storage_missing` if `path` does not exist.
+/// Reads a node's directory with `remains_in`, or a whole file into memory. Fails as `open_remains`
+/// does.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path);
 
-/// The action of `keep_remains` if the path already names a regular file.
-enum class if_exists : std::uint8_t { refuse, replace };
+/// Encodes `what` in version 1, for `decode_remains` of any release. The result is empty if a file
+/// of `what` cannot be read, and `what.loaded()` then has the reason.
+[[nodiscard]] UNDERSTUDY_SEAM bytes encode_remains(const remains& what);
+
+/// Decodes the bytes of a remains file. Fails with `undecodable` for other or damaged data.
+[[nodiscard]] UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from);
 
 /// Writes an `image` of `encode_remains` to a file that only its owner can read. The file gets its
 /// name when it is complete, and is durable when this returns.
 ///
 /// Fails with `storage_foreign` if the path exists and may not be replaced. Fails with
-/// `storage_in_use` in the directory of a running node.
+/// `storage_in_use` in the directory of a running node, and with `undecodable` for an empty image.
 [[nodiscard]] UNDERSTUDY_SEAM expected<void> keep_remains(std::span<const std::byte> image,
                                                           const std::string& path,
                                                           if_exists then = if_exists::refuse);

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Encodes a node's remains piece by piece (remains_format.hpp has the format).
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/recovery/entry_reader.hpp>
+#include <understudy/recovery/remains.hpp>
+#include <understudy/recovery/remains_format.hpp>
+#include <understudy/storage/entry_record.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Encodes the content of a remains file, without checksums. A copy continues independently.
+class content_encoder {
+public:
+  content_encoder(remains what, remains_version version)
+      : what_{std::make_shared<const remains>(std::move(what))},
+        base_{what_->kept.base ? *what_->kept.base : snapshot{}}, log_{*what_}, version_{version} {}
+
+  /// Returns the next part, which is empty at the end.
+  [[nodiscard]] expected<bytes> next() {
+    if (!std::exchange(has_begun_, true))
+      return head();
+    if (image_read_ < base_.size())
+      return base_.read(image_read_).map([&](bytes piece) {
+        image_read_ += piece.size();
+        return piece;
+      });
+    if (std::exchange(has_counted_, true))
+      return log_.next().map(encoded);
+    wire::output_archive to;
+    to(base_.digest);
+    to.write_size(log_.count());
+    return to.take();
+  }
+
+  [[nodiscard]] std::uint64_t estimated_size() const { return base_.size() + log_.bytes_total(); }
+
+private:
+  [[nodiscard]] bytes head() const {
+    wire::output_archive to;
+    to.select(wire::unversioned);
+    if (version_ != remains_version::first)
+      to(static_cast<std::int64_t>(what_->taken.time_since_epoch().count()));
+    to(what_->node, what_->runs, what_->committed, what_->kept.vote, what_->kept.base != nullptr,
+       base_.at, base_.stamp, base_.members.index,
+       base_.members.content ? *base_.members.content : configuration{});
+    to.write_size(base_.size());
+    return to.take();
+  }
+
+  [[nodiscard]] static bytes encoded(const std::vector<entry>& entries) {
+    wire::output_archive to;
+    std::vector<std::byte> image;
+    for (const auto& e : entries) {
+      const storage::entry_record record{e};
+      image.resize(record.size_bytes());
+      record.write(image.data());
+      to.write_size(image.size());
+      to.write(image.data(), image.size());
+    }
+    return to.take();
+  }
+
+  std::shared_ptr<const remains> what_;
+  snapshot base_;
+  entry_reader log_;
+  remains_version version_;
+  bool has_begun_ = false;
+  std::uint64_t image_read_ = 0;
+  bool has_counted_ = false;
+};
+
+} // namespace detail
+
+/// Produces a remains file in parts of about 1 MiB. Its functions wait for the disk.
+class remains_encoder {
+public:
+  /// For version 1, this reads all data once, because that file begins with its checksum.
+  [[nodiscard]] static expected<remains_encoder> of(remains what, remains_version version
+                                                                  = remains_version::second) {
+    remains_encoder made{std::move(what), version};
+    if (version == remains_version::first)
+      if (auto done = made.measure(); !done)
+        return tl::unexpected<failure>{std::move(done.error())};
+    return made;
+  }
+
+  /// Returns the size of the file. It is exact for version 1, and an estimate for version 2.
+  [[nodiscard]] std::uint64_t size() const { return size_; }
+
+  /// Returns the next part of the file, which is empty at the end and after an error.
+  [[nodiscard]] expected<bytes> next() {
+    if (!start_.empty())
+      return std::exchange(start_, {});
+    if (has_ended_)
+      return bytes{};
+    auto part = version_ == remains_version::first ? content_.next() : next_pieces();
+    has_ended_ = has_ended_ || !part;
+    return part;
+  }
+
+  /// Returns the bytes that end a transfer after an error. Its receiver then reports `why`.
+  [[nodiscard]] bytes failure_mark(const failure& why) const {
+    if (version_ == remains_version::first)
+      return {};
+    auto text = why.detail;
+    text.resize(detail::remains_reason_bytes);
+    return bytes{text += detail::remains_failure_mark};
+  }
+
+  /// Passes each part to `take`, which returns `expected<void>`. Stops at an error.
+  template <class Take> [[nodiscard]] expected<void> write_all(Take take) {
+    for (;;) {
+      const auto part = next();
+      if (!part)
+        return tl::unexpected<failure>{part.error()};
+      if (part->empty())
+        return {};
+      if (auto done = take(*part); !done)
+        return done;
+    }
+  }
+
+private:
+  remains_encoder(remains what, remains_version version)
+      : content_{std::move(what), version}, version_{version}, size_{content_.estimated_size()},
+        start_{detail::remains_magic_2} {}
+
+  /// Computes the size and the head of version 1.
+  expected<void> measure() {
+    running_digest digest;
+    size_ = detail::remains_head_bytes;
+    auto ahead = content_;
+    auto part = ahead.next();
+    for (; part && !part->empty(); part = ahead.next()) {
+      digest.add(part->view());
+      size_ += part->size();
+    }
+    start_ = bytes{std::string{detail::remains_magic}.append(wire::encode(digest.value()).text())};
+    return part.map([](const bytes&) {});
+  }
+
+  /// Returns at least one piece of version 2.
+  expected<bytes> next_pieces() {
+    constexpr auto piece_bytes = detail::remains_piece_bytes;
+    while (held_.size() < piece_bytes && !has_ended_) {
+      auto part = content_.next();
+      if (!part)
+        return part;
+      held_ += part->text();
+      has_ended_ = part->empty();
+    }
+    wire::output_archive to;
+    to.reserve(held_.size() + held_.size() / piece_bytes * sizeof chain_);
+    std::string_view left = held_;
+    for (; left.size() >= piece_bytes; left.remove_prefix(piece_bytes))
+      write_piece(left.substr(0, piece_bytes), to);
+    if (has_ended_) {
+      write_piece(left, to);
+      to.write(detail::remains_end_mark.data(), detail::remains_end_mark.size());
+    }
+    held_.erase(0, held_.size() - left.size());
+    return to.take();
+  }
+
+  void write_piece(std::string_view piece, wire::output_archive& to) {
+    chain_ = digest_of(std::as_bytes(std::span{piece}), chain_);
+    to.write(piece.data(), piece.size());
+    to(chain_);
+  }
+
+  detail::content_encoder content_;
+  remains_version version_;
+  std::uint64_t size_;
+  bytes start_;             ///< the bytes before the content, until `next` has returned them
+  std::string held_;        ///< the content after the last whole piece
+  std::uint64_t chain_ = 0; ///< the digest of the last piece
+  bool has_ended_ = false;
+};
+
+} // namespace understudy
