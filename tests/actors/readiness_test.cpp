@@ -16,6 +16,12 @@ TEST_CASE("the most serious reason explains why a node is not ready") {
   CHECK(readiness_of(now) == readiness::no_leader);
   now = {};
   CHECK(readiness_of(now) == readiness::no_leader);
+  now.catch_up.incoming = 5;
+  CHECK(readiness_of(now) == readiness::catching_up);
+  now.cluster = {7};
+  CHECK(readiness_of(now) == readiness::no_leader);
+  now.catch_up.loading = 5;
+  CHECK(readiness_of(now) == readiness::catching_up);
   now.stopped = true;
   CHECK(readiness_of(now) == readiness::stopping);
   now.trouble = {errc::machine_stopped, "apply has thrown"};

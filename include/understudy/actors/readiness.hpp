@@ -26,7 +26,8 @@ enum class readiness : std::uint8_t {
     return readiness::failed;
   if (now.stopped || now.leaving != leave_step{})
     return readiness::stopping;
-  if (!now.cluster && now.catch_up.is_active()) // the snapshot has the roster
+  // A newcomer can reach a leader only with the roster from its snapshot.
+  if (now.catch_up.loading > 0 || (!now.cluster && now.catch_up.is_active()))
     return readiness::catching_up;
   return now.leader && !now.cut_off ? readiness::catching_up : readiness::no_leader;
 }

@@ -101,9 +101,9 @@ private:
     expected<void> write(const store_write& what) override {
       if (streaming_store<S> || !what.base || !what.base->file)
         return store.write(what);
-      return what.base->loaded().and_then([&](snapshot base) {
+      return what.base->loaded().and_then([&](snapshot whole) {
         auto in_memory = what;
-        in_memory.base = std::make_shared<const snapshot>(std::move(base));
+        in_memory.base = std::make_shared<const snapshot>(std::move(whole));
         return store.write(in_memory);
       });
     }
