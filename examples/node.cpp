@@ -6,6 +6,7 @@
 #include <understudy/node.hpp>
 
 #include "node/admin_api.hpp"
+#include "node/allocator.hpp"
 #include "node/command_line.hpp"
 #include "node/current_api.hpp"
 #include "node/http_api.hpp"
@@ -24,6 +25,7 @@
 #include "node/wake_up.hpp"
 #include "node/with_page.hpp"
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -262,6 +264,8 @@ private:
                        told_ ? exit_code::undone : exit_code::left);
         told_ = true; // the node can only leave after it has started
       }
+      if (why == woken_by::time && ::isatty(STDERR_FILENO) == 1)
+        log_.line(level::info, "loading", {{"detail", loading_.text()}});
       manager_.tell_status(loading_.text());
       manager_.extend(std::chrono::seconds{30});
     }
@@ -274,14 +278,18 @@ private:
       return tl::unexpected{source.error()};
     auto wished = options_;
     wished.recover = *source;
-    auto made = make_node_options(wished, trusted_);
+    auto made = make_node_options(
+        wished, trusted_, [this](const understudy::load_progress& now) { loading_.report(now); });
     if (!made) {
       status = exit_code::bad_options;
       return tl::unexpected{std::move(made.error())};
     }
     listen_to(*made);
     made->pages = {http_url_ + "/ui", admin_url_.empty() ? "" : admin_url_ + "/ui"};
-    return understudy::spawn_node<key_value>(system, std::move(*made));
+    auto node = understudy::spawn_node<key_value>(system, std::move(*made));
+    if (!source->empty()) // a restore has freed its table, which another thread now loads again
+      return_freed_memory();
+    return node;
   }
 
   /// Returns the path of the data with which this start founds a cluster; empty if there is none.
@@ -302,7 +310,6 @@ private:
 
   void listen_to(understudy::node_options& made) {
     made.on_event = [this](const node_event& what) { hear(what); };
-    made.on_loading = [this](const understudy::load_progress& now) { loading_.report(now); };
     if (made.network)
       made.network = with_log(std::move(made.network));
   }

@@ -12,7 +12,6 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/raft/core.hpp>
-#include <understudy/recovery/core_remains.hpp>
 
 #include <atomic>
 #include <functional>
@@ -229,15 +228,6 @@ UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>> node_body::jour
     const auto& all = m.journal().lines();
     return lines{all.begin(), all.end()};
   });
-}
-
-UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() const {
-  return detail::ask_inside<remains>(
-      *this, &entry_points::core, {errc::stopped, "the node is stopped"}, [&](auto slot) {
-        return core_look_from_outside{[slot = std::move(slot), self = id()](const raft_core& core) {
-          slot->answer(remains_of(core, self).read());
-        }};
-      });
 }
 
 UNDERSTUDY_SEAM void node_body::crash() const {

@@ -43,6 +43,10 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
 
 } // namespace detail
 
+UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() const {
+  return detail::ask_for_remains(*this, &unread_remains::read);
+}
+
 UNDERSTUDY_SEAM std::future<expected<remains>> node_body::open_remains() const {
   return detail::ask_for_remains(*this, &unread_remains::open);
 }
