@@ -160,4 +160,15 @@ TEST_CASE("a listener gets no seat while it loads its snapshot") {
   CHECK(g.change_voters(1, {1, 2, 3}).index);
 }
 
+TEST_CASE("a leader does not hand over for a snapshot while a time limit runs for a member") {
+  voters g;
+  g.tell(1, track_members{.times_a_member = true});
+  g.order_all();
+  CHECK(g.begin_within(5s) == numbers{2, 3});
+  CHECK(g.leader() == 1);
+  g.tell(1, track_members{});
+  CHECK(g.begin_within(2s) == numbers{1});
+  CHECK(g.leader() != 1);
+}
+
 } // namespace snapshot_turn_test

@@ -97,4 +97,18 @@ TEST_CASE("no leader writes a large snapshot of a state machine without freeze")
   CHECK(snapshots_of(x.c) == 2);
 }
 
+TEST_CASE("frequent turns for snapshots do not keep a dead member in the roster") {
+  simulation_options options;
+  options.core.snapshot_after_bytes = 10'000;
+  options.core.snapshot_turn_bytes = 1;
+  options.crash_noticed = 0;
+  scripted_cluster x{4, options};
+  x.run.crash(x.d);
+  for (int second = 0; second < 20; ++second) {
+    fill(x, 20);
+    x.run.run_for(1s);
+  }
+  CHECK(x.newest(x.a).members.size() == 3);
+}
+
 } // namespace large_data_test

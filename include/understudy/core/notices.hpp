@@ -290,6 +290,8 @@ struct entered_cluster {
 struct track_members {
   std::vector<member_id> claimants = {};
   std::vector<member_id> asking = {}; ///< the claimants that have sent a `seat_request`
+  /// A time limit runs for some member. A new leader would restart it, so the leader should stay.
+  bool times_a_member = false;
 };
 
 /// Appends a configuration with another roster or other settings, and the same voters.

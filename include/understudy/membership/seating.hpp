@@ -17,6 +17,7 @@
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -92,7 +93,7 @@ public:
   void pump(monitor_context s, const std::vector<member_id>& substitutes,
             const std::vector<member_id>& delegated, bool busy) {
     refresh_claims(s);
-    track(substitutes, s.out);
+    track(substitutes, times_a_member(s), s.out);
     wake_for_bounds(s);
     if (busy || !slot_.is_free(s.view, s.now, s.out))
       return;
@@ -168,8 +169,24 @@ private:
         s.out.wake(c.since + options_->catch_up_limit);
   }
 
+  /// Returns true if a member is marked, silent or claims a seat, until all time limits of this
+  /// leadership have had the time to pass.
+  [[nodiscard]] bool times_a_member(const monitor_context& s) {
+    since_ = since_.value_or(s.now);
+    const auto& roster = *s.view.newest.content;
+    const auto longest = std::chrono::milliseconds{roster.rules.evict_after_ms}
+                         + std::max(2 * options_->leave_limit, options_->catch_up_limit);
+    if (s.now - *since_ > longest)
+      return false;
+    const auto recently = std::max(*since_ + interval{1},
+                                   s.now - options_->presence_every - options_->suspect_after);
+    return !claims_.empty() || std::ranges::any_of(roster.members, [&](const member& m) {
+      return m.id != s.self && (m.status != standing::present || !s.signs.is_alive(m.id, recently));
+    });
+  }
+
   /// Tells the core which members to bring up to date: those that asked and may still get a seat.
-  void track(const std::vector<member_id>& substitutes, outbox& out) {
+  void track(const std::vector<member_id>& substitutes, bool is_timing, outbox& out) {
     std::erase_if(asked_, [&](member_id id) {
       return std::ranges::find(claims_, id, &claimant::id) == claims_.end();
     });
@@ -177,9 +194,10 @@ private:
     for (auto id : substitutes)
       if (!detail::is_among(all, id))
         all.push_back(id);
-    if (tracked_ && tracked_->claimants == all && tracked_->asking == asked_)
+    if (tracked_ && tracked_->claimants == all && tracked_->asking == asked_
+        && tracked_->times_a_member == is_timing)
       return;
-    tracked_ = track_members{std::move(all), asked_};
+    tracked_ = track_members{std::move(all), asked_, is_timing};
     out.tell(*tracked_);
   }
 
@@ -223,6 +241,7 @@ private:
   std::vector<member_id> asked_ = {}; ///< in the order of their requests
   std::vector<claimant> claims_ = {};
   std::optional<track_members> tracked_ = {}; ///< the last lists sent to the core
+  std::optional<instant> since_ = {};         ///< start of this leadership
   change_slot slot_ = {};
   std::optional<plan_result> last_ = {};
 };

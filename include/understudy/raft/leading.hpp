@@ -129,7 +129,8 @@ public:
   /// Hands over once it is this leader's turn to write a snapshot. Returns false if no other voter
   /// could lead, so that the wait is in vain.
   [[nodiscard]] UNDERSTUDY_RARE bool make_way(core_state& state, instant now) {
-    if (transfer_.active() || !turns_.ask(state.self, peers(), state, now))
+    if (transfer_.active() || tracked_.times_a_member
+        || !turns_.ask(state.self, peers(), state, now))
       return true;
     const auto& in_force = *state.newest().content;
     auto line = report(state, now); // a marked voter would hand the leadership back
