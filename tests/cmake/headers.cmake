@@ -57,3 +57,12 @@ if(UNDERSTUDY_CAF)
   add_library(shown_on_pages OBJECT ${shown})
   understudy_program(shown_on_pages understudy::compiled)
 endif()
+
+# Without the compiled library, node_body.hpp includes its definitions, which need the supervisor.
+# So no header that the supervisor includes may include node_body.hpp.
+if(UNDERSTUDY_CAF)
+  list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
+  add_test(NAME headers.no_cycle COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -MM ${caf_flags}
+    "-I${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
+  set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
+endif()

@@ -9,7 +9,6 @@
 /// membership/reentry.hpp makes the decision.
 
 #include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/node_body.hpp>
 #include <understudy/actors/node_context.hpp>
 #include <understudy/actors/status_board.hpp>
 #include <understudy/core/notices.hpp>
@@ -27,15 +26,19 @@
 
 namespace understudy {
 
+class node_body; // without the compiled library, its header includes this one
+
 /// The successive incarnations of one node. Thread-safe.
 class incarnations : public std::enable_shared_from_this<incarnations> {
 public:
   /// Starts an incarnation, and returns null if that fails. It may block.
   using starter
       = std::function<std::shared_ptr<const node_body>(const enter_again&, incarnations&)>;
+  /// Passes late subscribers to an incarnation that has started, and stops it if `stops` is set.
+  using updater = void (*)(const node_body& next, std::vector<caf::actor> subscribers, bool stops);
 
-  incarnations(caf::actor_system& system, starter start)
-      : system_{system}, start_{std::move(start)} {}
+  incarnations(caf::actor_system& system, starter start, updater update)
+      : system_{system}, update_{update}, start_{std::move(start)} {}
 
   [[nodiscard]] const std::shared_ptr<status_board>& board() const { return board_; }
 
@@ -106,10 +109,7 @@ private:
     const auto previous = std::exchange(newest_, next);
     const bool stops = is_ending_;
     lock.unlock();
-    for (auto& late : take_subscribers())
-      next->subscribe(std::move(late));
-    if (stops)
-      next->stop(false);
+    update_(*next, take_subscribers(), stops);
   }
 
   /// Releases the callbacks and the state machine of the application, and completes `over`.
@@ -126,6 +126,7 @@ private:
   }
 
   caf::actor_system& system_;
+  updater update_;
   const std::shared_ptr<status_board> board_ = std::make_shared<status_board>(member_id{});
   std::promise<void> done_;
   const std::shared_future<void> over_{done_.get_future()};

@@ -221,13 +221,21 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
   };
 }
 
+inline void update_incarnation(const node_body& next, std::vector<caf::actor> subscribers,
+                               bool stops) {
+  for (auto& late : subscribers)
+    next.subscribe(std::move(late));
+  if (stops)
+    next.stop(false);
+}
+
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
-  const auto lives
-      = std::make_shared<incarnations>(system, detail::starter_for(system, options, what));
+  const auto lives = std::make_shared<incarnations>(
+      system, detail::starter_for(system, options, what), detail::update_incarnation);
   options.recover = std::move(recover);
   return detail::start_incarnation(system, std::move(options), std::move(what), lives, true);
 }
