@@ -199,7 +199,9 @@ TEST_CASE("the data of a stopped node stays in its files, also for a backup") {
   auto all = large();
   all.runs = false;
   all.committed = {7};
-  auto store = store_in(disk.path())({.newcomer = {.id = {2}, .start = 6}, .seed = 3}).value();
+  auto store = storage::directory_opener(disk.path(), {.streams = true})(
+                   {.newcomer = {.id = {2}, .start = 6}, .seed = 3})
+                   .value();
   REQUIRE(store.write({.base = all.kept.base, .entries = all.kept.entries, .vote = all.kept.vote}));
   REQUIRE(store.close());
   CHECK(remains_in(disk.path())->kept.base->file);

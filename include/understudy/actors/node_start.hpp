@@ -140,7 +140,7 @@ struct node_start {
 }
 
 [[nodiscard]] inline store_opener opener_of(const node_options& o) {
-  return o.directory.empty() ? o.store : store_in(o.directory);
+  return o.directory.empty() ? o.store : storage::directory_opener(o.directory, {.streams = true});
 }
 
 /// Plans the start of a node whose store is open, and stores the head start if there is one.

@@ -31,39 +31,42 @@ namespace storage {
                                                                                   : 0);
 }
 
+/// Returns the opener of `store_in` for any layout. The layout's seed comes from the wish.
+[[nodiscard]] inline store_opener directory_opener(std::string path, log_layout layout) {
+  return [path = std::move(path), layout](const store_wish& wish) -> expected<any_store> {
+    auto held = posix_directory::open(path, access::hold);
+    if (!held)
+      return tl::unexpected<failure>{std::move(held.error())};
+    if (auto good = check_service(**held, wish.service); !good)
+      return tl::unexpected<failure>{std::move(good.error())};
+    if (wish.anew)
+      if (auto done = archive_files(**held); !done)
+        return tl::unexpected<failure>{std::move(done.error())};
+    auto store = durable_store::open(
+        std::move(*held), {.node = wish.newcomer.id, .start = wish.newcomer.start},
+        {layout.segment_bytes, wish.seed, layout.streams}, wish.on_loading);
+    if (!store)
+      return tl::unexpected<failure>{std::move(store.error())};
+    const auto in = posix_directory::open(path, access::look);
+    if (!in)
+      return tl::unexpected<failure>{in.error()};
+    // Marks the directory last, so that it stays unchanged if the store cannot be opened.
+    if (auto marked = mark_service(**in, wish.service); !marked)
+      return tl::unexpected<failure>{std::move(marked.error())};
+    return any_store{std::move(*store), newest_snapshot_time(**in)};
+  };
+}
+
 } // namespace storage
 
 /// Returns an opener for the durable store in the directory `path`. The directory must exist and
 /// belong only to this node. The opener fails as `posix_directory::open` and `durable_store::open`
 /// do, and with `service_mismatch` for a directory of another service.
 ///
-/// Segments below 8 MiB would need too many open files. The node then keeps its image and its log
-/// in memory.
+/// The store does not stream, so that any `node_store` can wrap it. `node_options::directory` does.
 [[nodiscard]] inline store_opener
 store_in(std::string path, std::uint64_t segment_bytes = storage::log_layout{}.segment_bytes) {
-  return [path = std::move(path), segment_bytes](const store_wish& wish) -> expected<any_store> {
-    auto held = storage::posix_directory::open(path, storage::access::hold);
-    if (!held)
-      return tl::unexpected<failure>{std::move(held.error())};
-    if (auto good = storage::check_service(**held, wish.service); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
-    if (wish.anew)
-      if (auto done = storage::archive_files(**held); !done)
-        return tl::unexpected<failure>{std::move(done.error())};
-    auto store = durable_store::open(
-        std::move(*held), {.node = wish.newcomer.id, .start = wish.newcomer.start},
-        {.segment_bytes = segment_bytes, .seed = wish.seed, .streams = segment_bytes >= 8 << 20},
-        wish.on_loading);
-    if (!store)
-      return tl::unexpected<failure>{std::move(store.error())};
-    const auto in = storage::posix_directory::open(path, storage::access::look);
-    if (!in)
-      return tl::unexpected<failure>{in.error()};
-    // Marks the directory last, so that it stays unchanged if the store cannot be opened.
-    if (auto marked = storage::mark_service(**in, wish.service); !marked)
-      return tl::unexpected<failure>{std::move(marked.error())};
-    return any_store{std::move(*store), storage::newest_snapshot_time(**in)};
-  };
+  return storage::directory_opener(std::move(path), {.segment_bytes = segment_bytes});
 }
 
 } // namespace understudy
