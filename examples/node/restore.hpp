@@ -10,6 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/recovery/remains_image.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/retired_files.hpp>
@@ -34,7 +35,7 @@ stored_index(const std::string& directory) {
   if (!files->snapshots.empty())
     return files->snapshots.front().index;
   // An interrupted restore leaves a store without a cluster.
-  const auto own = remains_in(directory);
+  const auto own = open_remains(directory);
   if (!own && own.error().code != errc::storage_missing)
     return tl::unexpected{own.error()};
   if (own && own->members().content)

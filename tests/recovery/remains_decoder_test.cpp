@@ -204,7 +204,7 @@ TEST_CASE("the data of a stopped node stays in its files, also for a backup") {
                    .value();
   REQUIRE(store.write({.base = all.kept.base, .entries = all.kept.entries, .vote = all.kept.vote}));
   REQUIRE(store.close());
-  CHECK(remains_in(disk.path())->kept.base->file);
+  CHECK_FALSE(remains_in(disk.path())->kept.base->file);
   CHECK(remains_in(disk.path())->kept.entries.size() == 30);
   const auto found = open_remains(disk.path()).value();
   CHECK(found.kept.entries.size() < 15);

@@ -214,4 +214,18 @@ TEST_CASE("a sync includes the names in subdirectories, and those of an earlier 
   CHECK(left_in(synced, "") == std::vector<std::string>{"aside-1"});
 }
 
+TEST_CASE("a removed file keeps its content for another reader when one handle is closed") {
+  const test_support::scratch where;
+  const auto in = storage::posix_directory::open(where.path(), storage::access::hold).value();
+  auto writer = in->create("large").value();
+  const std::array last{std::byte{7}};
+  REQUIRE(writer->write(20 << 20, last));
+  const auto reader = in->open("large").value();
+  REQUIRE(in->remove("large"));
+  writer.reset();
+  std::array<std::byte, 1> read{};
+  CHECK(reader->read(20 << 20, read) == std::size_t{1});
+  CHECK(read == last);
+}
+
 } // namespace posix_directory_test

@@ -120,8 +120,9 @@ struct node_start {
                     .new_name = o.name,
                     .seed = random.next(),
                     .log = o.log,
-                    .voters = std::move(voters),
-                    .former_address = start.returning ? start.returning->self.address : ""};
+                    .voters = std::move(voters)};
+  if (start.returning)
+    wish.former_address = start.returning->self.address;
   if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
     return read;
   start.starts = wish.starts;

@@ -66,7 +66,7 @@ namespace detail {
   std::optional<head_start> best;
   bool has_refused = false;
   for (const auto& [number, path] : detail::asides_in(directory)) {
-    auto found = remains_in(path.string());
+    auto found = detail::open_directory(path.string(), {}, false);
     if (!found)
       continue;
     std::error_code unknown;

@@ -51,14 +51,14 @@ struct remains {
   [[nodiscard]] expected<remains> loaded() const;
 };
 
-/// Reads the directory of a stopped node without changing it. The image stays in its file. Fails
-/// with the errors of `posix_directory::open` and `durable_store::open`, or with `storage_missing`
-/// if the directory has no store.
+/// Reads the directory of a stopped node into memory, without changing it. Fails with the errors of
+/// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path);
 
 namespace detail {
 
-/// Implements `remains_in`. With `leaves_entries`, the older entries stay in their files too.
+/// Reads as `remains_in` does, but leaves the image in its file. With `leaves_entries`, the older
+/// entries stay in their files too.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains>
 open_directory(const std::string& path, const load_hook& on_loading, bool leaves_entries);
 

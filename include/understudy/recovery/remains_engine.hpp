@@ -119,7 +119,7 @@ open_directory(const std::string& path, const load_hook& on_loading, bool leaves
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<remains> remains_in(const std::string& path) {
-  return detail::open_directory(path, {}, false);
+  return detail::open_directory(path, {}, false).and_then(&remains::loaded);
 }
 
 } // namespace understudy

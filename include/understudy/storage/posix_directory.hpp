@@ -70,6 +70,16 @@ template <class Call> [[nodiscard]] auto uninterrupted(Call call) {
 #endif
 }
 
+/// Returns true if it is certain that no process has opened the file a second time.
+[[nodiscard]] inline bool is_only_handle([[maybe_unused]] const descriptor& file) {
+#ifdef F_SETLEASE // Linux grants this lease only then
+  return ::fcntl(file.get(), F_SETLEASE, F_WRLCK) == 0
+         && ::fcntl(file.get(), F_SETLEASE, F_UNLCK) == 0;
+#else
+  return false;
+#endif
+}
+
 } // namespace detail
 
 /// A file of a real file system.
@@ -77,6 +87,18 @@ class posix_file final : public file {
 public:
   posix_file(descriptor opened, std::string path)
       : file_{std::move(opened)}, path_{std::move(path)} {}
+
+  /// A file system that frees a large file at once delays the syncs of the log, by 100 ms for each
+  /// GB or more. So a removed file shrinks in steps before it is closed. Errors are harmless.
+  ~posix_file() override {
+    struct stat found{};
+    if (::fstat(file_.get(), &found) != 0 || found.st_nlink > 0 || found.st_size <= shrink_bytes
+        || !detail::is_only_handle(file_))
+      return;
+    for (auto size = found.st_size - shrink_bytes; size > 0; size -= shrink_bytes)
+      if (::ftruncate(file_.get(), size) != 0 || ::fdatasync(file_.get()) != 0)
+        return;
+  }
 
   expected<std::uint64_t> size() override {
     struct stat found{};
@@ -161,6 +183,7 @@ public:
 
 private:
   static constexpr std::size_t small_write_max = 32 << 10;
+  static constexpr off_t shrink_bytes = 8 << 20;
   static constexpr std::size_t zeroed_bytes = 256 << 10;
 
   /// The first write to an allocated block changes metadata, so its sync also waits for the journal

@@ -37,6 +37,7 @@ struct record_boundary {
 
 /// The content of all segments.
 struct replayed_segments {
+  run_index runs = run_index{}; ///< of all records, including `unsynced`
   log_replay log;
   std::vector<segment_header> used = {};   ///< oldest first
   std::vector<segment_name> obsolete = {}; ///< segments that are no longer part of the log
@@ -44,7 +45,6 @@ struct replayed_segments {
   record_boundary synced = {};       ///< the position in `current` up to which all data was synced
   std::vector<record> unsynced = {}; ///< valid records after `synced`
   bool clean = true;                 ///< only zeros follow the valid records
-  run_index runs = run_index{};      ///< of all records, including `unsynced`
 };
 
 namespace detail {
@@ -97,7 +97,7 @@ public:
   segment_pass(directory& in, const file_owner& owner, log_position base, load_meter& meter,
                run_index runs)
       : in_{&in}, owner_{owner}, meter_{&meter},
-        found_{.log = log_replay{base}, .runs = std::move(runs)} {}
+        found_{.runs = std::move(runs), .log = log_replay{base}} {}
 
   [[nodiscard]] expected<void> choose(const std::vector<segment_name>& names) {
     auto name = names.rbegin();
