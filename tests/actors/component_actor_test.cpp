@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include <support/listed_message.hpp>
 #include <support/nodes.hpp>
 
 #include <future>
@@ -18,7 +19,7 @@ using namespace understudy;
 using namespace test_support;
 
 template <class... Ts> constexpr bool are_declared(type_list<Ts...>) {
-  return (caf::allowed_unsafe_message_type<Ts>::value && ...);
+  return (test_support::is_listed_message<Ts> && ...);
 }
 static_assert(are_declared(notice_types{}) && are_declared(peer_message_types{}),
               "add the new notice to actors/component_messages.hpp");

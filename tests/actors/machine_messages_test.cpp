@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include <support/listed_message.hpp>
+
 #include <map>
 #include <optional>
 #include <string>
@@ -87,8 +89,8 @@ namespace machine_messages_test {
 using namespace understudy;
 using namespace std::chrono_literals;
 
-static_assert(caf::allowed_unsafe_message_type<pointer>::value, "listed, be it twice");
-static_assert(!caf::allowed_unsafe_message_type<other_pointer>::value);
+static_assert(test_support::is_listed_message<pointer>, "listed, be it twice");
+static_assert(!test_support::is_listed_message<other_pointer>);
 
 TEST_CASE("actors get replies that CAF could not write, without any list on CAF 0.17") {
   config prepared;

@@ -5,12 +5,11 @@
 /// Hides the differences between CAF 0.17 and CAF 1.x.
 ///
 /// Debian and Ubuntu ship CAF 0.17, and upstream is at 1.x. This header gives one name to features
-/// that they spell differently. CAF never serializes a message. It passes messages by reference
-/// within a process, and links between processes carry understudy's own format. So every message
-/// type is declared unsafe to serialize, on both versions.
+/// that they spell differently. Nodes never let CAF serialize a message. They pass messages by
+/// reference within a process, and their connections carry understudy's own format.
 
+#include <understudy/actors/caf_fallback.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/wire/codec.hpp>
 
 #include <caf/actor_registry.hpp>
 #include <caf/all.hpp>
@@ -42,12 +41,12 @@
 /// takes at most 64 types. Give a second state machine its own list.
 ///
 /// On CAF 0.17 only types that understudy cannot encode (see `wire::codable`) have to be listed,
-/// and a type may be listed twice.
+/// and a type may be listed twice. A listed type keeps its `inspect`: see caf_fallback.hpp.
 ///
 /// On CAF 1.x every type has to be listed exactly once. A type that contains a comma needs
 /// parentheses: `(std::map<int, article>)`. The macro declares a block of type ids at a position
 /// computed from `name`. If the blocks of two names overlap, CAF reports it at startup: change one
-/// of the names.
+/// of the names. Leave out a type that already has an id from `CAF_ADD_TYPE_ID`.
 #if UNDERSTUDY_CAF_1
 #define UNDERSTUDY_MESSAGES(name, ...)                                                             \
   UNDERSTUDY_MESSAGES_FROM(name, ::understudy::detail::first_message_id(#name), __VA_ARGS__)
@@ -96,35 +95,6 @@
 #define UNDERSTUDY_SCAN2(...) UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(__VA_ARGS__)))
 #define UNDERSTUDY_SCAN1(...) UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(__VA_ARGS__)))
 #define UNDERSTUDY_SCAN0(...) __VA_ARGS__
-
-#if !UNDERSTUDY_CAF_1
-
-/// Contains the declarations that UNDERSTUDY_MESSAGES makes. The namespace is separate, so that its
-/// names cannot hide those of listed types.
-namespace understudy_messages {
-
-template <class T> struct type_tag {};
-
-template <class T, class... Ts>
-concept is_one_of = (std::is_same_v<T, Ts> || ...);
-
-/// Chosen for types that are in no list. Each list declares a better match for its types.
-std::false_type listed(...);
-
-/// True if a list contains T. If several do, the call is ambiguous, which counts as listed.
-template <class T>
-concept is_listed = !requires {
-  { listed(type_tag<T>{}) } -> std::same_as<std::false_type>;
-};
-
-} // namespace understudy_messages
-
-template <class T>
-  requires(understudy_messages::is_listed<T>
-           || (!caf::detail::is_serializable<T>::value && understudy::wire::codable<T>))
-struct caf::allowed_unsafe_message_type<T> : std::true_type {};
-
-#endif
 
 namespace understudy {
 

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lets CAF 0.17 take types without an `inspect` as messages, and never drops their data.
+///
+/// CAF 0.17 compiles a message only if it can serialize it. It skips a type that is marked as
+/// unsafe, so the receiver would get an empty value. This header marks no type. It adds an
+/// `inspect` that ranks below every other one:
+///
+/// | type | between processes |
+/// | --- | --- |
+/// | CAF can serialize it | unchanged |
+/// | understudy can encode it | travels in the encoding of replies (wire/versioned.hpp) |
+/// | any other type in `UNDERSTUDY_MESSAGES` | serializing fails with an error |
+
+#include <understudy/wire/versioned.hpp>
+
+#include <caf/all.hpp>
+
+#include <array>
+#include <concepts>
+#include <cstddef>
+#include <exception>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#ifndef CAF_VERSION_MAJOR // CAF 0.17
+
+/// Contains the declarations that UNDERSTUDY_MESSAGES makes. The namespace is separate, so that its
+/// names cannot hide those of listed types.
+namespace understudy_messages {
+
+template <class T> struct type_tag {};
+
+template <class T, class... Ts>
+concept is_one_of = (std::is_same_v<T, Ts> || ...);
+
+/// Chosen for types that are in no list. Each list declares a better match for its types.
+std::false_type listed(...);
+
+/// True if a list contains T. If several do, the call is ambiguous, which counts as listed.
+template <class T>
+concept is_listed = !requires {
+  { listed(type_tag<T>{}) } -> std::same_as<std::false_type>;
+};
+
+} // namespace understudy_messages
+
+namespace understudy::detail {
+
+/// True if understudy can encode `T`. `wire::codable` alone ignores the content of a wrapper.
+template <class T> inline constexpr bool can_encode = wire::codable<T>;
+template <class... Ts> inline constexpr bool can_encode_all = (can_encode<Ts> && ...);
+template <> inline constexpr bool can_encode<void> = false;
+template <class T> inline constexpr bool can_encode<expected<T>> = can_encode<T>;
+template <class T> inline constexpr bool can_encode<std::optional<T>> = can_encode<T>;
+template <class T> inline constexpr bool can_encode<std::vector<T>> = can_encode<T>;
+template <class T, std::size_t N>
+inline constexpr bool can_encode<std::array<T, N>> = can_encode<T>;
+template <class K, class V> inline constexpr bool can_encode<std::map<K, V>> = can_encode_all<K, V>;
+template <class A, class B>
+inline constexpr bool can_encode<std::pair<A, B>> = can_encode_all<std::remove_const_t<A>, B>;
+template <class... Ts> inline constexpr bool can_encode<std::tuple<Ts...>> = can_encode_all<Ts...>;
+template <class... Ts>
+inline constexpr bool can_encode<std::variant<Ts...>> = can_encode_all<Ts...>;
+
+/// A container that CAF serializes item by item.
+template <class T>
+concept caf_container
+    = caf::detail::is_iterable<T>::value && requires(T& all, typename T::value_type& one) {
+        all.size();
+        all.clear();
+        all.insert(all.end(), std::move(one));
+      };
+
+template <class T>
+concept has_content = std::is_class_v<T> && !std::is_const_v<T> && !std::is_empty_v<T>;
+
+template <class T>
+concept travels_encoded = has_content<T> && !caf_container<T> && can_encode<T>;
+
+template <class T>
+concept stays_in_process
+    = (has_content<T> || std::is_pointer_v<T>)
+      && understudy_messages::is_listed<T> && !travels_encoded<T>
+      && (!caf_container<T> || !caf::detail::is_serializable<typename T::value_type>::value);
+
+/// Refers to a value that needs the fallback. Every other `inspect` is a better match than the
+/// conversion to this class.
+class fallback_value {
+public:
+  template <travels_encoded T>
+  fallback_value(T& value)
+      : value_{std::addressof(value)}, encode_{encode<T>}, decode_{decode<T>} {}
+
+  template <stays_in_process T> fallback_value(T&) {}
+
+  [[nodiscard]] caf::error save(caf::data_processor<caf::serializer>& to) const {
+    if (!value_)
+      return refusal();
+    try {
+      const auto encoded = encode_(value_);
+      std::string data{reinterpret_cast<const char*>(encoded.view().data()), encoded.size()};
+      return to.apply(data);
+    } catch (const std::exception& e) {
+      return error_of(e.what());
+    }
+  }
+
+  [[nodiscard]] caf::error load(caf::data_processor<caf::deserializer>& from) const {
+    if (!value_)
+      return refusal();
+    std::string data;
+    if (auto failed = from.apply(data))
+      return failed;
+    const auto done = decode_(std::as_bytes(std::span{data}), value_);
+    return done ? caf::error{} : error_of(done.error().detail);
+  }
+
+private:
+  /// False for references to fields, such as the result of `added_in`.
+  template <class T>
+  static constexpr bool is_value = std::is_default_constructible_v<T> && std::movable<T>;
+
+  template <class T> [[nodiscard]] static bytes encode(const void* value) {
+    if constexpr (is_value<T>)
+      return wire::encode_layered(*static_cast<const T*>(value));
+    else
+      return wire::encode_in({}, *static_cast<const T*>(value));
+  }
+
+  template <class T>
+  [[nodiscard]] static expected<void> decode(std::span<const std::byte> data, void* value) {
+    auto& to = *static_cast<T*>(value);
+    if constexpr (is_value<T>) {
+      auto read = wire::decode_layered<T>(data, "message");
+      if (!read)
+        return tl::unexpected<failure>{std::move(read.error())};
+      to = std::move(*read);
+      return {};
+    } else {
+      return wire::decode_in(wire::field_versions{}.used, data, "message", to);
+    }
+  }
+
+  [[nodiscard]] static caf::error error_of(std::string text) {
+    return caf::make_error(caf::sec::invalid_argument, std::move(text));
+  }
+
+  [[nodiscard]] static caf::error refusal() {
+    return error_of("a type without `inspect` or `serialize` cannot leave its process");
+  }
+
+  void* value_ = nullptr;
+  bytes (*encode_)(const void*) = nullptr;
+  expected<void> (*decode_)(std::span<const std::byte>, void*) = nullptr;
+};
+
+} // namespace understudy::detail
+
+namespace caf {
+
+inline error inspect(data_processor<serializer>& to, understudy::detail::fallback_value what) {
+  return what.save(to);
+}
+
+inline error inspect(data_processor<deserializer>& from, understudy::detail::fallback_value what) {
+  return what.load(from);
+}
+
+/// CAF would take cereal's free `serialize` function for its own, and call it with a CAF archive.
+template <class T>
+  requires understudy_messages::is_listed<T> && understudy::detail::travels_encoded<T>
+struct detail::has_serialize<T, false> : std::false_type {};
+
+} // namespace caf
+
+#endif
