@@ -49,7 +49,10 @@ private:
     return places;
   }
 
-  understudy::networked_config config_;
+  /// The client calls the table's `check` in CAF's threads.
+  struct shared_work_config : understudy::networked_config {
+    shared_work_config() { share_work(); }
+  } config_;
   caf::actor_system system_{config_};
   understudy::cluster_client<key_value> calls_;
 };

@@ -133,6 +133,7 @@ public:
     admin_place_ = admin_server ? host_and_port(admin_server->address()) : "none";
 
     understudy::networked_config config;
+    config.share_work();
     caf::actor_system system{config};
     auto end = live(system, *server);
     while (!end) { // the node restarts as a new member

@@ -2,6 +2,8 @@
 #include <understudy/node.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
+#include <caf/io/broker.hpp>
+#include <caf/io/middleman.hpp>
 #include <doctest/doctest.h>
 
 #include "support/nodes.hpp"
@@ -10,6 +12,7 @@
 #include <chrono>
 #include <cstddef>
 #include <deque>
+#include <future>
 #include <optional>
 #include <string>
 #include <utility>
@@ -175,6 +178,23 @@ TEST_CASE("callbacks that take a second delay no heartbeat") {
   event.open();
   distance.open();
   all.settle();
+}
+
+TEST_CASE("a broker of the application can wait for a call") {
+  cluster<ledger> all;
+  all.add();
+  all.add();
+  all.settle();
+  std::promise<bool> replied;
+  all.hosts[0].system.middleman().spawn_broker([&](caf::io::broker*) {
+    auto sum = all.nodes[0].submit(ledger::book{5});
+    replied.set_value(sum.wait_for(patience) == std::future_status::ready && sum.get() == 5);
+  });
+  CHECK(replied.get_future().get());
+}
+
+TEST_CASE("networked_config sets none of CAF's options") {
+  CHECK(networked_config{}.content == config{}.content);
 }
 
 TEST_CASE("a node with a network starts and stops a thousand times and leaves nothing behind") {

@@ -29,10 +29,10 @@ struct caf_prepared {
 /// A `caf::actor_system_config` that is ready for nodes, on every version of CAF. An application
 /// derives its own configuration from this class.
 class config : private detail::caf_prepared, public caf::actor_system_config {
-protected:
+public:
   /// Makes CAF's threads share one work queue, and sleep while it is empty. By default each thread
   /// has its own queue and polls the other queues. Then a message may wait for milliseconds, and an
-  /// idle process never sleeps.
+  /// idle process never sleeps. This affects all actors, so only the application calls it.
   void share_work() {
 #if UNDERSTUDY_CAF_1
     set("caf.scheduler.policy", "sharing");
@@ -41,7 +41,8 @@ protected:
 #endif
   }
 
-  /// The event loop reads each socket once a round. By CAF's default it reads until that fails.
+protected:
+  /// Makes CAF's own brokers read each socket once a round, as nodes do.
   void read_once() {
 #if UNDERSTUDY_CAF_1
     set("caf.middleman.max-consecutive-reads", 1);

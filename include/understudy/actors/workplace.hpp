@@ -19,8 +19,8 @@
 /// Some options make the puller, the monitor or the forwarder call a function of the application.
 /// Then this actor runs in CAF's threads.
 ///
-/// The event loop belongs to the network layer of an actor system. Nodes of one actor system share
-/// it. A node without a network has none, and its raft core has a thread of its own instead.
+/// The nodes of one actor system share an event loop, which runs none of the application's brokers.
+/// A node without a network has none, and its raft core has a thread of its own instead.
 ///
 /// The event loop and the replica's own thread poll before they sleep: see core/polling_rule.hpp.
 

@@ -29,6 +29,7 @@
 #include <understudy/security/credentials.hpp>
 #include <understudy/security/tls_context.hpp>
 #include <understudy/transport/errands.hpp>
+#include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
 #include <understudy/transport/loop_poller.hpp>
@@ -126,7 +127,7 @@ private:
     shared_->exits.enter();
     receivers_ = std::move(to.receivers);
     if (parts_.poll_limit > interval{0})
-      poller_ = loop_poller::of(self_->system().middleman().backend(), parts_.poll_limit);
+      poller_ = loop_poller::of(detail::loop_of(*self_), parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
         notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
@@ -215,7 +216,9 @@ private:
       return use([&](auto& board, outbox& out) {
         board.unreachable(m.where, result.refused, now(), out);
       });
-    const auto id = sockets_.add(self_->add_scribe(result.socket.release()), parts_.stall_max);
+    const auto connection = detail::loop_of(*self_).new_scribe(result.socket.release());
+    self_->add_scribe(connection);
+    const auto id = sockets_.add(connection->hdl(), parts_.stall_max);
     use([&](auto& board, outbox& out) { board.dialed(m.where, id, now(), out); });
   }
 
@@ -329,7 +332,7 @@ private:
                     [this](const auto& one) { return !parts_.board.is_connected(one.first); });
     auto& guest = guests_[who];
     if (!guest)
-      guest = spawn_link(self_->system(), any_actor{self_->ctrl()}, {.who = who});
+      guest = spawn_link(detail::loop_of(*self_), any_actor{self_->ctrl()}, {.who = who});
   }
 
   void deliver(outbox::arrival& m) {

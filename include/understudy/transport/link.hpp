@@ -14,7 +14,6 @@
 #include <understudy/protocol/message_codec.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 
-#include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
 
 #include <map>
@@ -61,17 +60,16 @@ private:
 };
 
 /// Starts a link on the event loop of the exchange.
-[[nodiscard]] inline any_actor spawn_link(caf::actor_system& system, any_actor exchange,
+[[nodiscard]] inline any_actor spawn_link(caf::io::network::multiplexer& loop, any_actor exchange,
                                           protocol::endpoint to) {
-  return spawn_actor<link>(system, {.loop = &system.middleman().backend()}, std::move(exchange),
-                           std::move(to));
+  return spawn_actor<link>(loop.system(), {.loop = &loop}, std::move(exchange), std::move(to));
 }
 
 /// The links of one node, by destination. Safe from any thread.
 class tcp_links final : public links {
 public:
-  tcp_links(caf::actor_system& system, any_actor exchange)
-      : system_{&system}, exchange_{std::move(exchange)} {}
+  tcp_links(caf::io::network::multiplexer& loop, any_actor exchange)
+      : loop_{&loop}, exchange_{std::move(exchange)} {}
   ~tcp_links() override { close(); }
 
   /// Returns a link for any valid address, until `close`. Only sending shows whether a node
@@ -87,7 +85,7 @@ public:
     auto& known = links_[*where];
     any_actor found = known.lock();
     if (!found) {
-      found = spawn_link(*system_, exchange_, std::move(*where));
+      found = spawn_link(*loop_, exchange_, std::move(*where));
       known = caf::actor_cast<caf::weak_actor_ptr>(found);
     }
     member_actors all;
@@ -104,7 +102,7 @@ public:
 
 private:
   std::mutex mutex_;
-  caf::actor_system* system_;
+  caf::io::network::multiplexer* loop_;
   any_actor exchange_;
   std::map<protocol::endpoint, caf::weak_actor_ptr> links_; ///< a link ends with its last user
 };

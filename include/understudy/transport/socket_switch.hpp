@@ -9,8 +9,9 @@
 /// triggered and closed, its socket stays open. So each connection has at most one change in a
 /// round.
 
+#include <understudy/transport/event_loop.hpp>
+
 #include <caf/io/broker.hpp>
-#include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
 
 #include <cstdint>
@@ -33,7 +34,7 @@ public:
     due_->changes[at] = change;
     if (std::exchange(due_->is_posted, true))
       return;
-    owner_->system().middleman().backend().post([owner = owner_, due = std::weak_ptr{due_}] {
+    detail::loop_of(*owner_).post([owner = owner_, due = std::weak_ptr{due_}] {
       if (const auto all = due.lock())
         for (const auto& [where, what] : std::exchange(*all, {}).changes)
           apply(*owner, where, what);

@@ -20,11 +20,7 @@
 
 namespace understudy {
 
-/// A `config` with CAF's network layer, which `over_tcp` needs.
-///
-/// A network message wakes one actor after another, so this config sets CAF's `scheduler.policy` to
-/// `sharing`. A derived class may set `stealing`, CAF's default. This suits an application whose
-/// actors send more messages to each other than over the network.
+/// A `config` that loads CAF's network layer, which `over_tcp` needs. It changes nothing else.
 class networked_config : public config {
 public:
   networked_config();

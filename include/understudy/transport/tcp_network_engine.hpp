@@ -10,6 +10,7 @@
 #include <understudy/protocol/start_report.hpp>
 #include <understudy/protocol/switchboard.hpp>
 #include <understudy/security/tls_context.hpp>
+#include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/exchange.hpp>
 #include <understudy/transport/link.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -28,9 +29,9 @@ namespace understudy {
 
 namespace detail {
 
-[[nodiscard]] inline expected<caf::io::doorman_ptr> listen_at(caf::actor_system& system,
+[[nodiscard]] inline expected<caf::io::doorman_ptr> listen_at(event_loop& loop,
                                                               const protocol::endpoint& where) {
-  auto made = system.middleman().backend().new_tcp_doorman(where.port, where.host.c_str(), true);
+  auto made = loop.new_tcp_doorman(where.port, where.host.c_str(), true);
   if (!made)
     return fail(errc::invalid_option, "listen: cannot listen on " + protocol::host_and_port(where)
                                           + ": " + caf::to_string(made.error()));
@@ -58,9 +59,10 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   auto limits = limits_of(o, wish.service);
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
+  auto& loop = event_loop::of(system);
   caf::io::doorman_ptr doorman;
   if (!wish.is_client) {
-    auto made = listen_at(system, places->listen);
+    auto made = listen_at(loop, places->listen);
     if (!made)
       return tl::unexpected<failure>{std::move(made.error())};
     doorman = std::move(*made);
@@ -81,13 +83,14 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
       .voters = std::move(wish.voters),
       .certificates = o.certificates});
   parts->board.was_at(wish.former_address);
-  const auto exchange = forget_type(system.middleman().spawn_broker(run_exchange, parts));
+  const auto exchange = loop_broker::start(
+      loop, [parts](caf::io::broker* self) { return run_exchange(self, parts); });
   return opened_network{.address
                         = wish.is_client ? std::string{} : protocol::to_address(places->advertise),
-                        .links = std::make_unique<tcp_links>(system, exchange),
+                        .links = std::make_unique<tcp_links>(loop, exchange),
                         .exchange = exchange,
                         .protocol_version = o.protocol_max,
-                        .loop = &system.middleman().backend(),
+                        .loop = &loop,
                         .poll_limit = o.poll_limit};
 }
 
@@ -95,8 +98,6 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
 
 UNDERSTUDY_SEAM networked_config::networked_config() {
   load<caf::io::middleman>();
-  share_work();
-  read_once();
 }
 
 UNDERSTUDY_SEAM network_opener over_tcp(tcp_options options) {

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides the event loop that the nodes and clients of one actor system share.
+///
+/// CAF's own event loop runs the application's brokers and remote actors. A slow handler there
+/// would delay heartbeats, and a handler that waits for a call would wait forever.
+
+#include <understudy/actors/caf_version.hpp>
+#include <understudy/transport/single_read_scribe.hpp>
+
+#include <caf/io/broker.hpp>
+#include <caf/io/middleman.hpp>
+#include <caf/io/network/default_multiplexer.hpp>
+#if UNDERSTUDY_CAF_1
+#include <caf/thread_owner.hpp>
+#endif
+
+#include <pthread.h>
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+namespace understudy::detail {
+
+/// A multiplexer of CAF with its own thread.
+class event_loop final : public caf::io::network::default_multiplexer {
+public:
+  /// Returns the loop of `system`, which needs CAF's network layer. The first call starts the loop.
+  /// It ends with the network layer, after the last actor. Thread-safe.
+  [[nodiscard]] static event_loop& of(caf::actor_system& system) {
+    static std::mutex mutex;
+    static std::map<const caf::actor_system*, std::weak_ptr<event_loop>> all;
+    const std::lock_guard lock{mutex};
+    std::erase_if(all, [](const auto& one) { return one.second.expired(); });
+    auto loop = all[&system].lock();
+    if (!loop) {
+      all[&system] = loop = std::make_shared<event_loop>(system);
+      system.middleman().actor_handle()->attach_functor([loop] {}); // owns the loop
+    }
+    return *loop;
+  }
+
+#if UNDERSTUDY_CAF_1
+  explicit event_loop(caf::actor_system& in)
+      : default_multiplexer{in},
+        thread_{in.launch_thread(thread_name, caf::thread_owner::other, [this] { run(); })} {
+    thread_id(thread_.get_id());
+  }
+#else
+  explicit event_loop(caf::actor_system& in)
+      : default_multiplexer{&in}, thread_{[this, &in] { run_as_thread_of(in); }} {
+    thread_id(thread_.get_id());
+  }
+#endif
+
+  event_loop(const event_loop&) = delete;
+  event_loop& operator=(const event_loop&) = delete;
+
+  /// Waits until the last socket is closed.
+  ~event_loop() override {
+    keeps_running_.reset();
+    thread_.join();
+  }
+
+  caf::io::scribe_ptr new_scribe(caf::io::network::native_socket connected) override {
+    static_cast<void>(caf::io::network::keepalive(connected, true));
+    return caf::make_counted<single_read_scribe>(*this, connected);
+  }
+
+private:
+  static constexpr const char* thread_name = "understudy.loop";
+
+#if !UNDERSTUDY_CAF_1
+  void run_as_thread_of(caf::actor_system& in) {
+    CAF_SET_LOGGER_SYS(&in);
+    ::pthread_setname_np(::pthread_self(), thread_name);
+    in.thread_started();
+    run();
+    in.thread_terminates();
+  }
+#endif
+
+  supervisor_ptr keeps_running_ = make_supervisor();
+  std::thread thread_;
+};
+
+/// Returns the event loop that runs `self`. Call it only from that broker.
+[[nodiscard]] inline caf::io::network::multiplexer& loop_of(caf::io::broker& self) {
+  return static_cast<caf::io::network::multiplexer&>(*self.context());
+}
+
+/// A broker on an `event_loop`. It must make its connections with that loop's `new_scribe`.
+class loop_broker final : public caf::io::broker {
+public:
+  using body = std::function<caf::behavior(caf::io::broker*)>;
+
+  [[nodiscard]] static any_actor start(event_loop& on, body what) {
+    caf::actor_config config{&on};
+    return forget_type(
+        on.system().spawn_class<loop_broker, caf::no_spawn_options>(config, std::move(what)));
+  }
+
+  loop_broker(caf::actor_config& config, body what)
+      : caf::io::broker{config}, body_{std::move(what)} {}
+
+#if !UNDERSTUDY_CAF_1 // its brokers know only CAF's own loop
+  void enqueue(caf::mailbox_element_ptr what, actor_runner*) override {
+    if (!getf(is_terminated_flag)) // the mailbox stays open, but the loop may have ended
+      caf::scheduled_actor::enqueue(std::move(what), loop_);
+  }
+
+  void enqueue(any_actor sender, caf::message_id id, caf::message what, actor_runner*) override {
+    enqueue(envelope(id, std::move(sender), std::move(what)), loop_);
+  }
+
+  void launch(actor_runner* by, bool lazy, bool hide) override {
+    caf::scheduled_actor::launch(by, lazy, hide);
+  }
+
+  resume_result resume(actor_runner* by, std::size_t limit) override {
+    return caf::scheduled_actor::resume(by, limit);
+  }
+#endif
+
+private:
+  caf::behavior make_behavior() override { return std::exchange(body_, nullptr)(this); }
+
+  body body_;
+#if !UNDERSTUDY_CAF_1
+  actor_runner* const loop_ = context();
+#endif
+};
+
+} // namespace understudy::detail
