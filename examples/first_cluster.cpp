@@ -37,4 +37,7 @@ int main() {
   if (!apples)
     return std::cerr << apples.error() << '\n', 1;
   std::cout << *apples << " apples in stock\n";
+
+  for (const auto& node : {a, b, c})
+    node->stop();
 }

@@ -10,7 +10,10 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 namespace incarnations_test {
 
@@ -96,6 +99,19 @@ TEST_CASE_FIXTURE(fixture, "a node that cannot start again stops with the reason
   REQUIRE(is_over(b.body().over));
   CHECK(b.status().stopped);
   CHECK(b.status().trouble.detail == "the port is taken");
+}
+
+TEST_CASE_FIXTURE(fixture, "a node logs that its last handle is gone, unless it was stopped") {
+  std::vector<std::string> lines;
+  const auto start = [&] {
+    const auto log = [&](std::string_view line) { lines.emplace_back(line); };
+    return spawn_node<inventory>(system, {.name = "a", .found = true, .log = log}).value();
+  };
+  start().stop();
+  CHECK(lines.empty());
+  static_cast<void>(start().actor());
+  REQUIRE(lines.size() == 1);
+  CHECK(lines[0].starts_with("understudy: node a: stops because its last handle is gone"));
 }
 
 } // namespace incarnations_test

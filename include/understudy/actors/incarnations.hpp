@@ -11,8 +11,10 @@
 #include <understudy/actors/caf_version.hpp>
 #include <understudy/actors/node_context.hpp>
 #include <understudy/actors/status_board.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/observe/events.hpp>
 
 #include <chrono>
 #include <condition_variable>
@@ -37,8 +39,8 @@ public:
   /// Passes late subscribers to an incarnation that has started, and stops it if `stops` is set.
   using updater = void (*)(const node_body& next, std::vector<caf::actor> subscribers, bool stops);
 
-  incarnations(caf::actor_system& system, starter start, updater update)
-      : system_{system}, update_{update}, start_{std::move(start)} {}
+  incarnations(caf::actor_system& system, starter start, updater update, log_sink log = {})
+      : system_{system}, update_{update}, start_{std::move(start)}, log_{std::move(log)} {}
 
   [[nodiscard]] const std::shared_ptr<status_board>& board() const { return board_; }
 
@@ -56,6 +58,19 @@ public:
     const std::lock_guard lock{mutex_};
     is_ending_ = true;
     ending_.notify_all();
+  }
+
+  /// Logs that the last handle is gone, unless the node is ending anyway. It logs in the calling
+  /// thread, because the application may destroy its log right after the handle.
+  void report_abandoned() const {
+    std::unique_lock lock{mutex_};
+    const auto log = is_ending_ ? nullptr : log_;
+    lock.unlock();
+    if (!log)
+      return;
+    const auto now = board_->read();
+    log(log_prefix(name_among(now.members, now.id, now.name))
+        + "stops because its last handle is gone; keep a handle, or call leave() or stop()");
   }
 
   [[nodiscard]] bool is_ending() const {
@@ -117,9 +132,11 @@ private:
     std::unique_lock lock{mutex_};
     is_ending_ = true;
     auto start = std::exchange(start_, nullptr);
+    auto log = std::exchange(log_, nullptr);
     auto subscribers = std::exchange(subscribers_, {});
     lock.unlock();
     start = nullptr;
+    log = nullptr;
     subscribers.clear();
     board_->update([](status_notes& notes) { notes.stopped = true; });
     done_.set_value();
@@ -134,6 +151,7 @@ private:
   mutable std::mutex mutex_;
   std::condition_variable ending_;
   starter start_;
+  log_sink log_;
   std::shared_ptr<const node_body> newest_;
   std::optional<enter_again> planned_;
   std::vector<caf::actor> subscribers_;

@@ -67,6 +67,8 @@ UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
       system{in} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
+  if (lives)
+    lives->report_abandoned();
   stop(false);
 }
 

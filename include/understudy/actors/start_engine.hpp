@@ -33,7 +33,9 @@
 #include <cstddef>
 #include <iterator>
 #include <memory>
+#include <mutex>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -229,13 +231,25 @@ inline void update_incarnation(const node_body& next, std::vector<caf::actor> su
     next.stop(false);
 }
 
+/// Returns a sink that passes one line at a time to `log`, from any thread.
+[[nodiscard]] inline log_sink one_at_a_time(log_sink log) {
+  if (!log)
+    return log;
+  return [log = std::move(log),
+          turn = std::make_shared<std::recursive_mutex>()](std::string_view line) {
+    const std::lock_guard lock{*turn};
+    log(line);
+  };
+}
+
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
+  options.log = detail::one_at_a_time(std::move(options.log));
   const auto lives = std::make_shared<incarnations>(
-      system, detail::starter_for(system, options, what), detail::update_incarnation);
+      system, detail::starter_for(system, options, what), detail::update_incarnation, options.log);
   options.recover = std::move(recover);
   return detail::start_incarnation(system, std::move(options), std::move(what), lives, true);
 }
