@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Takes a node's options from CAF's configuration file and command line (docs/caf.md).
+
+#include <understudy/actors/caf_version.hpp>
+#include <understudy/actors/node_options.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/transport/tcp_options.hpp>
+
+namespace understudy {
+
+/// Adds the group `understudy` to the options of `config`. Call it before CAF parses them.
+UNDERSTUDY_SEAM void add_options(caf::actor_system_config& config);
+
+/// Returns `defaults` with the values that the group `understudy` sets, and with a TCP network.
+/// Reads the files of the credentials. Fails with `invalid_option` and the names of the options.
+[[nodiscard]] UNDERSTUDY_SEAM expected<node_options>
+node_options_from(const caf::actor_system_config& config, node_options defaults = {});
+
+/// Returns only the network's options, for a program that changes them or renews certificates.
+[[nodiscard]] UNDERSTUDY_SEAM expected<tcp_options>
+tcp_options_from(const caf::actor_system_config& config, tcp_options defaults = {});
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/transport/config_options_engine.hpp>
+#endif

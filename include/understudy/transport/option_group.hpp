@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Declares and reads the options of the group `understudy`, on either version of CAF.
+
+#include <understudy/actors/caf_version.hpp>
+
+#include <concepts>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+inline constexpr char option_group[] = "understudy";
+
+[[nodiscard]] inline std::string option_name(std::string_view name) {
+  return std::string{option_group}.append(".").append(name);
+}
+
+/// Adds each option that it is called with to a configuration.
+class option_declarer {
+public:
+#if UNDERSTUDY_CAF_1
+  explicit option_declarer(caf::actor_system_config& config) : all_{config.custom_options()} {}
+
+  template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
+    all_.add(caf::make_config_option<T>(option_group, name, help));
+  }
+#else
+  explicit option_declarer(caf::actor_system_config& config)
+      : all_{config.*&open_config::custom_options_} {}
+
+  /// CAF 0.17 drops a value of the wrong type from a file without an error. So the option takes any
+  /// value, and `option_reader` checks it. `--help` shows only options with a `?`, hence the
+  /// second.
+  template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
+    static const auto lenient = [] {
+      auto meta = *caf::detail::option_meta_state_instance<T>();
+      meta.check = [](const caf::config_value&) { return caf::error{}; };
+      return meta;
+    }();
+    all_.add(caf::config_option{option_group, name, help, &lenient});
+    all_.add(
+        caf::config_option{std::string{'?'} + option_group, option_name(name), help, &lenient});
+  }
+#endif
+
+private:
+#if !UNDERSTUDY_CAF_1
+  struct open_config : caf::actor_system_config {
+    using caf::actor_system_config::custom_options_;
+  };
+#endif
+
+  caf::config_option_set& all_;
+};
+
+/// Overwrites each value that it is called with, if the configuration sets its option.
+class option_reader {
+public:
+  explicit option_reader(const caf::actor_system_config& config) {
+    if (const auto found = config.content.find(option_group); found != config.content.end())
+      if (const auto* group = caf::get_if<caf::settings>(&found->second))
+        unread_ = *group;
+  }
+
+  template <class T> void operator()(const std::string& name, T& value, const char*) {
+    const auto found = unread_.find(name);
+    if (found == unread_.end())
+      return;
+#if UNDERSTUDY_CAF_1
+    const auto typed = caf::get_as<T>(found->second);
+#else
+    const auto typed = caf::get_if<T>(&std::as_const(found->second));
+#endif
+    if (typed)
+      value = *typed;
+    else
+      wrong_.push_back(option_name(name) + " must be " + kind_of<T>() + ", and is "
+                       + caf::to_string(found->second));
+    unread_.container().erase(found);
+  }
+
+  /// Returns the errors, once all options are read.
+  [[nodiscard]] std::vector<std::string> complaints() const {
+    auto found = wrong_;
+    for (const auto& [name, value] : unread_)
+      found.push_back(option_name(name) + " is not an option");
+    return found;
+  }
+
+private:
+  template <class T> [[nodiscard]] static const char* kind_of() {
+    if constexpr (std::same_as<T, bool>)
+      return "true or false";
+    else if constexpr (std::integral<T>)
+      return "a whole number from 0 on";
+    else if constexpr (std::same_as<T, caf::timespan>)
+      return "a time such as 50ms";
+    else if constexpr (std::same_as<T, std::string>)
+      return "a text";
+    else
+      return "a list of texts";
+  }
+
+  caf::settings unread_;
+  std::vector<std::string> wrong_;
+};
+
+} // namespace understudy::detail
