@@ -91,7 +91,7 @@ struct stop_node {
   bool abrupt = false;
 };
 
-/// To the request forwarder: there are calls in the `call_intake`.
+/// To the request forwarder: there are calls in the `call_intake`, or space for waiting calls.
 struct calls_wait {};
 
 /// To the request forwarder: a `reservation` for `count` calls has ended.

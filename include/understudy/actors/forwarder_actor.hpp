@@ -13,6 +13,7 @@
 #include <understudy/actors/on_loop.hpp>
 #include <understudy/actors/reservation_queue.hpp>
 #include <understudy/actors/shell.hpp>
+#include <understudy/actors/waiting_calls.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
@@ -75,14 +76,37 @@ private:
     call_slot slot{changes_data, [promise, deliver](expected<reply>&& result) mutable {
                      deliver(promise, std::move(result));
                    }};
-    if (what) {
+    if (!what)
+      refuse(slot, std::move(what.error()));
+    else if (closed_ || limits().waiting_max == 0 || (waiting_.size() == 0 && free_space() > 0))
       arrived_.push_back({std::move(*what), std::move(slot)});
-    } else {
-      this->shared().board.count_refused(what.error().code);
-      slot.answer(tl::unexpected<failure>{std::move(what.error())});
-    }
+    else if (waiting_.size() < limits().waiting_max)
+      waiting_.add({std::move(*what), std::move(slot)},
+                   end_of_wait(this->clock().now(), limits().deadline_default));
+    else
+      refuse(slot, {errc::overloaded, "too many requests wait for space: waiting_max is reached"});
     begin_arrived();
     return promise;
+  }
+
+  void refuse(call_slot& slot, failure why) {
+    this->shared().board.count_refused(why.code);
+    slot.answer(tl::unexpected<failure>{std::move(why)});
+  }
+
+  [[nodiscard]] const call_options& limits() const {
+    return this->template part<Component>().options().calls;
+  }
+
+  [[nodiscard]] std::size_t free_space() const {
+    return reservations_.unreserved(this->template part<Component>().space());
+  }
+
+  void begin_waiting() {
+    waiting_.take(free_space(), this->clock().now(), arrived_, [this](call_slot& slot) {
+      refuse(slot, {errc::overloaded, "the request has waited for space for deadline_default"});
+    });
+    begin_arrived();
   }
 
   void take_call(call_from_outside& call) {
@@ -101,6 +125,8 @@ private:
       return false;
     }
     take_intake(); // the calls of a reservation count before its space is granted again
+    if (waiting_.size() > 0)
+      begin_waiting();
     return true;
   }
 
@@ -148,6 +174,8 @@ private:
       };
       return reservation{{nullptr, release}};
     });
+    if (waiting_.size() > 0 && waiting_.is_due(free_space(), this->clock().now()))
+      post_from_outside(any_actor{this->ctrl()}, node_control{calls_wait{}});
   }
 
   /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
@@ -201,6 +229,7 @@ private:
     set_futures();
     this->shared().calls.close();
     reservations_.abandon_all();
+    waiting_.abandon_all();
     callers_.clear(); // each slot reports that the node has stopped
   }
 
@@ -214,6 +243,7 @@ private:
   ticket_table<call_slot, 32> callers_;
   std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
   reservation_queue reservations_;
+  detail::waiting_calls waiting_;
   bool closed_ = false;
 };
 

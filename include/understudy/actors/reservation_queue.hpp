@@ -6,6 +6,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/forwarding/options.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <memory>
@@ -30,6 +31,11 @@ public:
       waiting_.push_back(std::move(wish));
     else
       wish.slot->answer(fail(errc::overloaded, "too many reservations wait for space"));
+  }
+
+  /// Returns the part of `space` that is not reserved.
+  [[nodiscard]] std::size_t unreserved(call_space space) const {
+    return space.free - std::min(space.free, reserved_);
   }
 
   /// Frees the space of a reservation for `count` calls.

@@ -173,6 +173,7 @@ public:
   [[nodiscard]] session_id session() const { return calls_.window().session(); }
   [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
   [[nodiscard]] call_space space() const { return calls_.space(); }
+  [[nodiscard]] const client_options& options() const { return options_; }
   [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
 
 private:

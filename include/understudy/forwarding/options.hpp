@@ -28,6 +28,9 @@ struct call_options {
   interval answer_grace = std::chrono::milliseconds{50};
   interval retry_pause = std::chrono::milliseconds{10};  ///< before the next attempt; > 0
   interval retry_after = std::chrono::milliseconds{100}; ///< sent with `overloaded`; > 0
+  /// Maximum number of actors' requests that wait for space, instead of failing with `overloaded`.
+  /// Each waits at most `deadline_default`, and then has its whole deadline.
+  std::size_t waiting_max = 0;
 };
 
 /// The number of further calls that a node or client accepts.

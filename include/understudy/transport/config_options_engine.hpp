@@ -48,6 +48,8 @@ struct configured {
     option("election-timeout-min", node.core.election_timeout_min, "shortest election timeout");
     option("election-timeout-max", node.core.election_timeout_max, "longest election timeout");
     option("deadline", node.forwarder.calls.deadline_default, "deadline of calls without one");
+    option("waiting-max", node.forwarder.calls.waiting_max,
+           "requests of actors that wait for space");
   }
 
   [[nodiscard]] expected<void> read(const caf::actor_system_config& from) {

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/actors/waiting_calls.hpp>
+
+#include <doctest/doctest.h>
+
+#include "support/nodes.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <future>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace waiting_calls_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+using test_support::inventory;
+
+namespace {
+
+struct fixture : test_support::node_fixture {
+  /// Starts a node with space for 16 commands, which needs its seed to serve if it has one.
+  void start(std::size_t waiting_max, std::vector<contact> seeds = {}) {
+    auto o = options("a");
+    o.found = seeds.empty();
+    o.seeds = std::move(seeds);
+    o.forwarder.calls.calls_max = 17;
+    o.forwarder.calls.waiting_max = waiting_max;
+    o.forwarder.calls.deadline_default = test_support::patience;
+    add(std::move(o));
+  }
+
+  /// Sends `count` commands at once. The future has the number of results of each code.
+  std::future<std::map<errc, int>> burst(int count) {
+    const auto done = std::make_shared<std::promise<std::map<errc, int>>>();
+    auto results = done->get_future();
+    system.spawn([done, count, to = nodes[0].actor()](caf::event_based_actor* self) {
+      const auto seen = std::make_shared<std::pair<int, std::map<errc, int>>>();
+      const auto note = [done, count, seen](errc code) {
+        ++seen->second[code];
+        if (++seen->first == count)
+          done->set_value(seen->second);
+      };
+      for (int i = 1; i <= count; ++i)
+        ask(self, to, caf::infinite, inventory::restock{"apple", 1})
+            .then([note, i](int stock) { note(stock == i ? errc::none : errc::sequence_reused); },
+                  [note](const caf::error& why) { note(as_failure(why).code); });
+    });
+    return results;
+  }
+};
+
+const contact nobody{{1}, "local:0"};
+
+} // namespace
+
+TEST_CASE_FIXTURE(fixture, "an actor's commands wait for space, and keep their order") {
+  start(1'000);
+  CHECK(burst(1'000).get() == std::map<errc, int>{{errc::none, 1'000}});
+}
+
+TEST_CASE_FIXTURE(fixture, "commands beyond waiting_max are refused, and a stop ends the others") {
+  start(10, {nobody});
+  auto results = burst(30);
+  wait(nodes[0],
+       [](const node_status& s) { return s.measures.calls.refused.of(errc::overloaded) == 4; });
+  nodes[0].stop();
+  CHECK(results.get() == std::map<errc, int>{{errc::overloaded, 4}, {errc::stopped, 26}});
+}
+
+TEST_CASE("a call that has waited too long expires, and takes no space") {
+  detail::waiting_calls all;
+  const instant begin{1s};
+  for (const auto patience : {1s, 2s, 3s})
+    all.add({.deadline = begin + patience}, begin + patience);
+  CHECK_FALSE(all.is_due(0, begin));
+  CHECK(all.is_due(0, begin + 1s));
+  std::vector<outside_call> begun;
+  int expired = 0;
+  all.take(1, begin + 1s, begun, [&](call_slot&) { ++expired; });
+  CHECK(expired == 1);
+  REQUIRE(begun.size() == 1);
+  CHECK(begun[0].deadline == begin + 2s);
+  CHECK(all.size() == 1);
+}
+
+} // namespace waiting_calls_test
