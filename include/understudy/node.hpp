@@ -78,7 +78,12 @@ public:
   }
 
   /// Sends `who` each `node_event` from now on, until it ends.
-  void subscribe(caf::actor who) const { this->body().subscribe(std::move(who)); }
+  void subscribe(const receiver_of<node_event>& who) const { this->body().subscribe(who.actor()); }
+
+  /// Subscribes `who`, and first sends it an event of the kind `current_state`.
+  void subscribe_with_state(const receiver_of<node_event>& who) const {
+    this->body().subscribe(who.actor(), true);
+  }
 
   [[nodiscard]] node_status status() const { return this->body().status(); }
 

@@ -6,8 +6,10 @@
 
 #include <understudy/actors/async_calls.hpp>
 #include <understudy/actors/calls.hpp>
+#include <understudy/actors/change_sender.hpp>
 #include <understudy/actors/machine_messages.hpp>
 #include <understudy/actors/node_body.hpp>
+#include <understudy/actors/receiver.hpp>
 #include <understudy/actors/reply_slots.hpp>
 #include <understudy/actors/watcher.hpp>
 #include <understudy/core/errors.hpp>
@@ -87,6 +89,14 @@ public:
   /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
   /// `receipt.index.next()`.
   [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from}; }
+
+  /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the
+  /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or
+  /// with an exit message to the returned actor.
+  caf::actor subscribe_to_changes(log_index from, const receiver_of<change_batch<M>>& who) const {
+    return body_->system.template spawn<detail::change_sender<M>>(
+        std::make_shared<watch_cursor>(body_, from), who.actor());
+  }
 
   /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
   /// when the last actor of the node or client has ended. Waiting for it is optional.

@@ -65,9 +65,15 @@ private:
   }
 
   caf::message_handler extra_handlers() {
-    return machine_.handlers(*this).or_else(chain(
-        [this](call_from_outside& call) { take_call(call); },
-        [this](subscribe& who) { post(origin_of(*this), this->supervisor(), std::move(who)); }));
+    return machine_.handlers(*this).or_else(
+        chain([this](call_from_outside& call) { take_call(call); },
+              [this](subscribe& who) { pass_on(who); }));
+  }
+
+  void pass_on(subscribe& who) {
+    if (!who.to)
+      who.to = caf::actor_cast<caf::actor>(this->current_sender());
+    post(origin_of(*this), this->supervisor(), std::move(who));
   }
 
   caf::response_promise take_request(expected<request_body>&& what, bool changes_data,

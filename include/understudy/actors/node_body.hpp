@@ -69,7 +69,7 @@ struct node_body {
   void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
   void reserve(std::size_t count, result_taker<reservation> then) const;
 
-  void subscribe(caf::actor who) const;
+  void subscribe(caf::actor who, bool with_state = false) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
   /// Begins to stop. `over` completes when all actors have ended.

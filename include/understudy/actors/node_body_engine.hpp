@@ -131,11 +131,15 @@ UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservat
     post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
 }
 
-UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who) const {
+UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
   const auto now = newest();
-  if (lives && is_between_lives(*now->stage))
+  if (lives && is_between_lives(*now->stage)) {
+    if (std::exchange(with_state, false)) // its next incarnation knows nothing yet
+      post_from_outside(forget_type(who), node_event{.what = node_event::kind::current_state,
+                                                     .node_name = status().name});
     lives->keep(who);
-  post_from_outside(now->supervisor, understudy::subscribe{std::move(who)});
+  }
+  post_from_outside(now->supervisor, understudy::subscribe{std::move(who), with_state});
 }
 
 UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {

@@ -11,12 +11,19 @@
 #include <understudy/core/node_event.hpp>
 
 #include <cstdint>
+#include <functional>
 
 namespace understudy {
 
 /// To `node.actor()`: send `to` each `node_event` from now on.
 struct subscribe {
-  caf::actor to = {};
+  caf::actor to = {};      ///< none: the sender
+  bool with_state = false; ///< begins with an event of the kind `current_state`
+};
+
+/// A callback for an actor, from `run_in`. The actor's handler calls `run()`.
+struct actor_task {
+  std::function<void()> run = {};
 };
 
 namespace detail {
@@ -31,4 +38,5 @@ inline constexpr std::uint16_t public_message_ids = 19'000;
 
 UNDERSTUDY_MESSAGES_FROM(understudy_public, ::understudy::detail::public_message_ids,
                          understudy::errc, understudy::node_event, understudy::subscribe,
-                         understudy::read_options, understudy::call_from_outside)
+                         understudy::read_options, understudy::call_from_outside,
+                         understudy::actor_task)

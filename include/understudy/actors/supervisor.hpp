@@ -56,7 +56,11 @@ public:
                    else if (auto* next = notice.what.as<enter_again>())
                      make_way(std::move(*next));
                  },
-                 [this](subscribe& who) { add_subscriber(std::move(who.to)); });
+                 [this](subscribe& who) {
+                   if (who.with_state)
+                     send_state(who.to);
+                   add_subscriber(std::move(who.to));
+                 });
   }
 
   /// When this actor ends, for any reason, the node ends too.
@@ -115,6 +119,12 @@ private:
       peers_[actor->id()].push_back(member);
       watch_actor(*this, actor, [this](caf::actor_id id) { on_down(id); });
     }
+  }
+
+  void send_state(const caf::actor& to) {
+    node_event now{.what = node_event::kind::current_state};
+    context_.complete(now);
+    post(origin_of(*this), forget_type(to), std::move(now));
   }
 
   void add_subscriber(caf::actor who) {

@@ -34,6 +34,11 @@ public:
   /// See `watcher::next`.
   void next(interval wait, reader to);
 
+  /// Returns true if a later `next` can succeed after this failure.
+  [[nodiscard]] static bool is_passing(errc code) {
+    return code == errc::stale || code == errc::no_leader || code == errc::timed_out;
+  }
+
   [[nodiscard]] log_index position() const { return position_; }
 
 private:

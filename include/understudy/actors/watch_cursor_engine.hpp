@@ -81,8 +81,7 @@ UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until,
   const auto count = read(std::move(result), to);
   position_ = replies_->position();
   const auto code = count ? errc::none : count.error().code;
-  const bool may_come
-      = count == 0U || code == errc::stale || code == errc::no_leader || code == errc::timed_out;
+  const bool may_come = count == 0U || is_passing(code);
   if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))
     return ask(until, std::move(to));
   busy_ = false;

@@ -14,6 +14,22 @@
 
 namespace understudy {
 
+namespace detail {
+
+/// Passes the next batch of `cursor` to `then(expected<std::vector<change<M>>>)`.
+template <class M, class Then> void read_changes(watch_cursor& cursor, interval wait, Then then) {
+  const auto all = std::make_shared<std::vector<change<M>>>();
+  const auto add = [all](const applied_command& encoded) {
+    return decode_change<M>(encoded).map([&](change<M>&& one) { all->push_back(std::move(one)); });
+  };
+  const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
+    (*to)(std::move(good).map([&] { return std::move(*all); }));
+  };
+  cursor.next(wait, {add, done});
+}
+
+} // namespace detail
+
 /// Hands out the changes of a state machine in log order, each once. Made by `caller::watch`.
 ///
 /// A watcher fetches changes only during `next`, so a slow watcher delays neither nodes nor other
@@ -39,15 +55,7 @@ public:
   /// `next` for a callback or a coroutine, which runs on `on`.
   auto async_next(executor on, interval wait = wait_default) {
     auto begin = [cursor = cursor_, wait]<class Then>(Then then) {
-      const auto all = std::make_shared<std::vector<change<M>>>();
-      const auto add = [all](const applied_command& encoded) {
-        return decode_change<M>(encoded).map(
-            [&](change<M>&& one) { all->push_back(std::move(one)); });
-      };
-      const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
-        (*to)(std::move(good).map([&] { return std::move(*all); }));
-      };
-      cursor->next(wait, {add, done});
+      detail::read_changes<M>(*cursor, wait, std::move(then));
     };
     return deferred_call<batch, decltype(begin)>{
         on ? std::make_shared<const executor>(std::move(on)) : nullptr, std::move(begin)};

@@ -48,6 +48,7 @@ struct node_event {
     storage_ready, ///< the disk has space again, and all waiting writes are stored
     diverged, ///< `who` has applied entries from `index` on differently; see `status().divergences`
     snapshot_warning, ///< this node cannot take a snapshot, or its own snapshots near their limit
+    current_state,    ///< nothing has changed: a new subscriber has asked for the node's state
   };
   kind what = kind::founded;
   member_id who = {};

@@ -64,6 +64,8 @@ namespace understudy {
     return "diverged";
   case snapshot_warning:
     return "snapshot_warning";
+  case current_state:
+    return "current_state";
   }
   return "unlisted";
 }
