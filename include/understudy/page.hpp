@@ -5,6 +5,7 @@
 /// A live web page of the cluster, for any HTTP server. docs/page.md shows how to serve it.
 
 #include <understudy/actors/status.hpp>
+#include <understudy/core/enum_text.hpp>
 #include <understudy/ui/markup.hpp>
 #include <understudy/ui/script.hpp>
 #include <understudy/ui/survey_json.hpp>
@@ -137,5 +138,9 @@ private:
   access how_;
   std::shared_ptr<cache> last_ = std::make_shared<cache>();
 };
+
+[[nodiscard]] constexpr const char* enumerators(page::access) {
+  return "open admin";
+}
 
 } // namespace understudy

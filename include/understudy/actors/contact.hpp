@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 
 #include <cstdint>
@@ -26,5 +27,9 @@ enum class placement : std::uint8_t {
   /// machine, callbacks and disks have other threads. Without a network, this is `detached_core`.
   event_loop = 2,
 };
+
+[[nodiscard]] constexpr const char* enumerators(placement) {
+  return "detached_core scheduled event_loop";
+}
 
 } // namespace understudy

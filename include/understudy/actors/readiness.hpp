@@ -5,6 +5,7 @@
 /// Finds the reason why a node is not ready, for surveys and health checks.
 
 #include <understudy/actors/status.hpp>
+#include <understudy/core/enum_text.hpp>
 
 #include <cstdint>
 
@@ -17,6 +18,10 @@ enum class readiness : std::uint8_t {
   no_leader, ///< the node knows no leader, or its requests do not reach the leader
   catching_up,
 };
+
+[[nodiscard]] constexpr const char* enumerators(readiness) {
+  return "ready failed stopping no_leader catching_up";
+}
 
 /// Returns the first value of `readiness` that applies to a node.
 [[nodiscard]] inline readiness readiness_of(const node_status& now) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 
@@ -17,6 +18,10 @@ enum class change_cause : std::uint8_t {
   deadline = 1,    ///< `expire`
   session_end = 2, ///< `end_session`
 };
+
+[[nodiscard]] constexpr const char* enumerators(change_cause) {
+  return "command deadline session_end";
+}
 
 /// An encoded change of the state machine. An entry makes at most one. `decode_change` restores its
 /// types.

@@ -9,6 +9,7 @@
 ///
 /// Ids such as B7: tests/scenarios/README.md.
 
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/settings.hpp>
 
@@ -27,6 +28,10 @@ enum class standing : std::uint8_t {
   leaving = 1, ///< marked on its own request
   evicted = 2, ///< marked by the leader, which found it failed, or by an operator
 };
+
+[[nodiscard]] constexpr const char* enumerators(standing) {
+  return "present leaving evicted";
+}
 
 /// One incarnation of a node, as recorded in the roster.
 struct member {

@@ -13,6 +13,7 @@
 
 #include <array>
 #include <cstdint>
+#include <exception>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -164,3 +165,22 @@ template <class T> using expected = tl::expected<T, failure>;
 }
 
 } // namespace understudy
+
+/// The exception of `value()` on a failure. Its text is the code and the reason.
+template <> class tl::bad_expected_access<understudy::failure> : public std::exception {
+public:
+  explicit bad_expected_access(understudy::failure why)
+      : why_{std::move(why)}, text_{to_string(why_.code)} {
+    if (!why_.detail.empty())
+      text_.append(": ").append(why_.detail);
+  }
+
+  [[nodiscard]] const char* what() const noexcept override { return text_.c_str(); }
+  [[nodiscard]] const understudy::failure& error() const& { return why_; }
+  [[nodiscard]] understudy::failure& error() & { return why_; }
+  [[nodiscard]] understudy::failure&& error() && { return std::move(why_); }
+
+private:
+  understudy::failure why_;
+  std::string text_;
+};

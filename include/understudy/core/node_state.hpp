@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/enum_text.hpp>
+
 #include <cstdint>
 
 namespace understudy {
@@ -46,5 +48,9 @@ enum class leave_outcome : std::uint8_t {
   timed_out = 2,   ///< the time limit passed; `detail` names the unfinished step
   kept_seat = 3,   ///< it only stops: a durable node resumes its place when it starts again
 };
+
+[[nodiscard]] constexpr const char* enumerators(leave_outcome) {
+  return "left last_member timed_out kept_seat";
+}
 
 } // namespace understudy

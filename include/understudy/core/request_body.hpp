@@ -6,6 +6,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 
@@ -20,6 +21,10 @@ enum class consistency : std::uint8_t {
   local = 1,        ///< the state that the queried node has applied, with its age
   session = 2,      ///< at least everything up to the given commit index (read your writes)
 };
+
+[[nodiscard]] constexpr const char* enumerators(consistency) {
+  return "linearizable local session";
+}
 
 /// A read-only request to the state machine.
 struct query {

@@ -5,6 +5,7 @@
 /// Lets the application decide which new nodes may enter the cluster.
 
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/enum_text.hpp>
 
 #include <cstdint>
 #include <exception>
@@ -20,6 +21,10 @@ enum class admission_verdict : std::uint8_t {
   as_listener = 1, ///< it is pinned: it has the data and takes requests, but does not vote
   refuse = 2,      ///< its attempts end with `not_admitted` and the reason
 };
+
+[[nodiscard]] constexpr const char* enumerators(admission_verdict) {
+  return "take_in as_listener refuse";
+}
 
 /// A verdict with its reason.
 struct admission_ruling {

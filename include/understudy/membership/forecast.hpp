@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/membership/plan_result.hpp>
 
@@ -14,6 +15,10 @@ enum class fate : std::uint8_t {
   dies = 0,   ///< its process ends, and the leader detects that
   leaves = 1, ///< it is marked, and takes part until it is replaced
 };
+
+[[nodiscard]] constexpr const char* enumerators(fate) {
+  return "dies leaves";
+}
 
 struct supposed {
   member_id who = {};

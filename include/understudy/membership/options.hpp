@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/time.hpp>
@@ -20,6 +21,10 @@ enum class rejoin_rule : std::uint8_t {
   if_away, ///< if it was stopped meanwhile, or never learned of its admission
   always,  ///< also as a running member, unless an operator has evicted it
 };
+
+[[nodiscard]] constexpr const char* enumerators(rejoin_rule) {
+  return "never if_away always";
+}
 
 /// The options of a node's membership monitor.
 ///

@@ -4,6 +4,7 @@
 /// \file
 /// A metric with its current values. The library and applications use the same type.
 
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/latency_histogram.hpp>
 
 #include <cstdint>

@@ -4,6 +4,8 @@
 /// \file
 /// Describes a part: code of the application that runs inside a node (docs/parts.md).
 
+#include <understudy/core/enum_text.hpp>
+
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -18,6 +20,10 @@ struct part_lists;
 
 /// The built-in component that a part belongs to. An added part belongs to none.
 enum class part_place : std::uint8_t { added, puller, monitor, forwarder };
+
+[[nodiscard]] constexpr const char* enumerators(part_place) {
+  return "added puller monitor forwarder";
+}
 
 /// The recipe from which each node makes its own instance of a part. `in_front_of`, `in_place_of`
 /// and `added` return it (parts/make_part.hpp).

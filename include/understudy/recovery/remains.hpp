@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/enum_text.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>
 #include <understudy/core/seam.hpp>
@@ -66,6 +67,10 @@ open_directory(const std::string& path, const load_hook& on_loading, bool leaves
 
 /// The action of a function that writes remains if the path already names a regular file.
 enum class if_exists : std::uint8_t { refuse, replace };
+
+[[nodiscard]] constexpr const char* enumerators(if_exists) {
+  return "refuse replace";
+}
 
 /// Minimum number of indexes that a recovery skips. No cluster reaches this index without one.
 inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;

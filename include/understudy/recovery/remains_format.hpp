@@ -27,6 +27,8 @@
 ///
 /// A node cannot resume from this file under its old id, because a copy must never vote again.
 
+#include <understudy/core/enum_text.hpp>
+
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -37,6 +39,10 @@ enum class remains_version : std::uint8_t {
   first = 1,  ///< all releases read it
   second = 2, ///< has a date; releases before protocol version 6 cannot read it
 };
+
+[[nodiscard]] constexpr const char* enumerators(remains_version) {
+  return "unlisted first second";
+}
 
 namespace detail {
 
