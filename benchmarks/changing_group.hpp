@@ -108,7 +108,7 @@ public:
   /// Ends a node in any state, and waits until it has released its resources.
   static void end(const performer& who) {
     understudy::testing::crash(who.node);
-    who.node.body().over.wait_for(patience);
+    who.node.ended().wait_for(patience);
   }
 
   /// Returns all nodes in start order.

@@ -213,7 +213,7 @@ private:
       return refuse(cannot, "can_not_start", started.error());
     const auto& node = *started;
     const std::jthread watch{[this, &node, fate = fate_] {
-      node.body().over.wait();
+      node.ended().wait();
       fate->over = true;
       wake_.notify();
     }};

@@ -77,7 +77,7 @@ public:
   }
 
   expected<log_index> execute(const understudy::order& what, interval limit) override {
-    return outcome_of(node_.body().give_order(what), limit);
+    return outcome_of(node_.execute(what), limit);
   }
 
   expected<log_index> change(const std::vector<understudy::setting_value>& values,

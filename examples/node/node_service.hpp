@@ -3,10 +3,6 @@
 
 /// \file
 /// Connects the HTTP API to a node.
-///
-/// If the caller chose a session and a number, the write goes directly to the node's request
-/// forwarder with them. So a retry is the same write at every node. `submit` would assign a new
-/// number.
 
 #include <understudy/node.hpp>
 
@@ -23,18 +19,6 @@
 #include <variant>
 
 namespace node_program {
-
-namespace detail {
-
-/// The replies to `open_session` and `close_session`.
-struct session_opened {
-  using reply = understudy::session_id;
-};
-struct session_closed {
-  struct reply {};
-};
-
-} // namespace detail
 
 class node_service final : public service {
 public:
@@ -70,13 +54,12 @@ public:
   }
 
   answer_of<understudy::session_id> open_session(understudy::interval limit) override {
-    return ask<detail::session_opened>(understudy::open_session{}, limit);
+    return node_.open_session(limit).get();
   }
 
   understudy::expected<void> close_session(understudy::session_id which,
                                            understudy::interval limit) override {
-    return ask<detail::session_closed>(understudy::close_session{which}, limit)
-        .map([](const auto&) {});
+    return node_.close_session(which, limit).get().map([](const auto&) {});
   }
 
   understudy::node_status status() const override { return node_.status(); }
@@ -89,30 +72,10 @@ private:
       return understudy::fail(understudy::errc::version_not_in_use,
                               "this build does not support the command; update the node");
     else
-      return name ? submit_as(what, *name, limit) : node_.submit_with_receipt(what, limit).get();
-  }
-
-  template <class C>
-  answer_of<key_value::written> submit_as(const C& what, const write_name& name,
-                                          understudy::interval limit) {
-    auto body = understudy::encode_command<key_value>(what);
-    if (auto good = understudy::check_command<key_value>(body); !good)
-      return tl::unexpected{std::move(good.error())};
-    return ask<C>(understudy::command{.session = name.session,
-                                      .number = name.number,
-                                      .answered_below = name.answered_below,
-                                      .body = std::move(body)},
-                  limit);
-  }
-
-  /// Sends a request to the node's request forwarder, and waits for the reply to `Asked`.
-  template <class Asked>
-  answer_of<typename Asked::reply> ask(understudy::request_body what, understudy::interval limit) {
-    using result = understudy::answered<typename Asked::reply>;
-    understudy::promised_reply<Asked, result> slot{true};
-    auto future = slot.future();
-    node_.body().call(std::move(what), limit, std::move(slot));
-    return future.get();
+      return (name ? node_.submit_as({name->session, name->number, name->answered_below}, what,
+                                     limit)
+                   : node_.submit_with_receipt(what, limit))
+          .get();
   }
 
   node node_;

@@ -35,6 +35,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -92,6 +93,36 @@ public:
 
   /// Returns true if the node can serve: see `node_status::ready`.
   [[nodiscard]] bool ready() const { return status().ready; }
+
+  // -- for callers that retry at other nodes ------------------------------------------------------
+
+  /// Opens a session for a caller that numbers its own commands, such as a client of an HTTP API.
+  [[nodiscard]] future_of<answered<session_id>> open_session(interval deadline = {}) const {
+    return this->template call<session_id, answered<session_id>>(
+        request_body{understudy::open_session{}}, true, deadline);
+  }
+
+  /// Replicates `what` as `submit_with_receipt` does. The command is applied at most once, however
+  /// often and at whichever nodes it is submitted with this `id`.
+  template <command_of<M> C>
+  [[nodiscard]] future_of<answered<typename C::reply>>
+  submit_as(const command_id& id, const C& what, interval deadline = {}) const {
+    auto request = detail::command_request<M>(what);
+    if (request) {
+      auto& numbered = std::get<command>(*request);
+      numbered.session = id.session;
+      numbered.number = id.number;
+      numbered.answered_below = id.answered_below;
+    }
+    return this->template call<typename C::reply, answered<typename C::reply>>(std::move(request),
+                                                                               true, deadline);
+  }
+
+  /// Ends a session before it expires.
+  future_of<std::monostate> close_session(session_id which, interval deadline = {}) const {
+    return this->template call<std::monostate>(request_body{understudy::close_session{which}}, true,
+                                               deadline);
+  }
 
   // -- for operators ------------------------------------------------------------------------------
 

@@ -84,6 +84,9 @@ public:
         [](const node_body& body, auto then) { return body.snapshot_now(std::move(then)); });
   }
 
+  /// Has the leader execute an admin request that is given as a value (core/roster_change.hpp).
+  auto execute(order what) const { return send_to_leader(std::move(what)); }
+
 private:
   template <std::convertible_to<order> Order> auto send_to_leader(Order what) const {
     return request<log_index>([what = std::move(what)](const node_body& body, auto then) {

@@ -102,13 +102,16 @@ public:
   /// when the last actor of the node or client has ended. Waiting for it is optional.
   std::shared_future<void> stop() const {
     body_->stop(false);
-    return body_->over;
+    return ended();
   }
+
+  /// Returns the future that is set when the last actor has ended, for any reason.
+  [[nodiscard]] std::shared_future<void> ended() const { return body_->over; }
 
   /// Returns the internal state that all handles share.
   [[nodiscard]] const node_body& body() const { return *body_; }
 
-private:
+protected:
   template <class Reply, class Result = Reply>
   [[nodiscard]] std::future<expected<Result>> call(expected<request_body>&& what, bool changes_data,
                                                    interval deadline) const {
@@ -118,6 +121,7 @@ private:
     return result;
   }
 
+private:
   std::shared_ptr<const node_body> body_;
 };
 

@@ -35,6 +35,13 @@ template <class Reply> struct answered {
   understudy::receipt receipt = {};
 };
 
+/// Identifies a command in a session from `node::open_session`.
+struct command_id {
+  session_id session = {};
+  request_number number = {};         ///< from 1; a retry has the same number
+  request_number answered_below = {}; ///< the caller has the replies to all lower numbers
+};
+
 /// Space for calls, from `async_calls::reserve`. Begin the calls, and then destroy this object. It
 /// must not outlive its actor system.
 struct reservation {
