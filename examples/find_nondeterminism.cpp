@@ -50,8 +50,7 @@ struct bank {
 } // namespace
 
 int main() {
-  using namespace understudy::testing;
-  simulation<bank> run{{.digest_every = 1}, 42};
+  understudy::testing::simulation<bank> run{{.digest_every = 1}, 42};
   run.prepare = [&](understudy::member_id, bank& machine) {
     machine.rounding = run.nodes().size() == 2 ? 1 : 0; // the third node has another file
   };
@@ -66,7 +65,7 @@ int main() {
     }
     run.check_all();
     std::cout << "all nodes have the same state\n";
-  } catch (const run_failed& found) {
+  } catch (const understudy::testing::run_failed& found) {
     const std::string report = found.what();
     std::cout << "rule " << found.rule() << ": " << report.substr(0, report.find('\n')) << "\n";
   }

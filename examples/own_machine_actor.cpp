@@ -42,8 +42,8 @@ public:
   using basic_machine_keeper::basic_machine_keeper;
 
   caf::message_handler extra_handlers() {
-    return understudy::chain([this](const tell_me& listener) { alarm_ = listener.who; },
-                             [this](count_articles) { return machine().stock.size(); });
+    return {[this](const tell_me& listener) { alarm_ = listener.who; },
+            [this](count_articles) { return machine().stock.size(); }};
   }
 
   // All nodes apply the same log, so this actor would send the same reports on each of them.
@@ -52,8 +52,7 @@ public:
       if (left >= 10)
         low_.erase(sku);
       else if (low_.insert(sku).second)
-        understudy::post(understudy::origin_of(*this), understudy::forget_type(alarm_),
-                         running_low{sku});
+        send(alarm_, running_low{sku});
   }
 
 private:
@@ -75,7 +74,7 @@ int main() {
   if (!warehouse)
     return std::cerr << warehouse.error() << '\n', 1;
   caf::scoped_actor self{system};
-  understudy::post_from_outside(understudy::forget_type(warehouse->keeper()), tell_me{self});
+  self->send(warehouse->keeper(), tell_me{self});
 
   for (const auto& sale :
        {inventory::move{"apples", 40}, inventory::move{"pears", 12}, inventory::move{"pears", -4}})
@@ -83,7 +82,7 @@ int main() {
       return std::cerr << left.error() << '\n', 1;
 
   self->receive([](const running_low& what) { std::cout << what.sku << " run low, "; });
-  understudy::ask(self, warehouse->keeper(), 10s, count_articles{})
+  self->request(warehouse->keeper(), 10s, count_articles{})
       .receive([](std::size_t count) { std::cout << count << " articles are kept\n"; },
                [](const caf::error& e) { std::cerr << understudy::as_failure(e) << '\n'; });
 }

@@ -53,11 +53,10 @@ int main() {
   const auto apples = third->submit(inventory::restock{"apple", 3}).get();
   const auto left = second->query(inventory::in_stock{"apple"}).get();
 
-  // Any actor can send them as messages, and receives the replies. `ask` is CAF's `request`, in a
-  // form that works with CAF 0.17 and 1.x.
+  // Any actor can send them as messages, and receives the replies.
   caf::scoped_actor self{system};
   int pears = 0;
-  understudy::ask(self, second->actor(), 10s, inventory::restock{"pear", 5})
+  self->request(second->actor(), 10s, inventory::restock{"pear", 5})
       .receive([&](int count) { pears = count; },
                [&](const caf::error& e) { std::cerr << understudy::as_failure(e) << '\n'; });
 

@@ -35,8 +35,9 @@ public:
 
   /// Makes the channel use TLS. Returns false if OpenSSL cannot create a session.
   [[nodiscard]] bool demand_tls(const understudy::security::tls_context& with) {
-    using namespace understudy::security;
-    auto begun = tls_session::begin(with, side::acceptor, {.output_bytes_max = 4 * part_bytes});
+    namespace security = understudy::security;
+    auto begun = security::tls_session::begin(with, security::side::acceptor,
+                                              {.output_bytes_max = 4 * part_bytes});
     if (begun)
       tls_.emplace(std::move(*begun));
     return begun.has_value();

@@ -24,7 +24,7 @@ namespace detail {
 /// Returns an index of the cluster's log that a directory contains; 0 if it has no cluster's data.
 [[nodiscard]] inline understudy::expected<understudy::log_index>
 stored_index(const std::string& directory) {
-  using namespace understudy;
+  namespace storage = understudy::storage;
   const auto files
       = storage::posix_directory::open(directory, storage::access::hold)
             .and_then([](const auto& held) {
@@ -35,13 +35,13 @@ stored_index(const std::string& directory) {
   if (!files->snapshots.empty())
     return files->snapshots.front().index;
   // An interrupted restore leaves a store without a cluster.
-  const auto own = open_remains(directory);
-  if (!own && own.error().code != errc::storage_missing)
+  const auto own = understudy::open_remains(directory);
+  if (!own && own.error().code != understudy::errc::storage_missing)
     return tl::unexpected{own.error()};
   if (own && own->members().content)
     return own->last().index;
-  const auto previous = find_head_start(directory);
-  return previous ? previous->from.last().index : log_index{};
+  const auto previous = understudy::find_head_start(directory);
+  return previous ? previous->from.last().index : understudy::log_index{};
 }
 
 } // namespace detail

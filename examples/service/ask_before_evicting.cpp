@@ -13,7 +13,6 @@
 #include <variant>
 
 using namespace std::chrono_literals;
-using namespace understudy;
 
 struct visits {
   struct add {
@@ -30,33 +29,39 @@ struct visits {
 UNDERSTUDY_MESSAGES(visits_messages, visits::add)
 
 /// Refuses the evictions that the monitor decides by itself. The person agrees by evicting.
-struct ask_first : basic_part {
-  using outbound_messages = type_list<change_roster>;
+struct ask_first : understudy::basic_part {
+  using outbound_messages = understudy::type_list<understudy::change_roster>;
 
-  void on(outbound, change_roster& change, instant, part_outbox& out) {
-    const auto* mark = std::get_if<mark_member>(&change.what);
-    if (!mark || mark->status != standing::evicted || mark->by_operator)
+  void on(understudy::outbound, understudy::change_roster& change, understudy::instant,
+          understudy::part_outbox& out) {
+    const auto* mark = std::get_if<understudy::mark_member>(&change.what);
+    if (!mark || mark->status != understudy::standing::evicted || mark->by_operator)
       return out.tell(std::move(change));
     if (std::exchange(asked_about, mark->who) != mark->who) // the monitor retries
       page_person(mark->who);
-    out.pass_on(change_taken{change.id, fail(errc::busy, "a person has to agree")});
+    out.pass_on(understudy::change_taken{
+        change.id, understudy::fail(understudy::errc::busy, "a person has to agree")});
   }
 
-  std::function<void(member_id)> page_person;
-  member_id asked_about;
+  std::function<void(understudy::member_id)> page_person;
+  understudy::member_id asked_about;
 };
 
 int main() {
-  std::promise<member_id> pager;
+  std::promise<understudy::member_id> pager;
   auto paged = pager.get_future();
-  config prepared;
+  understudy::config prepared;
   caf::actor_system system{prepared};
 
   ask_first careful;
-  careful.page_person = [&](member_id who) { pager.set_value(who); };
-  const node_parts parts{in_front_of<monitor>("ask first", careful)}; // any node may lead
-  const auto a = spawn_node<visits>(system, {.name = "a", .found = true, .parts = parts}).value();
-  const auto b = spawn_node<visits>(system, {.name = "b", .seeds = {a}, .parts = parts}).value();
+  careful.page_person = [&](understudy::member_id who) { pager.set_value(who); };
+  const understudy::node_parts parts{
+      understudy::in_front_of<understudy::monitor>("ask first", careful)}; // any node may lead
+  const auto a
+      = understudy::spawn_node<visits>(system, {.name = "a", .found = true, .parts = parts})
+            .value();
+  const auto b
+      = understudy::spawn_node<visits>(system, {.name = "b", .seeds = {a}, .parts = parts}).value();
   b.wait_until([](const auto& now) { return now.ready; }, 10s).value();
 
   b.stop().wait();

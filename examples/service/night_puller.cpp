@@ -12,7 +12,6 @@
 #include <utility>
 
 using namespace std::chrono_literals;
-using namespace understudy;
 
 struct visits {
   struct add {
@@ -32,32 +31,38 @@ std::atomic<bool> is_night{false}; // a real program reads the wall clock
 
 /// Reuses the built-in puller, which sends its requests when it settles. The actor needs no timer,
 /// because the raft core sends its view regularly.
-component_actor<puller>::behavior_type night_puller(part_link link) {
+understudy::component_actor<understudy::puller>::behavior_type
+night_puller(understudy::part_link link) {
   const auto& context = link.context();
-  const auto pulls = std::make_shared<puller>(context.self.id, context.puller, context.seed / 2);
+  const auto pulls
+      = std::make_shared<understudy::puller>(context.self.id, context.puller, context.seed / 2);
   const auto handle = [link, pulls](auto&... message) {
     const auto now = std::chrono::steady_clock::now();
-    outbox out;
+    understudy::outbox out;
     pulls->on(message..., now, out);
     if (is_night)
       pulls->settle(now, out);
     link.carry_out(std::move(out));
   };
-  return {[=](member_id from, pull_reply& entries) { handle(from, entries); },
-          [=](core_view& view) { handle(view); }, [=](stored_through& stored) { handle(stored); },
-          [=](entered_cluster& entered) { handle(entered); },
-          [=](peer_lost& lost) { handle(lost); }};
+  return {
+      [=](understudy::member_id from, understudy::pull_reply& entries) { handle(from, entries); },
+      [=](understudy::core_view& view) { handle(view); },
+      [=](understudy::stored_through& stored) { handle(stored); },
+      [=](understudy::entered_cluster& entered) { handle(entered); },
+      [=](understudy::peer_lost& lost) { handle(lost); }};
 }
 
 int main() {
-  config prepared;
+  understudy::config prepared;
   caf::actor_system system{prepared};
-  const auto head = spawn_node<visits>(system, {.name = "head office", .found = true}).value();
+  const auto head
+      = understudy::spawn_node<visits>(system, {.name = "head office", .found = true}).value();
 
-  node_options options{.name = "branch", .seeds = {head}};
-  const auto spawn = [&](part_link link) { return system.spawn(night_puller, link); };
-  options.parts = {in_place_of<puller>("night puller", as_actor<puller>(spawn))};
-  const auto branch = spawn_node<visits>(system, options).value();
+  understudy::node_options options{.name = "branch", .seeds = {head}};
+  const auto spawn = [&](understudy::part_link link) { return system.spawn(night_puller, link); };
+  options.parts = {understudy::in_place_of<understudy::puller>(
+      "night puller", understudy::as_actor<understudy::puller>(spawn))};
+  const auto branch = understudy::spawn_node<visits>(system, options).value();
 
   head.wait_until([](const auto& now) { return now.members.size() == 2; }, 10s).value();
   head.submit(visits::add{}).get().value();
@@ -68,5 +73,5 @@ int main() {
   const auto by_night = branch.wait_until(has_all, 10s).value().applied;
   std::cout << "entries at the branch: " << by_day.value << " by day, " << by_night.value
             << " by night\n";
-  return by_day == log_index{} ? 0 : 1;
+  return by_day == understudy::log_index{} ? 0 : 1;
 }

@@ -16,7 +16,6 @@
 #include <utility>
 
 using namespace std::chrono_literals;
-using namespace understudy;
 
 /// Two nodes can have different rosters for a moment. So the log gives each night to one of them.
 struct calendar {
@@ -35,38 +34,40 @@ struct calendar {
 UNDERSTUDY_MESSAGES(calendar_messages, calendar::claim)
 
 /// Elects the newest member, which is the least likely to vote. Runs the job at most once a night.
-struct nightly_worker : basic_part {
-  using notices = type_list<core_view, local_answer>;
+struct nightly_worker : understudy::basic_part {
+  using notices = understudy::type_list<understudy::core_view, understudy::local_answer>;
 
-  void on(core_view& view, instant, outbox& out) {
+  void on(understudy::core_view& view, understudy::instant, understudy::outbox& out) {
     if (!view.committed.content || claimed == night())
       return;
-    member_id elected;
+    understudy::member_id elected;
     for (const auto& one : view.committed.content->members)
-      if (one.status == standing::present)
+      if (one.status == understudy::standing::present)
         elected = one.id;
     if (elected != self.id)
       return;
     claimed = night();
-    out.tell(
-        local_call{.body = command{.body = encode_command<calendar>(calendar::claim{claimed})}});
+    out.tell(understudy::local_call{
+        .body = understudy::command{
+            .body = understudy::encode_command<calendar>(calendar::claim{claimed})}});
   }
 
-  void on(local_answer& done, instant, outbox&) {
+  void on(understudy::local_answer& done, understudy::instant, understudy::outbox&) {
     if (!done.result)
       claimed = 0; // retries with the next view
-    else if (decode_reply<calendar::claim>(done.result->body).value())
+    else if (understudy::decode_reply<calendar::claim>(done.result->body).value())
       job(self.name);
   }
 
-  member self;
+  understudy::member self;
   std::function<int()> night;
   std::function<void(const std::string&)> job;
   int claimed = 0;
 };
 
-node_part worker(std::function<int()> night, std::function<void(const std::string&)> job) {
-  return added("nightly worker", [=](const part_context& context) {
+understudy::node_part worker(std::function<int()> night,
+                             std::function<void(const std::string&)> job) {
+  return understudy::added("nightly worker", [=](const understudy::part_context& context) {
     return nightly_worker{{}, context.self, night, job};
   });
 }
@@ -76,7 +77,7 @@ std::string simulated_workers() {
   int night = 0;
   std::string workers;
   const auto part = worker([&] { return night; }, [&](const auto& name) { workers += name; });
-  testing::simulation<calendar> run{{.parts = {part}}, 42};
+  understudy::testing::simulation<calendar> run{{.parts = {part}}, 42};
   run.found("a");
   for (const auto* name : {"b", "c", "d"}) {
     run.enter(name);
@@ -94,10 +95,11 @@ std::string simulated_workers() {
 std::string real_worker() {
   std::promise<std::string> ran;
   auto name = ran.get_future();
-  config prepared;
+  understudy::config prepared;
   caf::actor_system system{prepared};
   const auto part = worker([] { return 1; }, [&](const auto& at) { ran.set_value(at); });
-  const auto only = spawn_node<calendar>(system, {.name = "a", .found = true, .parts = {part}});
+  const auto only
+      = understudy::spawn_node<calendar>(system, {.name = "a", .found = true, .parts = {part}});
   return name.wait_for(30s) == std::future_status::ready ? name.get() : "";
 }
 

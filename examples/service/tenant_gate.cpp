@@ -11,7 +11,6 @@
 #include <string>
 
 using namespace std::chrono_literals;
-using namespace understudy;
 
 struct shop {
   struct buy {
@@ -31,42 +30,44 @@ UNDERSTUDY_MESSAGES(shop_messages, shop::buy)
 
 /// Allows each tenant two purchases an hour at this node.
 struct tenant_check {
-  expected<void> operator()(const shop::buy& what, instant now) {
+  understudy::expected<void> operator()(const shop::buy& what, understudy::instant now) {
     if (!tokens.contains(what.tenant) || tokens[what.tenant] != what.token)
-      return fail(errc::rejected, "wrong token for " + what.tenant);
+      return understudy::fail(understudy::errc::rejected, "wrong token for " + what.tenant);
     if (now >= hour_ends) {
       hour_ends = now + 1h;
       used.clear();
     }
     if (++used[what.tenant] > 2)
-      return fail(errc::overloaded, what.tenant + " has reached its rate limit");
+      return understudy::fail(understudy::errc::overloaded,
+                              what.tenant + " has reached its rate limit");
     return {};
   }
 
   std::map<std::string, std::string> tokens{{"ann", "sesame"}, {"bob", "tulip"}};
   std::map<std::string, int> used;
-  instant hour_ends;
+  understudy::instant hour_ends;
 };
 
 int main() {
-  config prepared;
+  understudy::config prepared;
   caf::actor_system system{prepared};
 
-  node_options options{.name = "shop", .found = true};
-  options.parts = {in_front_of<forwarder>("tenant gate", call_gate<shop, tenant_check>{})};
-  const auto server = spawn_node<shop>(system, options).value();
+  understudy::node_options options{.name = "shop", .found = true};
+  options.parts = {understudy::in_front_of<understudy::forwarder>(
+      "tenant gate", understudy::call_gate<shop, tenant_check>{})};
+  const auto server = understudy::spawn_node<shop>(system, options).value();
   server.wait_until([](const auto& now) { return now.ready; }, 10s).value();
-  const auto customer = spawn_client<shop>(system, {server}).value();
+  const auto customer = understudy::spawn_client<shop>(system, {server}).value();
 
   const auto buy = [](const auto& at, const shop::buy& what) {
     const auto result = at.submit(what).get();
     std::cout << (result ? "sold to " + what.tenant : result.error().detail) << '\n';
-    return result ? errc::none : result.error().code;
+    return result ? understudy::errc::none : result.error().code;
   };
-  const bool correct = buy(customer, {"ann", "guess"}) == errc::rejected
-                       && buy(server, {"ann", "sesame"}) == errc::none
-                       && buy(server, {"ann", "sesame"}) == errc::none
-                       && buy(server, {"ann", "sesame"}) == errc::overloaded
-                       && buy(customer, {"bob", "tulip"}) == errc::none;
+  const bool correct = buy(customer, {"ann", "guess"}) == understudy::errc::rejected
+                       && buy(server, {"ann", "sesame"}) == understudy::errc::none
+                       && buy(server, {"ann", "sesame"}) == understudy::errc::none
+                       && buy(server, {"ann", "sesame"}) == understudy::errc::overloaded
+                       && buy(customer, {"bob", "tulip"}) == understudy::errc::none;
   return correct ? 0 : 1;
 }

@@ -48,6 +48,9 @@ endmacro()
 # because precompiled headers defeat it. The preset gcc has too few programs to gain from them.
 function(understudy_program target library)
   target_link_libraries(${target} PRIVATE understudy_dev ${library})
+  if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only `send` and `request` exist in both
+    target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
+  endif()
   if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
      OR NOT library STREQUAL "understudy::compiled")
     return()
