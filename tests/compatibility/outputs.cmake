@@ -2,7 +2,7 @@
 include_guard()
 
 # understudy_example_test(<label> <program> <example>) runs a program, and expects the output of the
-# example. The examples of service/ check their own results, and have no output here.
+# example. An example without an output here checks its own results.
 function(understudy_example_test label program example)
   add_test(NAME ${label}.${program} COMMAND ${program})
   set_tests_properties(${label}.${program} PROPERTIES LABELS ${label} TIMEOUT 60)
@@ -13,6 +13,8 @@ endfunction()
 
 set(first_cluster_output
   "3 apples in stock")
+set(caf_service_output
+  "current_state.*apple: 3 in stock")
 set(smallest_cluster_output
   "3 apples restocked, 3 in stock, 5 pears")
 set(durable_node_output
