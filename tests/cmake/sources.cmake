@@ -8,6 +8,8 @@ add_test(NAME style.docs
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/docs" "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.mutants
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/mutants" "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.reference
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/reference" "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.scenarios
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/scenarios" "${PROJECT_SOURCE_DIR}")
 find_program(UNDERSTUDY_CLANG_FORMAT clang-format-19)
