@@ -394,8 +394,8 @@ private:
                 drawing(step));
   }
 
-  /// Checks that the number of nodes in each role follows the seats table (docs/rows.md, S8 to
-  /// S10).
+  /// Checks that the number of nodes in each role follows the seats table (tests/requirements.md,
+  /// S8 to S10).
   void check_seats(const std::string& step) {
     const auto n = stage_.alive();
     const auto claims = std::min<std::size_t>(n, options_.max_voters);

@@ -24,7 +24,7 @@ namespace demo {
 /// The results of one step of the demo.
 struct step_report {
   std::string name;
-  std::vector<std::string> rows; ///< rows of docs/rows.md that the step shows
+  std::vector<std::string> rows; ///< rows of tests/requirements.md that the step shows
   std::string skipped = {};      ///< reason if the step was skipped
   std::size_t nodes = 0;
   names_by_role roles = {};
@@ -155,7 +155,7 @@ inline void print(std::ostream& out, const demo_report& r) {
     out << '\n';
   }
   out << "healed: time until every seat was filled. pause: longest wait of a caller.\n"
-         "stall: longest delay by this host. rows: see docs/rows.md.\n";
+         "stall: longest delay by this host. rows: see tests/requirements.md.\n";
 }
 
 } // namespace demo

@@ -238,7 +238,8 @@ public:
     return sum;
   }
 
-  /// Returns the number of open calls that nodes settled after they took a seat (docs/rows.md, S6).
+  /// Returns the number of open calls that nodes settled after they took a seat
+  /// (tests/requirements.md, S6).
   [[nodiscard]] std::uint64_t reconciled() const {
     std::uint64_t sum = 0;
     for (const auto& p : players_)
