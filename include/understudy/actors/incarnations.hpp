@@ -28,7 +28,7 @@
 
 namespace understudy {
 
-class node_body; // without the compiled library, its header includes this one
+struct node_body; // without the compiled library, its header includes this one
 
 /// The successive incarnations of one node. Thread-safe.
 class incarnations : public std::enable_shared_from_this<incarnations> {
