@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Ids such as B5: tests/scenarios/README.md.
-
 #include <understudy/membership/entering.hpp>
 
 #include <doctest/doctest.h>

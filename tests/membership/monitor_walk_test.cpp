@@ -4,8 +4,6 @@
 /// Runs monitors in random histories, with message loss and delay. Nodes enter, leave, crash, fall
 /// silent and rejoin. Operators evict and pin, and leaders change. A majority always stays alive.
 
-// Ids such as S5: docs/rows.md.
-
 #include <understudy/core/random.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/roster/seats.hpp>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Ids such as D14: tests/scenarios/README.md.
-
 #include <understudy/raft/leading.hpp>
 
 #include <doctest/doctest.h>

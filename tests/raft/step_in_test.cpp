@@ -3,8 +3,6 @@
 // A listener steps in for a lost leader (S5). Each safety rule has a case that fails without it.
 // The rules come from thesis §4.2.2 and docs/membership.md.
 
-// Ids such as S5: docs/rows.md.
-
 #include <understudy/core/digest.hpp>
 #include <understudy/raft/core.hpp>
 

@@ -2,8 +2,6 @@
 
 // I15: for each limit a node that is just within it, and one that is beyond.
 
-// Ids such as I15: docs/testing.md.
-
 #include <understudy/testing/simulator/size_rules.hpp>
 
 #include <doctest/doctest.h>

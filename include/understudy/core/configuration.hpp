@@ -6,8 +6,6 @@
 ///
 /// The roster (all members in join order) and the voters travel together, so a node never sees only
 /// one of them. This header has only the data. The rules are in `roster/`.
-///
-/// Ids such as B7: tests/scenarios/README.md.
 
 #include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Log entries and their payloads.
-///
-/// Ids such as E3: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>

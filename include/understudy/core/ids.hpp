@@ -6,8 +6,6 @@
 ///
 /// Terms and indexes are both 64-bit counters, and confusing them can lose data. With distinct
 /// types, passing a term as an index is a compile error.
-///
-/// Ids such as B4: tests/scenarios/README.md. Ids such as I10: docs/testing.md.
 
 #include <compare>
 #include <cstddef>

@@ -9,8 +9,6 @@
 ///
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
-///
-/// Ids such as T6: tests/scenarios/README.md. Ids such as S8: docs/rows.md.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>

@@ -7,8 +7,6 @@
 /// Raft core, log writer, replica, listener puller, membership monitor and request forwarder share
 /// only these messages. Messages between two components arrive in order. An application's actor
 /// that handles them can replace any built-in component.
-///
-/// Ids such as R3: tests/scenarios/README.md.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/flat_variant.hpp>

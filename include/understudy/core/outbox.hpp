@@ -6,8 +6,6 @@
 ///
 /// Components do no I/O. They receive a message and the time, and write to an outbox. The driver
 /// (an actor, the simulator or a test) acts on its content. So the same core runs in all three.
-///
-/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>

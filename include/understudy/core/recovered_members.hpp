@@ -3,8 +3,6 @@
 
 /// \file
 /// Finds the configurations and members that a recovered log names.
-///
-/// Ids such as B4: tests/scenarios/README.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>

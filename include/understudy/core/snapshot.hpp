@@ -3,8 +3,6 @@
 
 /// \file
 /// A node's applied state at one index, in place of the log up to there (§7).
-///
-/// Ids such as N1: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>

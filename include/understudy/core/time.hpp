@@ -9,8 +9,6 @@
 ///
 /// The leader stamps a `log_time` on each entry, so every node reads the same value. Only this time
 /// may affect replicated state, such as session expiry (C9). No component reads a wall clock.
-///
-/// Ids such as C9: tests/scenarios/README.md.
 
 #include <algorithm>
 #include <chrono>

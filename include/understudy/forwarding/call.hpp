@@ -27,8 +27,6 @@ enum class call_stage : std::uint8_t {
 };
 
 /// An open request.
-///
-/// Ids such as S6: docs/rows.md. Ids such as C5: tests/scenarios/README.md.
 struct call {
   member_id origin = {}; ///< the peer that sent the request; none: this process
   ticket caller = {};    ///< the origin's ticket for the request

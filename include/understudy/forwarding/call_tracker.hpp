@@ -7,8 +7,6 @@
 /// `call_tracker` numbers commands, retries them with the same number, and closes every call by its
 /// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
 /// which a call is sent.
-///
-/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>

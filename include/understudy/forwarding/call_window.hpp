@@ -11,8 +11,6 @@
 /// `answered_below` may pass a command whose caller gave up with an unknown outcome. That command
 /// is never resent. A late copy is refused once a higher `answered_below` is applied. Until then
 /// the table still detects duplicates, so the command is never applied twice.
-///
-/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>

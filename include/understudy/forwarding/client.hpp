@@ -12,8 +12,6 @@
 /// From its first call on, the client also long-polls its node for the member list. A node that
 /// stays silent may be cut off, so the client then polls the next node as well. Until the first
 /// reply it polls all nodes in turn, because older releases do not support this request.
-///
-/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>

@@ -8,8 +8,6 @@
 /// `not_leader`), its sender reports that nothing was applied. Accepting the second copy would make
 /// that report false (C4). A sender's tickets only increase, so the first ticket identifies a
 /// message. A message that is too old to check counts as lost, and its sender retries.
-///
-/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 

@@ -13,8 +13,6 @@
 ///
 /// `open_session` has no number. If its reply is lost, the retry may open a second session. The
 /// unused session expires.
-///
-/// Ids such as S7: docs/rows.md. Ids such as C5: tests/scenarios/README.md.
 
 #include <understudy/core/freshness.hpp>
 #include <understudy/core/outbox.hpp>

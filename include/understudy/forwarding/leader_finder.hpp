@@ -7,8 +7,6 @@
 /// The raft core reports the leader, but may be out of date. A listener learns of a new leader only
 /// when it pulls (M15), and an evicted node never does. Hints in the replies of other nodes fill
 /// the gap until the core reports a new leader or term.
-///
-/// Ids such as M15: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>

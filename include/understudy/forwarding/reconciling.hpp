@@ -14,8 +14,6 @@
 ///   the two cases.
 /// - A client's command is retried under the number that the client gave it.
 /// - A write that was waiting for a leader is sent.
-///
-/// Ids such as S6: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/forwarding/call_tracker.hpp>

@@ -6,8 +6,6 @@
 ///
 /// A caller never receives "not applied" unless that is certain. An error describes only one
 /// attempt. An earlier attempt that ended without a reply may have applied the request.
-///
-/// Ids such as C4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/forwarding/call.hpp>

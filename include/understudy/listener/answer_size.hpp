@@ -8,8 +8,6 @@
 /// after each timeout, and doubles if a reply of twice the size would have arrived in time. The
 /// number grows until replies wait in queues for most of the timeout. That cannot cause a timeout,
 /// which counts from the previous reply.
-///
-/// Ids such as N9: tests/scenarios/README.md.
 
 #include <understudy/core/time.hpp>
 #include <understudy/listener/options.hpp>

@@ -16,8 +16,6 @@
 /// A voter without recent contact with a leader also pulls. It may have lost its vote, which only a
 /// pull would reveal. An outgoing voter of a joint change pulls immediately, because the leader may
 /// stop sending to it when the change ends.
-///
-/// Ids such as C10: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>

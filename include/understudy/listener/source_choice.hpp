@@ -11,8 +11,6 @@
 ///
 /// With `puller_options::distance`, the nearest followers that reply take turns. The leader still
 /// comes after all followers.
-///
-/// Ids such as M20: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/listener/options.hpp>

@@ -6,8 +6,6 @@
 ///
 /// The leader replies when the newcomer's entry is committed, so the admission is final. A repeated
 /// request does not append a second entry (B12).
-///
-/// Ids such as S8: docs/rows.md. Ids such as B12: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>

@@ -6,8 +6,6 @@
 ///
 /// The leader removes an evicted member immediately. A leaving member removes itself when it has
 /// answered its open requests. The leader removes it only if it can no longer do so.
-///
-/// Ids such as M17: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>

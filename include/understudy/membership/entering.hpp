@@ -11,8 +11,6 @@
 ///
 /// A member without contact to a leader asks in the same way, because the members that it knows may
 /// have been replaced. It receives the current roster, or learns that it was evicted.
-///
-/// Ids such as S8: docs/rows.md. Ids such as B12: tests/scenarios/README.md.
 
 #include <understudy/core/backoff.hpp>
 #include <understudy/core/errors.hpp>

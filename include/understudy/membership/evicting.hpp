@@ -16,8 +16,6 @@
 /// The monitor's view may be old. So the core checks that the configuration is unchanged, and that
 /// a required successor is ready. If one listener takes the seat, the core performs the whole
 /// replacement on this one request (raft/replacement.hpp).
-///
-/// Ids such as S3: docs/rows.md. Ids such as M18: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>

@@ -12,8 +12,6 @@
 ///
 /// A seed's replies count only from two seconds after its first reply. By then the seed has
 /// reported any founder that asked it earlier, or the cluster of that founder.
-///
-/// Ids such as S8: docs/rows.md. Ids such as B1: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>

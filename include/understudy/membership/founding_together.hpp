@@ -13,8 +13,6 @@
 /// its data meanwhile, the founder makes another configuration in a newer term. If too many nodes
 /// lose their data, a committed write may be lost. Then the remaining nodes wait for an operator.
 /// docs/model/founding_together.pml checks these rules.
-///
-/// Ids such as B1: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Hands leadership back if this node should not lead (S5).
-///
-/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/monitor_context.hpp>

@@ -6,8 +6,6 @@
 ///
 /// The monitor acts on the configurations that the raft core shows it, and sends its changes to the
 /// core, which appends or refuses them. Each task is a class of its own.
-///
-/// Ids such as S12: docs/rows.md. Ids such as B5: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>

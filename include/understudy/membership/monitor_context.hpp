@@ -35,8 +35,6 @@ private:
 };
 
 /// The current state and the outputs that the monitor passes to each of its tasks.
-///
-/// Ids such as M1: tests/scenarios/README.md.
 struct monitor_context {
   member_id self;
   const core_view& view;

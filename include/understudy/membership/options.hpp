@@ -27,8 +27,6 @@ enum class rejoin_rule : std::uint8_t {
 }
 
 /// The options of a node's membership monitor.
-///
-/// Ids such as S8: docs/rows.md. Ids such as B1: tests/scenarios/README.md.
 struct monitor_options {
   member self = {};   ///< this incarnation, as the roster is to show it
   bool found = false; ///< makes a new cluster, unless a seed knows one (S8, B1)

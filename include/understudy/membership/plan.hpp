@@ -14,8 +14,6 @@
 /// - The group keeps `min_voters` votes if no successor is ready (M10, M11).
 ///
 /// One joint change may add and remove several voters.
-///
-/// Ids such as M4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Requests seats on listeners, and assigns them on the leader (S4, S8, S9).
-///
-/// Ids such as S4: docs/rows.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/change_slot.hpp>

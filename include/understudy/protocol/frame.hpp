@@ -18,8 +18,6 @@
 /// The reader verifies the whole header before it allocates memory for the body (SEC5). The digests
 /// detect foreign and damaged data. Secrecy and protection from attackers require TLS. An invalid
 /// frame ends the connection.
-///
-/// Ids such as SEC5: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>

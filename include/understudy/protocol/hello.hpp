@@ -6,8 +6,6 @@
 ///
 /// A peer is unknown until its hello arrives, so tight size and time limits apply. A hello alone
 /// proves nothing. TLS or the cluster key authenticates the peer (introduction.hpp).
-///
-/// Ids such as B14: tests/scenarios/README.md. I10: docs/testing.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>

@@ -25,8 +25,6 @@
 /// T8).
 ///
 /// An acceptor with a key sends its service only to a peer that has proved the key.
-///
-/// Ids such as SEC4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>

@@ -13,8 +13,6 @@
 /// A durable node shows its starts before its messages are taken (peer_register.hpp). A connected
 /// process with an older start of that node is pinged first. A node that has moved looks for its
 /// original before it accepts a peer (former_address.hpp).
-///
-/// Ids such as T6: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/connection_counters.hpp>

@@ -12,8 +12,6 @@
 namespace understudy::protocol {
 
 /// Limits of a node's connections.
-///
-/// Ids such as T4: tests/scenarios/README.md.
 struct switchboard_options {
   connection_options connection = {};
   dialing_options dialing = {};

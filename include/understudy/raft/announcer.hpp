@@ -3,8 +3,6 @@
 
 /// \file
 /// Publishes Raft core state changes to the node's other components and the application.
-///
-/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>

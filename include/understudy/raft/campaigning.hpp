@@ -3,8 +3,6 @@
 
 /// \file
 /// Implements the candidate, in the pre-vote and in the vote (§5.2, §9.6 of the thesis).
-///
-/// Ids such as E2: tests/scenarios/README.md.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>

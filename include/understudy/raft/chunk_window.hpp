@@ -3,8 +3,6 @@
 
 /// \file
 /// Limits the chunks of a snapshot that the leader has in flight to one peer.
-///
-/// Ids such as N9: tests/scenarios/README.md.
 
 #include <understudy/core/time.hpp>
 

@@ -9,8 +9,6 @@
 /// quorum.hpp. Only the core writes the log, also on listeners.
 ///
 /// Sections (§) are of the Raft paper (Ongaro and Ousterhout 2014) unless the thesis is named.
-///
-/// Ids such as E4: tests/scenarios/README.md.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/outbox.hpp>

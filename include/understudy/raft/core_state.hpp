@@ -3,8 +3,6 @@
 
 /// \file
 /// The state of a raft core in every role: ballot, log, commit index, and their durability.
-///
-/// Ids such as E12: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>

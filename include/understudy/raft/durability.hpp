@@ -31,8 +31,6 @@
 ///   decrease.
 ///
 /// A node must never forget its ballot (E1, E2), so it asserts a ballot only once that is durable.
-///
-/// Ids such as R3: tests/scenarios/README.md. Ids such as I14: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>

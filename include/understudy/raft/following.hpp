@@ -3,8 +3,6 @@
 
 /// \file
 /// Implements the follower: a voter between elections, or a listener.
-///
-/// Ids such as R8: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>

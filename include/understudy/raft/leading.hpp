@@ -3,8 +3,6 @@
 
 /// \file
 /// Takes proposals as the leader, replicates them and determines what is committed.
-///
-/// Ids such as M1: tests/scenarios/README.md. Ids such as S5: docs/rows.md.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>

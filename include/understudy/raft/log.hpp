@@ -3,8 +3,6 @@
 
 /// \file
 /// The raft core's view of the log: every entry since a base, and the configurations among them.
-///
-/// Ids such as M9: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>

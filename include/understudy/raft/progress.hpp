@@ -3,8 +3,6 @@
 
 /// \file
 /// Tracks one peer's log for the leader, and limits the data in flight to that peer.
-///
-/// Ids such as R4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>

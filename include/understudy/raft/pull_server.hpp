@@ -8,8 +8,6 @@
 /// by about a round trip, and an idle cluster costs almost nothing. A reply has only committed
 /// entries, which follow the requested position without a gap (M19). A pull counts neither as a
 /// heartbeat nor as a vote. A puller that lags can allow several replies in a row with `pull_more`.
-///
-/// Ids such as M19: tests/scenarios/README.md. Ids such as S2: docs/rows.md.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>

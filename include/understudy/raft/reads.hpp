@@ -4,8 +4,6 @@
 /// \file
 /// Serves linearizable reads without writing to the log (§6.4 of the thesis). An echo of a round of
 /// heartbeats also proves that the peer was alive when the round was sent.
-///
-/// Ids such as C2: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>

@@ -12,8 +12,6 @@
 /// The joint change also waits until the successor has asked for the seat (S4). A listener asks
 /// only for a seat that is open in a committed configuration. So the monitor can first evict a
 /// second dead voter.
-///
-/// Ids such as S4: docs/rows.md.
 
 #include <understudy/core/notices.hpp>
 #include <understudy/roster/roster.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Sends the leader's entries and snapshots to its peers (§5.3, §7).
-///
-/// Ids such as N6: tests/scenarios/README.md.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>

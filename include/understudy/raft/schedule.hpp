@@ -12,8 +12,6 @@
 /// The k-th voter in join order, excluding the leader, waits k steps, or k - 1 without that
 /// listener. Candidates that lose campaign again in this order, with a random delay. The randomised
 /// election timeout (§5.2) remains as the fallback.
-///
-/// Ids such as S5: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>

@@ -23,8 +23,6 @@ namespace understudy {
 /// Chunks may come from several sources, and may be duplicated, early or late. A newer snapshot
 /// replaces a partial snapshot immediately. Any other snapshot replaces it after `patience` without
 /// progress, because the remaining sources may have nothing newer (N4).
-///
-/// Ids such as N4: tests/scenarios/README.md.
 class snapshot_intake {
 public:
   /// Maximum number of chunks that wait for an earlier chunk, and that wait for the writer.

@@ -7,8 +7,6 @@
 /// The rule ignores this node's role. A node that has not yet learned of its promotion must vote,
 /// or a live majority could stall (E5). The candidate's configuration determines whether the vote
 /// counts.
-///
-/// Ids such as E5: tests/scenarios/README.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/raft/core_state.hpp>

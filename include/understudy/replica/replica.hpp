@@ -7,8 +7,6 @@
 /// All state changes take this path, on voters and listeners. Entries may come from replication,
 /// from a pull, or from the node's own log after a restart (R10). The replica applies each index
 /// once, however often it receives the entry (C10).
-///
-/// Ids such as R10: tests/scenarios/README.md.
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>

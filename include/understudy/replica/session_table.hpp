@@ -14,8 +14,6 @@
 ///
 /// A node that restarts does not know which numbers it has used. So it opens a portable session,
 /// and makes that its own with `resume_session`. A member always has exactly one open session.
-///
-/// Ids such as C6: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>

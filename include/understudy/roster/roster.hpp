@@ -6,8 +6,6 @@
 ///
 /// A change of the roster keeps the voters, and a change of the voters keeps the roster. The raft
 /// core decides when a change may start (M1). These functions decide on the result.
-///
-/// Ids such as M1: tests/scenarios/README.md. Ids such as I6: docs/testing.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>

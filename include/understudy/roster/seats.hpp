@@ -7,8 +7,6 @@
 /// Every node computes the same result from the same committed entry, without messages. A claim is
 /// not yet a seat, because the configuration determines the voters. The planner
 /// (membership/plan.hpp) reconciles the voters with the claims.
-///
-/// Ids such as S8: docs/rows.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>

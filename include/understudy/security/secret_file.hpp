@@ -6,8 +6,6 @@
 ///
 /// The file is opened first and checked afterwards, so another file cannot take its place in
 /// between.
-///
-/// Ids such as SEC8: tests/scenarios/README.md.
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/errors.hpp>

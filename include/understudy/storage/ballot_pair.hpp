@@ -10,8 +10,6 @@
 ///
 /// Each file consists of one header. The node overwrites and syncs the first file, then the second.
 /// So one of the two is always intact. Both files also identify the owner of the directory.
-///
-/// Ids such as E1: tests/scenarios/README.md.
 
 #include <understudy/core/ballot.hpp>
 #include <understudy/storage/file_header.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Turns the chunks of a snapshot from another node into a file, or into an image in memory.
-///
-/// Ids such as D11: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>

@@ -10,8 +10,6 @@
 /// A power failure may lose everything that POSIX allows. Until `file::sync` returns, any part of
 /// the writes to a file may be lost, in any order. Until `directory::sync` returns, any creation,
 /// renaming or removal of a file may be lost.
-///
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 

@@ -6,8 +6,6 @@
 ///
 /// A starting node cuts off a torn write at the end of the log. If other damage has no intact copy,
 /// the node does not start. It could have forgotten a vote or a confirmation (D3).
-///
-/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Decides at startup whether a node resumes from its store or starts under a new id.
-///
-/// Ids such as B4: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>

@@ -30,8 +30,6 @@
 /// - synced mark: sequence of the segment, offset and chain digest of what is synced, last index,
 ///   index and term of a committed entry or zero
 /// - start: position in the list, number, and the term, vote and last index that it found
-///
-/// Ids such as B14: tests/scenarios/README.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Defines the raft core's requirements for stable storage.
-///
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/recovered_state.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Passes the raft core's writes to a log store, outside the core's thread.
-///
-/// Ids such as D5: tests/scenarios/README.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/storage/log_store.hpp>

@@ -52,8 +52,6 @@ template <std::invocable<file&> Fill>
 /// Creates or replaces the file `name`. `fill` writes it under an unfinished name, and it is
 /// renamed after a sync. So a file called `name` is always complete (D8, N3). It is durable when
 /// this returns. An error changes nothing, unless the final sync of the directory fails.
-///
-/// Ids such as D8: tests/scenarios/README.md.
 template <std::invocable<file&> Fill>
 [[nodiscard]] expected<std::unique_ptr<file>> make_file(directory& in, std::string_view name,
                                                         Fill fill) {

@@ -3,8 +3,6 @@
 
 /// \file
 /// A directory of a real file system.
-///
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/storage/directory.hpp>

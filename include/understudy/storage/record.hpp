@@ -21,8 +21,6 @@
 /// can verify a record that follows unreadable data. If the record was written after that data was
 /// synced, the data is damaged and not torn (D3). The check saves the search for such records from
 /// hashing a payload wherever data resembles a header, by chance or by design.
-///
-/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>

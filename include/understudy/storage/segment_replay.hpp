@@ -8,8 +8,6 @@
 /// last were synced completely, so an invalid record in them is damage. In the last segment an
 /// invalid record is damage if it had been synced. The synced mark can show this, and so can a
 /// valid record that was written after a later sync (D3).
-///
-/// Ids such as D3: tests/scenarios/README.md.
 
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/load_progress.hpp>

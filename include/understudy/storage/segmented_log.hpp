@@ -3,8 +3,6 @@
 
 /// \file
 /// Appends records to the last segment of the write-ahead log. Never overwrites a record.
-///
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>

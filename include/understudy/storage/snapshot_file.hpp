@@ -7,8 +7,6 @@
 /// A file contains a header, the configuration in one record, and the image in pieces. The store
 /// writes and syncs the file before it gives the file its name. So a file with a final name is
 /// never half written (N3). The store keeps the previous snapshot until then.
-///
-/// Ids such as N3: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>

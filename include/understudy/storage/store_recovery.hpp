@@ -6,8 +6,6 @@
 ///
 /// `recover_store` reads and verifies all files, and changes nothing. `restore_store` then repairs
 /// the directory and opens it for writing.
-///
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/recovered_state.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Executes many random runs on all cores, for the tests and the simulator's program.
-///
-/// Ids such as I16: docs/testing.md.
 
 #include <understudy/core/seam.hpp>
 #include <understudy/parts/node_part.hpp>

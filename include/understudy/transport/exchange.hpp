@@ -7,8 +7,6 @@
 ///
 /// The broker does not use CAF's network protocol, and publishes no actor. It passes raw bytes to
 /// the switchboard, which validates and decodes them (T1-T3).
-///
-/// Ids such as T1: tests/scenarios/README.md.
 
 #include <understudy/actors/control.hpp>
 #include <understudy/actors/message_types.hpp>

@@ -11,8 +11,6 @@
 ///
 /// Shared and weak pointers are refused at compile time. cereal looks them up by a number from the
 /// input, and could return an object of another type.
-///
-/// Ids such as SEC5: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/bytes_pool.hpp>

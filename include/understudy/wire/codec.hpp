@@ -6,8 +6,6 @@
 ///
 /// For any input, decoding returns a value or `errc::undecodable`. It never reads beyond the input,
 /// and its memory use is proportional to the input (SEC6).
-///
-/// Ids such as SEC6: tests/scenarios/README.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/wire/archive.hpp>

@@ -6,8 +6,6 @@
 /// duplicated and reordered, and disks are slow. Nodes are cut off, restart, pull and take
 /// requests.
 
-// Ids such as S5: docs/rows.md. Ids such as I5: docs/testing.md.
-
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>

@@ -4,8 +4,6 @@
 /// \file
 /// The facts and the coverage that a random walk of raft cores collects.
 
-// Ids such as S5: docs/rows.md.
-
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
 

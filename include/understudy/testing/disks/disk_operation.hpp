@@ -6,7 +6,6 @@
 ///
 /// Names and files are separate, as on a real disk. Written data belongs to the file (its inode),
 /// even after a rename. Different calls make the data and the name durable.
-/// Ids such as D4: tests/scenarios/README.md.
 
 #include <understudy/core/bytes.hpp>
 

@@ -23,8 +23,6 @@
 ///
 /// Each line has one command, and `#` begins a comment. The indented lines below a `show` are its
 /// recorded result. script_commands.hpp lists the commands, and play.hpp plays scripts.
-///
-/// Ids such as E6: tests/scenarios/README.md.
 
 #include <algorithm>
 #include <cstddef>

@@ -16,7 +16,6 @@
 namespace understudy::testing {
 
 /// Tracks the open calls of a run and their results.
-/// Ids such as I8: docs/testing.md.
 class call_book {
 public:
   /// Callback for the result of a call.

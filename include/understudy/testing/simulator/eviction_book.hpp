@@ -10,7 +10,6 @@ namespace understudy::testing {
 /// Tracks the nodes that may be evicted only if a successor can take their seat (I12). These are
 /// running nodes that a leader evicts without an admin request. A decision takes effect only if it
 /// reaches the log, and may come too late for that.
-/// Ids such as I12: docs/testing.md.
 class eviction_book {
 public:
   /// Records a leader's decision to evict `whom`. `runs` is true if that node's process is running.

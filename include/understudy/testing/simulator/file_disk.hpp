@@ -26,7 +26,6 @@ namespace understudy::testing {
 
 /// A node's disk that runs the real `durable_store` on in-memory files, which lose and tear
 /// unsynced data.
-/// Ids such as D4: tests/scenarios/README.md.
 class file_disk final : public node_disk {
 public:
   /// Limits for the number of the call at which a crash stops the store, and for the bytes that

@@ -6,7 +6,6 @@
 ///
 /// An entry's chain is a hash of its content and the previous entry's chain. So one comparison
 /// shows whether two logs agree up to an entry.
-/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>

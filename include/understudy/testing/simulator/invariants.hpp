@@ -6,7 +6,6 @@
 ///
 /// The checker keeps its own history and compares the nodes with it. It reads only the data of a
 /// node, never the conclusions that the node draws from them.
-/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/testing/simulator/eviction_book.hpp>

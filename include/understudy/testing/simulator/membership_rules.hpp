@@ -6,7 +6,6 @@
 ///
 /// These rules are deliberately a second implementation, written from the design alone. Shared code
 /// would hide mistakes in roster/ or membership/. Each rule returns the violation, or nothing.
-/// Ids such as I6: docs/testing.md. U1: tests/scenarios/README.md.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>

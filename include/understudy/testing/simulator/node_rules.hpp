@@ -3,7 +3,6 @@
 
 /// \file
 /// Checks the rules that need only one node's current and previous state, and the committed log.
-/// Ids such as I5: docs/testing.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/testing/simulator/history.hpp>

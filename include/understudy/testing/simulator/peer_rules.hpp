@@ -4,8 +4,6 @@
 /// \file
 /// Checks a leader's record of its peers. The record must match the peer's store (I3b, I13, I14),
 /// and the data in flight is limited (I15).
-///
-/// Ids such as I3b: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/testing/simulator/history.hpp>

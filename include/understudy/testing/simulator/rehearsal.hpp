@@ -8,8 +8,6 @@
 /// depends on the order of a hash table then gives the same results everywhere, until a node starts
 /// from a snapshot. So the rehearsal restores a second copy from a snapshot before each entry, and
 /// compares the replies and the states of both.
-///
-/// Ids such as I4c: docs/testing.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/machine_port.hpp>

@@ -4,8 +4,6 @@
 /// \file
 /// Determines which nodes a cluster can lose, and whether it is at rest after all faults (L1, L2,
 /// L4).
-///
-/// Ids such as L1: docs/testing.md.
 
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/simulated_cluster.hpp>

@@ -6,8 +6,6 @@
 ///
 /// The checker measures uncommitted entries, and entries in flight to a peer or the replica, in its
 /// own copy of the log. It ignores the node's accounting.
-///
-/// Ids such as I15: docs/testing.md.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>

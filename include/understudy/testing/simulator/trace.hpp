@@ -6,8 +6,6 @@
 ///
 /// Two runs with the same seed have the same hash (I16). A difference means that code depends on a
 /// real clock, an address or the order of a hash table.
-///
-/// Ids such as I16: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>

@@ -15,8 +15,6 @@
 namespace understudy::testing {
 
 /// Records every vote that the messages of a cluster grant.
-///
-/// Ids such as I1b: docs/testing.md.
 class vote_ledger {
 public:
   /// Records that `voter` sent its vote to `candidate`. Checks that it votes for one candidate per

@@ -7,8 +7,6 @@
 /// Every caller has its own counter. Each command increments it and returns the new value, so the
 /// replies show the order of application. A command applied twice leaves a gap. A command lost
 /// after its acknowledgement makes a number repeat.
-///
-/// Ids such as I7: docs/testing.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Checks the changes of a `lock_machine` against the commands that were sent (I8, I17).
-///
-/// Ids such as I17: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>

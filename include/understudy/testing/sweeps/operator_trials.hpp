@@ -3,7 +3,6 @@
 
 /// \file
 /// Sends admin requests to a cluster at rest, and then ends nodes that it must not need (L6).
-/// Ids such as L6: docs/testing.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/roster_change.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// Begins a random run with nodes that found their cluster together, under faults.
-///
-/// Ids such as L1: docs/testing.md.
 
 #include <understudy/core/time.hpp>
 #include <understudy/testing/common/random.hpp>

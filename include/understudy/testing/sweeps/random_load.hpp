@@ -5,8 +5,6 @@
 /// The callers of a random run. Each increments its own counter, reads it at every consistency
 /// level, and records the replies. All callers also share one counter, whose history must be
 /// linearizable.
-///
-/// Ids such as I7: docs/testing.md.
 
 #include <understudy/testing/checker/machine_model.hpp>
 #include <understudy/testing/checker/operation_history.hpp>

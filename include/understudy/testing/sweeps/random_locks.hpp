@@ -3,8 +3,6 @@
 
 /// \file
 /// The caller that takes locks in a random run, reads the time and closes sessions.
-///
-/// Ids such as I17: docs/testing.md.
 
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/testing/common/random.hpp>

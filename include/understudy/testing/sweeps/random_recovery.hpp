@@ -4,8 +4,6 @@
 /// \file
 /// Destroys the cluster of a random run, and founds a new one with its data (I19). The data comes
 /// from the survivors or from a backup.
-///
-/// Ids such as I19: docs/testing.md.
 
 #include <understudy/core/recovered_members.hpp>
 #include <understudy/membership/recovery_plan.hpp>

@@ -5,8 +5,6 @@
 /// A whole run from one seed. Grows a cluster under faults and load, and then ends the faults.
 /// Checks that the cluster converges, serves requests, and has applied each acknowledged command
 /// exactly once.
-///
-/// Ids such as L1: docs/testing.md.
 
 #include <understudy/membership/alone.hpp>
 #include <understudy/testing/common/random.hpp>

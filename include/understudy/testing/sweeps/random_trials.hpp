@@ -4,8 +4,6 @@
 /// \file
 /// Trials for a cluster at rest. It loses dispensable links, one voter, or its majority for a while
 /// (L3, L4, L7). It also meets another founder (B1).
-///
-/// Ids such as L3: docs/testing.md. Ids such as B1: tests/scenarios/README.md.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>

@@ -3,8 +3,6 @@
 
 /// \file
 /// The watchers of a random run with locks. One has a client, and one asks any node each time.
-///
-/// Ids such as I18: docs/testing.md.
 
 #include <understudy/change.hpp>
 #include <understudy/testing/common/random.hpp>

@@ -35,8 +35,6 @@ UNDERSTUDY_SEAM std::optional<broken_run> failure_of(const run_plan& plan) {
 namespace detail {
 
 /// The state that the threads of a sweep share. Each thread calls `work`.
-///
-/// Ids such as I16: docs/testing.md.
 class sweeper {
 public:
   explicit sweeper(const sweep_options& how) : how_{how}, next_{how.first} {}
