@@ -63,6 +63,7 @@ endif()
 if(UNDERSTUDY_CAF)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
   add_test(NAME headers.no_cycle COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -MM ${caf_flags}
-    "-I${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
+    "-I${PROJECT_SOURCE_DIR}/include"
+    "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
   set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
 endif()
