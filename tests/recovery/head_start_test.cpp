@@ -119,7 +119,9 @@ TEST_CASE("a refused log never replaces the entries that the next id has pulled"
 TEST_CASE("a head start survives a restart under the new id") {
   test_support::scratch disk;
   const auto open = [path = disk.make("new")] {
-    return store_in(path)({.newcomer = {.id = {9}, .start = 7}, .seed = 4}).value();
+    return storage::directory_opener(path, {.streams = true})(
+               {.newcomer = {.id = {9}, .start = 7}, .seed = 4})
+        .value();
   };
   {
     auto store = open();

@@ -69,6 +69,10 @@ TEST_CASE("durable nodes serve and replay a log that is far longer than its tail
   x.run.crash(x.b);
   x.run.restart(x.b);
   x.rest();
+  for (int i = 0; i < 3; ++i) { // a simulated store learns of a commit only with its next write
+    x.run.run_for(100ms);
+    x.bump(x.a);
+  }
   int streaming = 0;
   for (const auto id : {x.a, x.b, x.c}) {
     const auto& core = x.run.part<raft_core>(id);
