@@ -20,10 +20,12 @@ template <class Message> class receiver_of {
 
 public:
   template <std::convertible_to<caf::actor> Handle>
+  // NOLINTNEXTLINE(bugprone-forwarding-reference-overload): the constraint excludes this class
   receiver_of(Handle&& who) : actor_(std::forward<Handle>(who)) {}
 
   template <class Handle>
     requires(!std::convertible_to<Handle, caf::actor> && std::constructible_from<typed, Handle>)
+  // NOLINTNEXTLINE(bugprone-forwarding-reference-overload): the constraint excludes this class
   receiver_of(Handle&& who)
       : actor_{caf::actor_cast<caf::actor>(typed(std::forward<Handle>(who)))} {}
 

@@ -44,9 +44,11 @@ public:
     const auto skipped = from - run.first;
     std::size_t count = 1;
     for (auto bytes = all[skipped].weight_bytes();
-         count < std::min(entries_max, all.size() - skipped); ++count)
-      if ((bytes += all[skipped + count].weight_bytes()) > bytes_max)
+         count < std::min(entries_max, all.size() - skipped); ++count) {
+      bytes += all[skipped + count].weight_bytes();
+      if (bytes > bytes_max)
         break;
+    }
     entry_run part;
     part.add({found->entries, &all[skipped]}, count);
     return part;

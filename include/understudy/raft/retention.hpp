@@ -31,9 +31,11 @@ public:
     auto through = state.covered();
     const log_index tail{through.value - std::min<std::uint64_t>(through.value, o.retain_entries)};
     const auto wanted = std::max(std::min(tail, needed_from), state.log.base().index);
-    for (std::size_t bytes = 0; through > wanted; through = through.previous())
-      if ((bytes += state.log.at(through).weight_bytes()) > o.retain_bytes_max)
+    for (std::size_t bytes = 0; through > wanted; through = through.previous()) {
+      bytes += state.log.at(through).weight_bytes();
+      if (bytes > o.retain_bytes_max)
         break;
+    }
     cut_through_ = through;
   }
 

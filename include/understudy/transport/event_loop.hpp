@@ -111,6 +111,7 @@ public:
       : caf::io::broker{config}, body_{std::move(what)} {}
 
 #if !UNDERSTUDY_CAF_1 // its brokers know only CAF's own loop
+  // NOLINTBEGIN(bugprone-parent-virtual-call): the broker's versions would use that loop
   void enqueue(caf::mailbox_element_ptr what, actor_runner*) override {
     if (!getf(is_terminated_flag)) // the mailbox stays open, but the loop may have ended
       caf::scheduled_actor::enqueue(std::move(what), loop_);
@@ -127,6 +128,7 @@ public:
   resume_result resume(actor_runner* by, std::size_t limit) override {
     return caf::scheduled_actor::resume(by, limit);
   }
+  // NOLINTEND(bugprone-parent-virtual-call)
 #endif
 
 private:
