@@ -117,8 +117,8 @@ public:
       caf::scheduled_actor::enqueue(std::move(what), loop_);
   }
 
-  void enqueue(any_actor sender, caf::message_id id, caf::message what, actor_runner*) override {
-    enqueue(envelope(id, std::move(sender), std::move(what)), loop_);
+  void enqueue(any_actor from, caf::message_id id, caf::message what, actor_runner*) override {
+    enqueue(envelope(id, std::move(from), std::move(what)), loop_);
   }
 
   void launch(actor_runner* by, bool lazy, bool hide) override {
