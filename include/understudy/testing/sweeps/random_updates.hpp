@@ -85,14 +85,14 @@ private:
   }
 
   [[nodiscard]] std::uint32_t next_build(member_id id, const configuration* remembered) {
-    if (run_.rules().clusters().empty())
-      return random_.between(1u, newest - 1); // leaves a version to update to
-    if (over_ || random_.chance(0.7))
-      return newest;
     std::uint32_t least = 1;
     const auto raise
         = [&](const configuration* in) { least = std::max(least, in ? needed_for(*in) : 1); };
     raise(remembered);
+    if (run_.rules().clusters().empty())
+      return std::max(least, random_.between(1u, newest - 1)); // leaves a version to update to
+    if (over_ || random_.chance(0.7))
+      return newest;
     if (!may_lag_(id))
       for (const auto other : run_.nodes())
         raise(run_.look(other).newest.content);
