@@ -172,7 +172,7 @@ private:
   [[nodiscard]] bool times_a_member(const monitor_context& s) {
     since_ = since_.value_or(s.now);
     const auto& roster = *s.view.newest.content;
-    const auto longest = std::chrono::milliseconds{roster.rules.evict_after_ms}
+    const auto longest = roster.rules.evict_after()
                          + std::max(2 * options_->leave_limit, options_->catch_up_limit);
     if (s.now - *since_ > longest)
       return false;
