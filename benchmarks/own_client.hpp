@@ -10,8 +10,8 @@
 #include "checked.hpp"
 #include "node_processes.hpp"
 #include "write_load.hpp"
-#include <node/key_value.hpp>
-#include <node/key_value_messages.hpp>
+#include <node/store/key_value.hpp>
+#include <node/store/key_value_messages.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -3,7 +3,7 @@
 // Sends admin requests to nodes of the program `node`, for operators and scripts. docs/operating.md
 // is the manual.
 
-#include "node/token_file.hpp"
+#include "node/http/token_file.hpp"
 #include "nodectl/commands.hpp"
 #include "nodectl/http_admin_client.hpp"
 #include "nodectl/options.hpp"

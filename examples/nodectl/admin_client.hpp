@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "../node/admin_table.hpp"
+#include "../node/admin/admin_table.hpp"
 #include "json_text.hpp"
 
 #include <chrono>

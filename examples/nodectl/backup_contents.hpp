@@ -12,7 +12,7 @@
 #include <understudy/roster/roster.hpp>
 #include <understudy/typed_machine.hpp>
 
-#include "../node/key_value.hpp"
+#include "../node/store/key_value.hpp"
 #include "json_text.hpp"
 #include "progress_line.hpp"
 #include "tables.hpp"

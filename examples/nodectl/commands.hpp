@@ -12,7 +12,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "../node/admin_table.hpp"
+#include "../node/admin/admin_table.hpp"
 #include "admin_client.hpp"
 #include "backup_contents.hpp"
 #include "events.hpp"

@@ -10,9 +10,9 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "../node/admin_table.hpp"
-#include "../node/command_line.hpp"
-#include "../node/program_options.hpp"
+#include "../node/admin/admin_table.hpp"
+#include "../node/process/command_line.hpp"
+#include "../node/process/program_options.hpp"
 #include "admin_address.hpp"
 
 #include <algorithm>

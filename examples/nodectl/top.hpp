@@ -6,7 +6,7 @@
 
 #include <understudy/core/text_file.hpp>
 
-#include "../node/log.hpp"
+#include "../node/process/log.hpp"
 #include "admin_client.hpp"
 #include "options.hpp"
 #include "tables.hpp"

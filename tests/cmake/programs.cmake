@@ -42,8 +42,8 @@ function(understudy_tests program)
 endfunction()
 
 # understudy_with_examples(<program>) lets tests include the headers of examples/, and the manual.
-include("${PROJECT_SOURCE_DIR}/examples/node/admin_table.cmake")
-include("${PROJECT_SOURCE_DIR}/examples/node/http_server.cmake")
+include("${PROJECT_SOURCE_DIR}/examples/node/admin/admin_table.cmake")
+include("${PROJECT_SOURCE_DIR}/examples/node/http/http_server.cmake")
 function(understudy_with_examples program)
   target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
   target_link_libraries(${program} PRIVATE node_admin_table node_http_server CLI11::CLI11)

@@ -6,7 +6,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include <node/admin_api.hpp>
+#include <node/admin/admin_api.hpp>
 
 #include <chrono>
 #include <fstream>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/command_line.hpp>
+#include <node/process/command_line.hpp>
 #include <support/scratch.hpp>
 
 #include <fstream>

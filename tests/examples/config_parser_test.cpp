@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/config_parser.hpp>
+#include <node/process/config_parser.hpp>
 
 #include <cstddef>
 #include <string>

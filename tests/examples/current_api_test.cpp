@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include <node/current_api.hpp>
+#include <node/http/current_api.hpp>
 
 #include <memory>
 #include <string>

@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include <node/http_api.hpp>
+#include <node/store/http_api.hpp>
 
 #include <chrono>
 #include <fstream>

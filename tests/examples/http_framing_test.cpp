@@ -6,7 +6,7 @@
 #include <doctest/doctest.h>
 
 #include "hostile/support/stranger.hpp"
-#include <node/http_server.hpp>
+#include <node/http/http_server.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -4,7 +4,7 @@
 #include <httplib.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <node/http_server.hpp>
+#include <node/http/http_server.hpp>
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
 #include <sys/resource.h>

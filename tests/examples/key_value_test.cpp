@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include <node/key_value.hpp>
+#include <node/store/key_value.hpp>
 
 #include <chrono>
 #include <cstdint>

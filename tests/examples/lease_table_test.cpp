@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/key_value.hpp>
-#include <node/lease_table.hpp>
+#include <node/store/key_value.hpp>
+#include <node/store/lease_table.hpp>
 
 #include <chrono>
 #include <string>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/log.hpp>
+#include <node/process/log.hpp>
 
 #include <string>
 #include <string_view>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/member_names.hpp>
+#include <node/admin/member_names.hpp>
 
 namespace member_names_test {
 

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include <node/metrics.hpp>
+#include <node/store/metrics.hpp>
 
 #include <algorithm>
 #include <sstream>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/admin_table.hpp>
-#include <node/port_guard.hpp>
+#include <node/admin/admin_table.hpp>
+#include <node/http/port_guard.hpp>
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
 

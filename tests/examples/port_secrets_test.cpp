@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/port_secrets.hpp>
+#include <node/http/port_secrets.hpp>
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "support/notify_socket.hpp"
 #include "support/scratch.hpp"
-#include <node/service_manager.hpp>
+#include <node/process/service_manager.hpp>
 #include <unistd.h>
 
 #include <chrono>

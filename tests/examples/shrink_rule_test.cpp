@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/shrink_rule.hpp>
+#include <node/process/shrink_rule.hpp>
 
 #include <cstdint>
 #include <vector>

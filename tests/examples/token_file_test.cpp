@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/token_file.hpp>
+#include <node/http/token_file.hpp>
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include <node/give_up_vote.hpp>
+#include <node/admin/give_up_vote.hpp>
 
 #include <chrono>
 #include <future>

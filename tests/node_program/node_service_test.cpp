@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 
 #include <httplib.h>
-#include <node/http_api.hpp>
-#include <node/http_server.hpp>
-#include <node/node_options.hpp>
-#include <node/node_service.hpp>
+#include <node/http/http_server.hpp>
+#include <node/process/node_options.hpp>
+#include <node/store/http_api.hpp>
+#include <node/store/node_service.hpp>
 
 #include <chrono>
 #include <list>

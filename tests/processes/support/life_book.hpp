@@ -7,7 +7,7 @@
 
 #include <understudy/testing/linearizability.hpp>
 
-#include "node/key_value.hpp"
+#include "node/store/key_value.hpp"
 #include "support/ledger.hpp"
 
 #include <atomic>

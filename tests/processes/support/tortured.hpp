@@ -13,8 +13,8 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "node/key_value.hpp"
-#include "node/key_value_messages.hpp"
+#include "node/store/key_value.hpp"
+#include "node/store/key_value_messages.hpp"
 #include "support/child_process.hpp"
 #include "support/free_port.hpp"
 #include "support/ledger.hpp"

@@ -13,10 +13,10 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/stderr_lines.hpp>
 
-#include "error_answer.hpp"
-#include "http_message.hpp"
-#include "http_parameters.hpp"
-#include "http_routes.hpp"
+#include "../http/error_answer.hpp"
+#include "../http/http_message.hpp"
+#include "../http/http_parameters.hpp"
+#include "../http/http_routes.hpp"
 #include "json_bodies.hpp"
 #include "metrics.hpp"
 #include "service.hpp"

@@ -9,13 +9,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "../http/error_answer.hpp"
+#include "../store/status_json.hpp"
 #include "admin_call.hpp"
 #include "admin_events.hpp"
 #include "admin_json.hpp"
-#include "error_answer.hpp"
 #include "member_names.hpp"
 #include "remains_answer.hpp"
-#include "status_json.hpp"
 
 #include <algorithm>
 #include <span>

@@ -9,7 +9,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 
-#include "wake_up.hpp"
+#include "../process/wake_up.hpp"
 
 #include <atomic>
 #include <future>

@@ -9,7 +9,7 @@
 
 #include <understudy/node.hpp>
 
-#include "key_value_messages.hpp"
+#include "../store/key_value_messages.hpp"
 #include "shrink_rule.hpp"
 
 #include <chrono>

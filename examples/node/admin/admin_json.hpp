@@ -15,8 +15,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "json_bodies.hpp"
-#include "log.hpp"
+#include "../process/log.hpp"
+#include "../store/json_bodies.hpp"
 #include "member_names.hpp"
 
 #include <chrono>

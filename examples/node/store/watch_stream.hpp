@@ -4,9 +4,9 @@
 /// \file
 /// Serves `GET /watch` as server-sent events.
 
+#include "../http/error_answer.hpp"
+#include "../http/http_parameters.hpp"
 #include "change_json.hpp"
-#include "error_answer.hpp"
-#include "http_parameters.hpp"
 #include "service.hpp"
 
 #include <chrono>

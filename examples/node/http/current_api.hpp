@@ -6,9 +6,9 @@
 
 #include <understudy/storage/load_progress.hpp>
 
+#include "../store/json_bodies.hpp"
 #include "error_answer.hpp"
 #include "http_message.hpp"
-#include "json_bodies.hpp"
 
 #include <atomic>
 #include <cstdint>

@@ -7,8 +7,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/remains_encoder.hpp>
 
+#include "../http/http_message.hpp"
 #include "admin_table.hpp"
-#include "http_message.hpp"
 
 #include <optional>
 #include <string>

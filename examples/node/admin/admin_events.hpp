@@ -11,8 +11,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "http_message.hpp"
-#include "log.hpp"
+#include "../http/http_message.hpp"
+#include "../process/log.hpp"
 
 #include <algorithm>
 #include <chrono>

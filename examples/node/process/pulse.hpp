@@ -6,7 +6,7 @@
 
 #include <understudy/node.hpp>
 
-#include "key_value_messages.hpp"
+#include "../store/key_value_messages.hpp"
 
 #include <chrono>
 #include <future>

@@ -12,9 +12,9 @@
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/time.hpp>
 
+#include "../store/service.hpp"
+#include "../store/session_token.hpp"
 #include "http_message.hpp"
-#include "service.hpp"
-#include "session_token.hpp"
 
 #include <algorithm>
 #include <charconv>

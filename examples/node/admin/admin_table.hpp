@@ -10,7 +10,7 @@
 
 #include <understudy/core/errors.hpp>
 
-#include "http_message.hpp"
+#include "../http/http_message.hpp"
 
 #include <cstdint>
 #include <span>

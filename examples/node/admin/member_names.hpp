@@ -12,8 +12,8 @@
 #include <nlohmann/json.hpp>
 #include <tl/expected.hpp>
 
-#include "error_answer.hpp"
-#include "http_message.hpp"
+#include "../http/error_answer.hpp"
+#include "../http/http_message.hpp"
 
 #include <cctype>
 #include <string>

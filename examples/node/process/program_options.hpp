@@ -9,8 +9,8 @@
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/roster/settings.hpp>
 
+#include "../http/port_options.hpp"
 #include "log.hpp"
-#include "port_options.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -10,8 +10,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
+#include "../store/metrics.hpp"
 #include "http_message.hpp"
-#include "metrics.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -6,13 +6,13 @@
 
 #include <understudy/core/errors.hpp>
 
+#include "../http/error_answer.hpp"
+#include "../http/http_message.hpp"
+#include "../http/http_parameters.hpp"
+#include "../http/http_routes.hpp"
 #include "admin_call.hpp"
 #include "admin_service.hpp"
 #include "admin_table.hpp"
-#include "error_answer.hpp"
-#include "http_message.hpp"
-#include "http_parameters.hpp"
-#include "http_routes.hpp"
 #include "member_names.hpp"
 
 #include <algorithm>

@@ -7,10 +7,10 @@
 #include <understudy/node.hpp>
 #include <understudy/recovery/backup.hpp>
 
+#include "../store/http_api.hpp"
+#include "../store/key_value_messages.hpp"
 #include "admin_service.hpp"
 #include "give_up_vote.hpp"
-#include "http_api.hpp"
-#include "key_value_messages.hpp"
 #include "leave_wish.hpp"
 
 #include <chrono>

@@ -6,9 +6,9 @@
 
 #include <understudy/core/errors.hpp>
 
+#include "../store/json_bodies.hpp"
 #include "http_errors.hpp"
 #include "http_message.hpp"
-#include "json_bodies.hpp"
 
 #include <string>
 #include <string_view>

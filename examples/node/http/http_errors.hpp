@@ -9,7 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 
-#include "key_value.hpp"
+#include "../store/key_value.hpp"
 
 #include <algorithm>
 #include <array>

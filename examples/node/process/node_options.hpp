@@ -11,7 +11,7 @@
 #include <understudy/security/credentials.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
-#include "key_value.hpp"
+#include "../store/key_value.hpp"
 #include "program_options.hpp"
 
 #include <algorithm>
