@@ -4,7 +4,7 @@
 /// \file
 /// A cluster with changing members: three voters and any number of listeners.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/understudy.hpp>
 
 #include "parcel_store.hpp"

@@ -3,7 +3,7 @@
 // A node with a directory is stopped, killed and restarted. It keeps its id and all data that it
 // has confirmed.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/understudy.hpp>
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 // A cluster loses all its voters at once, and continues with the data of a listener. This never
 // happens automatically, because writes that only the voters stored are lost.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/understudy.hpp>
 
 #include <chrono>

@@ -4,7 +4,7 @@
 /// \file
 /// The demo's cluster: starts and stops nodes, and the clients of each node.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/understudy.hpp>
 

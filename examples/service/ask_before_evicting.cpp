@@ -2,7 +2,7 @@
 //
 // A part in front of the membership monitor asks a person before the cluster evicts a member.
 
-#include <understudy/actors/parts.hpp>
+#include <understudy/parts.hpp>
 #include <understudy/understudy.hpp>
 
 #include <chrono>

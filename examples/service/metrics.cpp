@@ -2,7 +2,7 @@
 //
 // Prints the metrics of an embedded node for Prometheus, with metrics of the application.
 
-#include <understudy/actors/metric_table.hpp>
+#include <understudy/status/metric_table.hpp>
 #include <understudy/understudy.hpp>
 
 #include <chrono>

@@ -2,7 +2,7 @@
 //
 // A typed actor takes the place of the puller. Its branch office fetches data only at night.
 
-#include <understudy/actors/component_actor.hpp>
+#include <understudy/parts.hpp>
 #include <understudy/understudy.hpp>
 
 #include <atomic>

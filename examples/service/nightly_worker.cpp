@@ -3,7 +3,7 @@
 // An added component elects the worker for a nightly job from the roster. The same code runs in the
 // simulator and in a real node.
 
-#include <understudy/actors/parts.hpp>
+#include <understudy/parts.hpp>
 #include <understudy/testing/simulation.hpp>
 #include <understudy/understudy.hpp>
 

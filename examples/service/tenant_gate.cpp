@@ -2,7 +2,7 @@
 //
 // A part in front of the request forwarder checks each tenant's token and limits its rate.
 
-#include <understudy/actors/parts.hpp>
+#include <understudy/parts.hpp>
 #include <understudy/understudy.hpp>
 
 #include <chrono>

@@ -11,11 +11,11 @@
 /// auto left = shop->submit(inventory::restock{"apple", 3}).get();
 /// \endcode
 
-#include <understudy/actors/caller.hpp>
-#include <understudy/actors/config.hpp>
-#include <understudy/actors/contact.hpp>
-#include <understudy/actors/network_opener.hpp>
-#include <understudy/actors/start.hpp>
+#include <understudy/api/caller.hpp>
+#include <understudy/api/config.hpp>
+#include <understudy/api/contact.hpp>
+#include <understudy/api/network_opener.hpp>
+#include <understudy/api/start.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/machine.hpp>

@@ -10,23 +10,23 @@
 /// auto left = second->submit(inventory::restock{"apple", 3}).get();
 /// \endcode
 
-#include <understudy/actors/admin_calls.hpp>
-#include <understudy/actors/async_calls.hpp>
-#include <understudy/actors/caller.hpp>
-#include <understudy/actors/config.hpp>
-#include <understudy/actors/contact.hpp>
-#include <understudy/actors/machine_keeper.hpp>
-#include <understudy/actors/node_body.hpp>
-#include <understudy/actors/node_metrics.hpp>
-#include <understudy/actors/node_options.hpp>
-#include <understudy/actors/start.hpp>
-#include <understudy/actors/status.hpp>
+#include <understudy/api/admin_calls.hpp>
+#include <understudy/api/async_calls.hpp>
+#include <understudy/api/caller.hpp>
+#include <understudy/api/config.hpp>
+#include <understudy/api/contact.hpp>
+#include <understudy/api/machine_keeper.hpp>
+#include <understudy/api/node_body.hpp>
+#include <understudy/api/node_options.hpp>
+#include <understudy/api/start.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/membership/forecast.hpp>
 #include <understudy/membership/journal_line.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/status/node_metrics.hpp>
+#include <understudy/status/status.hpp>
 #include <understudy/typed_machine.hpp>
 
 #include <concepts>

@@ -4,8 +4,8 @@
 /// \file
 /// A live web page of the cluster, for any HTTP server. docs/page.md shows how to serve it.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/enum_text.hpp>
+#include <understudy/status/status.hpp>
 #include <understudy/ui/markup.hpp>
 #include <understudy/ui/script.hpp>
 #include <understudy/ui/survey_json.hpp>

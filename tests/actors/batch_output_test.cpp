@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/batch_output.hpp>
+#include <understudy/actors/shell/batch_output.hpp>
 #include <understudy/core/ensemble.hpp>
 
 #include <doctest/doctest.h>

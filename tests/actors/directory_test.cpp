@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/config.hpp>
-#include <understudy/actors/directory.hpp>
-#include <understudy/actors/links.hpp>
+#include <understudy/actors/shell/directory.hpp>
+#include <understudy/actors/shell/links.hpp>
+#include <understudy/api/config.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/incarnations.hpp>
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/network.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/network.hpp>
 
 #include <doctest/doctest.h>
 

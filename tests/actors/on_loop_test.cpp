@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/on_loop.hpp>
-#include <understudy/actors/workplace.hpp>
+#include <understudy/actors/shell/on_loop.hpp>
+#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
 #include <caf/io/middleman.hpp>

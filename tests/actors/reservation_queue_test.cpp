@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/reservation_queue.hpp>
+#include <understudy/actors/shell/reservation_queue.hpp>
 
 #include <doctest/doctest.h>
 

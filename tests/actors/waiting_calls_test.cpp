@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/waiting_calls.hpp>
+#include <understudy/actors/shell/waiting_calls.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,6 +2,6 @@
 //
 // A misspelt name of a metric.
 
-#include <understudy/actors/metric_table.hpp>
+#include <understudy/status/metric_table.hpp>
 
 const auto row = understudy::node_metric("understudy_votres");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/call_slot.hpp>
+#include <understudy/api/call_slot.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 
 #include <doctest/doctest.h>

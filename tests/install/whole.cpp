@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/config.hpp>
+#include <understudy/api/config.hpp>
 #include <understudy/version.hpp>
 
 #include <iostream>

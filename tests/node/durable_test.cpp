@@ -2,8 +2,8 @@
 
 // Nodes with a directory restart under their id, with all data that they had confirmed.
 
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/store_in.hpp>

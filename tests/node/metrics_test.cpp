@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/metric_table.hpp>
+#include <understudy/status/metric_table.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>

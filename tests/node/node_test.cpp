@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/mail.hpp>
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/actors/shell/mail.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>

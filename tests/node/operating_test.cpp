@@ -2,7 +2,7 @@
 
 // Tests admin requests, and clusters whose members enter and leave.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>
 
 #include <doctest/doctest.h>

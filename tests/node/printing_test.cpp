@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/readiness.hpp>
 #include <understudy/page.hpp>
 #include <understudy/recovery/remains_format.hpp>
+#include <understudy/status/readiness.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 
 // A cluster loses its majority permanently, and continues as a new cluster.
 
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>
 #include <understudy/recovery/survivors.hpp>
 

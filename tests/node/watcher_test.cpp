@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/node_faults.hpp>
-#include <understudy/actors/watcher.hpp>
+#include <understudy/api/node_faults.hpp>
+#include <understudy/api/watcher.hpp>
 #include <understudy/client.hpp>
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/node_faults.hpp>
+#include <understudy/api/node_faults.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// A CAF system whose threads and clock belong to the test.
 
-#include <understudy/actors/config.hpp>
+#include <understudy/api/config.hpp>
 
 #if UNDERSTUDY_CAF_1
 #include <support/manual_scheduler.hpp>

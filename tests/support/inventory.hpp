@@ -4,7 +4,7 @@
 /// \file
 /// A state machine for tests of whole nodes.
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/machine.hpp>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 
 namespace test_support {
 

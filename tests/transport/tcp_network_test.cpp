@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/network.hpp>
-#include <understudy/actors/node_faults.hpp>
-#include <understudy/actors/node_start.hpp>
+#include <understudy/actors/shell/network.hpp>
+#include <understudy/api/node_faults.hpp>
 #include <understudy/client.hpp>
 #include <understudy/node.hpp>
+#include <understudy/start/node_start.hpp>
 #include <understudy/transport/dialer.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>

@@ -4,9 +4,9 @@
 /// \file
 /// The input of the function that serves an admin request.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/status/status.hpp>
 
 #include "admin_service.hpp"
 #include "admin_table.hpp"

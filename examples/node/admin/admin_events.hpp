@@ -4,10 +4,10 @@
 /// \file
 /// Keeps the newest events of a node, and serves them as `GET /admin/events`.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/observe/events.hpp>
+#include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -4,7 +4,6 @@
 /// \file
 /// Converts the bodies of the admin API to and from JSON.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/setting_table.hpp>
@@ -12,6 +11,7 @@
 #include <understudy/membership/forecast.hpp>
 #include <understudy/membership/journal_line.hpp>
 #include <understudy/roster/settings.hpp>
+#include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
 

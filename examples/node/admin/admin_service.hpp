@@ -4,7 +4,6 @@
 /// \file
 /// The interface between the admin API and a node. Tests of the API replace the node.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
@@ -12,6 +11,7 @@
 #include <understudy/membership/forecast.hpp>
 #include <understudy/membership/journal_line.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/status/status.hpp>
 
 #include "admin_events.hpp"
 

@@ -8,8 +8,8 @@
 /// takes its vote only if a majority of the remaining voters replies. Without a vote, the node can
 /// stop at any time.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/status/status.hpp>
 
 #include <algorithm>
 #include <chrono>

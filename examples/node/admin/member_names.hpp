@@ -4,10 +4,10 @@
 /// \file
 /// Converts between member ids and member names.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
 #include <tl/expected.hpp>

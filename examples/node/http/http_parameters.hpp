@@ -7,7 +7,7 @@
 /// Unknown parameters are errors. If a misspelt name were ignored, the caller would get a weaker
 /// guarantee than requested.
 
-#include <understudy/actors/calls.hpp>
+#include <understudy/api/calls.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/time.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Converts the program's options to the node's options.
 
-#include <understudy/actors/node_options.hpp>
+#include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/security/cluster_key.hpp>

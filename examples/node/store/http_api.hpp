@@ -9,9 +9,9 @@
 /// const auto answer = api.answer({.method = "GET", .path = "/kv/greeting"});
 /// \endcode
 
-#include <understudy/actors/readiness.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/stderr_lines.hpp>
+#include <understudy/status/readiness.hpp>
 
 #include "../http/error_answer.hpp"
 #include "../http/http_message.hpp"

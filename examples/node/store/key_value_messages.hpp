@@ -4,7 +4,7 @@
 /// \file
 /// Registers the messages between the table and its callers with CAF.
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 
 #include "key_value.hpp"
 

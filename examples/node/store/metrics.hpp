@@ -4,9 +4,9 @@
 /// \file
 /// The metrics that the node program adds to those of the library.
 
-#include <understudy/actors/node_metrics.hpp>
-#include <understudy/actors/status.hpp>
 #include <understudy/observe/metric_text.hpp>
+#include <understudy/status/node_metrics.hpp>
+#include <understudy/status/status.hpp>
 
 #include "key_value.hpp"
 

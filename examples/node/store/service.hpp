@@ -6,10 +6,10 @@
 ///
 /// It lets tests compile the API without actors, and the node without HTTP.
 
-#include <understudy/actors/calls.hpp>
-#include <understudy/actors/status.hpp>
+#include <understudy/api/calls.hpp>
 #include <understudy/change.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/status/status.hpp>
 
 #include "key_value.hpp"
 

@@ -5,9 +5,9 @@
 /// Converts a node's status to JSON. Ids are strings, because many JSON parsers cannot represent
 /// 64-bit numbers.
 
-#include <understudy/actors/status.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/membership/leave_step.hpp>
+#include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/control.hpp>
-#include <understudy/actors/shell.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/shell.hpp>
 #include <understudy/raft/core.hpp>
 
 #include <map>

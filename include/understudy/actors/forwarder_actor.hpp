@@ -4,16 +4,16 @@
 /// \file
 /// Takes an application's commands and queries for a node or client, and returns the results.
 
-#include <understudy/actors/answer_async.hpp>
-#include <understudy/actors/caf_errors.hpp>
-#include <understudy/actors/call_slot.hpp>
-#include <understudy/actors/calls.hpp>
-#include <understudy/actors/incarnations.hpp>
-#include <understudy/actors/machine_messages.hpp>
-#include <understudy/actors/on_loop.hpp>
-#include <understudy/actors/reservation_queue.hpp>
-#include <understudy/actors/shell.hpp>
-#include <understudy/actors/waiting_calls.hpp>
+#include <understudy/actors/shell/answer_async.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/on_loop.hpp>
+#include <understudy/actors/shell/reservation_queue.hpp>
+#include <understudy/actors/shell/shell.hpp>
+#include <understudy/actors/shell/waiting_calls.hpp>
+#include <understudy/api/caf_errors.hpp>
+#include <understudy/api/call_slot.hpp>
+#include <understudy/api/calls.hpp>
+#include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/keeper_actor.hpp>
-#include <understudy/actors/keeper_task.hpp>
-#include <understudy/actors/shell.hpp>
+#include <understudy/actors/shell/keeper_task.hpp>
+#include <understudy/actors/shell/shell.hpp>
+#include <understudy/api/keeper_actor.hpp>
 #include <understudy/core/polling_rule.hpp>
 #include <understudy/replica/replica.hpp>
 

@@ -4,12 +4,12 @@
 /// \file
 /// Handles an operator's requests to a node: admin requests, surveys and leaving.
 
-#include <understudy/actors/control.hpp>
-#include <understudy/actors/own_report.hpp>
-#include <understudy/actors/shell.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/shell.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/observe/surveyor.hpp>
 #include <understudy/parts/part_ticket.hpp>
+#include <understudy/status/own_report.hpp>
 
 #include <concepts>
 #include <map>

@@ -4,12 +4,12 @@
 /// \file
 /// Connects the actors of one node with each other and starts them.
 
-#include <understudy/actors/contact.hpp>
-#include <understudy/actors/control.hpp>
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/node_context.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/actors/supervisor.hpp>
-#include <understudy/actors/workplace.hpp>
+#include <understudy/api/contact.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>
 

@@ -1,21 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-/// \file
-/// The header for applications that set `node_options::parts` (docs/parts.md).
-
-#include <understudy/actors/node_parts.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/parts/call_gate.hpp>
-#include <understudy/parts/make_part.hpp>
-
-namespace understudy {
-
-/// Returns the code that starts the actors for parts.
-[[nodiscard]] UNDERSTUDY_SEAM const part_spawner& spawner_of(const node_part&);
-
-} // namespace understudy
-
-#ifndef UNDERSTUDY_COMPILED
-#include <understudy/actors/parts_engine.hpp>
-#endif
+// Released programs include this path.
+#include <understudy/api/parts.hpp>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/shell.hpp>
+#include <understudy/actors/shell/shell.hpp>
 #include <understudy/storage/store_reader.hpp>
 
 namespace understudy {

@@ -8,11 +8,11 @@
 /// reply, and subscribers receive the reason. When CAF reports that a peer's actors have ended, the
 /// supervisor notifies the components. Within one process that happens immediately.
 
-#include <understudy/actors/control.hpp>
-#include <understudy/actors/incarnations.hpp>
-#include <understudy/actors/links.hpp>
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/node_context.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/links.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Takes a node's options from CAF's configuration file and command line (docs/caf.md).
 
-#include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/node_options.hpp>
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/transport/tcp_options.hpp>

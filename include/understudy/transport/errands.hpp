@@ -4,8 +4,8 @@
 /// \file
 /// Runs the blocking calls of an exchange, each in a thread of its own.
 
-#include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/node_context.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/api/caf_version.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/dial_plan.hpp>

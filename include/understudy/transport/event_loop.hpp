@@ -7,7 +7,7 @@
 /// CAF's own event loop runs the application's brokers and remote actors. A slow handler there
 /// would delay heartbeats, and a handler that waits for a call would wait forever.
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 #include <understudy/transport/single_read_scribe.hpp>
 
 #include <caf/io/broker.hpp>

@@ -8,11 +8,11 @@
 /// The broker does not use CAF's network protocol, and publishes no actor. It passes raw bytes to
 /// the switchboard, which validates and decodes them (T1-T3).
 
-#include <understudy/actors/control.hpp>
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/network.hpp>
-#include <understudy/actors/node_context.hpp>
-#include <understudy/actors/post.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/network.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/actors/shell/post.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Defines the messages within a node's transport.
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame.hpp>
@@ -21,7 +21,7 @@ namespace understudy {
 
 namespace detail {
 
-/// The library's second block of type ids on CAF 1.x, after that of actors/message_types.hpp.
+/// The library's second block of type ids on CAF 1.x, after that of actors/shell/message_types.hpp.
 inline constexpr std::uint16_t transport_message_ids = 19'500;
 
 } // namespace detail

@@ -4,10 +4,10 @@
 /// \file
 /// Provides proxy actors that forward messages to the actors of nodes in other processes.
 
-#include <understudy/actors/caf_version.hpp>
-#include <understudy/actors/links.hpp>
-#include <understudy/actors/message_types.hpp>
-#include <understudy/actors/workplace.hpp>
+#include <understudy/actors/shell/links.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/workplace.hpp>
+#include <understudy/api/caf_version.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/protocol/endpoint.hpp>

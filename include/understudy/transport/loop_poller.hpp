@@ -6,7 +6,7 @@
 ///
 /// CAF's loop sleeps only if no task is queued. So a task that queues itself makes the loop poll.
 
-#include <understudy/actors/on_loop.hpp>
+#include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/core/polling_rule.hpp>
 #include <understudy/core/time.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Declares and reads the options of the group `understudy`, on either version of CAF.
 
-#include <understudy/actors/caf_version.hpp>
+#include <understudy/api/caf_version.hpp>
 
 #include <concepts>
 #include <string>

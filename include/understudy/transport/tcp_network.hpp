@@ -12,8 +12,8 @@
 ///                                            .network = over_tcp({.listen = "10.0.0.8:7000"})});
 /// \endcode
 
-#include <understudy/actors/config.hpp>
-#include <understudy/actors/network_opener.hpp>
+#include <understudy/api/config.hpp>
+#include <understudy/api/network_opener.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/transport/tcp_options.hpp>
 #include <understudy/transport/tcp_seed.hpp>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/network.hpp>
+#include <understudy/actors/shell/network.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>

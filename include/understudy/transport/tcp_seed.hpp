@@ -4,7 +4,7 @@
 /// \file
 /// Creates contacts for nodes of which only the address is known.
 
-#include <understudy/actors/contact.hpp>
+#include <understudy/api/contact.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
 

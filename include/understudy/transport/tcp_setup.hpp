@@ -4,7 +4,7 @@
 /// \file
 /// Checks `tcp_options`, and derives the addresses and limits of connections from them.
 
-#include <understudy/actors/network_opener.hpp>
+#include <understudy/api/network_opener.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/endpoint.hpp>

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts the actors that run parts. Each has its own thread, because a part may block.
+
+#include <understudy/actors/forwarder_actor.hpp>
+#include <understudy/actors/monitor_actor.hpp>
+#include <understudy/actors/parts/bounded_mailbox.hpp>
+#include <understudy/actors/parts/part_spawner.hpp>
+#include <understudy/actors/shell/shell.hpp>
+#include <understudy/actors/shell/workplace.hpp>
+#include <understudy/api/parts.hpp>
+#include <understudy/parts/added_part.hpp>
+#include <understudy/parts/with_part.hpp>
+#include <understudy/status/report.hpp>
+
+#include <cstddef>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+namespace understudy {
+
+template <class C> void report(const with_part<C>& from, status_board& board) {
+  report(static_cast<const C&>(from), board);
+}
+
+namespace detail {
+
+/// The actor around an added part. Even an idle node sends a `core_view` with each heartbeat. So
+/// only the newest view waits, and a long job of the part leaves the mailbox nearly empty.
+class added_part_shell : public basic_shell<added_part_shell, added_part> {
+  using super = basic_shell<added_part_shell, added_part>;
+  friend typename super::work;
+
+public:
+  using super::super;
+
+  caf::behavior make_behavior() override {
+    const auto deliver_notice = [this](from_sibling& notice) {
+      if (auto* view = notice.what.as<core_view>())
+        *view = exchange_view(std::nullopt).value_or(*view);
+      tell(std::move(notice.what));
+    };
+    return caf::message_handler{deliver_notice}.or_else(super::make_behavior());
+  }
+
+  /// Returns true if `what` is a `core_view` that has replaced a waiting view. Thread-safe.
+  [[nodiscard]] bool merges(caf::mailbox_element& what) {
+    if (!what.content().match_elements<from_sibling>())
+      return false;
+    const auto* view = what.content().get_as<from_sibling>(0).what.as<core_view>();
+    return view && exchange_view(*view);
+  }
+
+private:
+  [[nodiscard]] std::optional<core_view> exchange_view(std::optional<core_view> next) {
+    const std::lock_guard lock{view_mutex_};
+    return std::exchange(newest_view_, std::move(next));
+  }
+
+  bool overhear(sibling_message& notice) {
+    use_in_batch<added_part>([&](added_part& own, instant at, outbox& out) {
+      own.overhear(std::move(notice), at, out);
+    });
+    return true;
+  }
+
+  /// Like every component, the part receives its own notices if it lists them.
+  bool take(sibling_message& notice) {
+    if (part<added_part>().overheard()[notice.index()])
+      post(origin_of(*this), any_actor{ctrl()}, from_sibling{notice});
+    return false;
+  }
+
+  std::mutex view_mutex_;
+  std::optional<core_view> newest_view_; ///< set while a `core_view` is in the mailbox
+};
+
+/// Starts the actor of one part, and connects the part's `nudge` to it.
+class part_launch {
+public:
+  explicit part_launch(part_start start) : start_{std::move(start)} {
+    start_.context.nudge
+        = [actor = actor_] { post_from_outside(actor->lock(), node_control{begin_work{}}); };
+  }
+
+  [[nodiscard]] running_part instance() const {
+    return {start_.recipe, start_.context,
+            [stage = start_.stage](errc why) { stage->board.count_refused(why); }};
+  }
+
+  template <class Actor, class... Args> [[nodiscard]] any_actor spawn(Args&&... args) {
+    auto actor = spawn_actor<bounded_mailbox<Actor>>(
+        start_.system, true,
+        mailbox_limit{start_.recipe.name, start_.recipe.backlog_max, start_.all.supervisor_actor()},
+        start_.stage, std::forward<Args>(args)...);
+    actor_->reset(actor.get());
+    return actor;
+  }
+
+  template <class Actor, class C, class... Args>
+  [[nodiscard]] any_actor spawn_with(C built_in, Args... args) {
+    return spawn<Actor>(
+        with_part<C>{std::move(built_in), std::make_unique<running_part>(instance())}, args...);
+  }
+
+private:
+  part_start start_;
+  std::shared_ptr<caf::weak_actor_ptr> actor_ = std::make_shared<caf::weak_actor_ptr>();
+};
+
+class detached_part_spawner final : public part_spawner {
+public:
+  any_actor spawn(part_start start, puller&& built_in) const override {
+    return part_launch{std::move(start)}.spawn_with<shell<with_part<puller>>>(std::move(built_in));
+  }
+
+  any_actor spawn(part_start start, monitor&& built_in) const override {
+    return part_launch{std::move(start)}.spawn_with<monitor_actor<with_part<monitor>>>(
+        std::move(built_in));
+  }
+
+  any_actor spawn(part_start start, forwarder&& built_in,
+                  machine_interface machine) const override {
+    return part_launch{std::move(start)}.spawn_with<forwarder_actor<with_part<forwarder>>>(
+        std::move(built_in), machine);
+  }
+
+  void add(part_start start, std::size_t position) const override {
+    auto& all = start.all;
+    part_launch launch{std::move(start)};
+    added_part own{launch.instance(), position};
+    const auto notices = own.overheard();
+    all.add_actor(launch.spawn<added_part_shell>(std::move(own)), notices);
+  }
+};
+
+} // namespace detail
+
+UNDERSTUDY_SEAM const part_spawner& spawner_of(const node_part&) {
+  static const detail::detached_part_spawner spawner;
+  return spawner;
+}
+
+} // namespace understudy

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/replica/replica.hpp>
+
+#include <memory>
+
+namespace understudy {
+
+/// The shared state of a node and its replica, for a new `keeper_actor`.
+struct keeper_task {
+  std::shared_ptr<node_context> stage = nullptr;
+  replica state;
+  interval poll_limit{0}; ///< see core/polling_rule.hpp; only for an actor with its own thread
+};
+
+} // namespace understudy

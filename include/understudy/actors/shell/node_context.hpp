@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/shell/call_intake.hpp>
+#include <understudy/actors/shell/directory.hpp>
+#include <understudy/actors/shell/exit_latch.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/status/status_board.hpp>
+
+#include <atomic>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+class incarnations;
+
+/// The state that the actors of one incarnation share with the node's handles. Thread-safe.
+struct node_context {
+  node_context(member_id id, std::string own_address, std::shared_ptr<links> links,
+               instant begun = {})
+      : node_context{id, std::move(own_address), std::move(links),
+                     std::make_shared<status_board>(id, begun)} {}
+
+  node_context(member_id id, std::string own_address, std::shared_ptr<links> links,
+               std::shared_ptr<status_board> of_node, std::weak_ptr<incarnations> all = {})
+      : self{id}, address{std::move(own_address)}, peers{id, std::move(links)}, board{*of_node},
+        lives{std::move(all)}, owned_board_{std::move(of_node)} {}
+
+  const member_id self;
+  const std::string address; ///< this node's address in the roster
+  directory peers;
+  status_board& board;
+  const std::weak_ptr<incarnations> lives; ///< empty for a client
+  call_intake calls;
+  exit_latch exits;                     ///< counts the node's running actors
+  std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles
+  std::atomic<bool> frozen{false};      ///< injected fault: the components ignore all input
+  std::atomic<bool> closed{false};      ///< the node refuses new calls
+  std::atomic<bool> outgoing{false};    ///< another incarnation is to replace this one
+
+private:
+  std::shared_ptr<status_board> owned_board_;
+};
+
+} // namespace understudy

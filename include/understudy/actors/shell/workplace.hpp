@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Chooses the thread in which each actor of a node runs.
+///
+/// To wake a thread takes longer than the work that a command causes in it. So the actors that pass
+/// commands on share a thread: the event loop, which also serves the sockets. It sends the
+/// heartbeats, and therefore runs nothing that may take long.
+///
+/// | actor | thread | reason |
+/// | --- | --- | --- |
+/// | raft core, puller, monitor, forwarder, links, connections | event loop | pass commands on |
+/// | replica | its own | calls `apply`, `query` and `on_applied` |
+/// | supervisor | CAF's | calls `on_event` and `log` |
+/// | log writer, snapshot writer, store reader | one each | wait for the disk |
+/// | parts, each with its built-in component | one each | may block |
+///
+/// Some options make the puller, the monitor or the forwarder call a function of the application.
+/// Then this actor runs in CAF's threads.
+///
+/// The nodes of one actor system share an event loop, which runs none of the application's brokers.
+/// A node without a network has none, and its raft core has a thread of its own instead.
+///
+/// The event loop and the replica's own thread poll before they sleep: see core/polling_rule.hpp.
+
+#include <understudy/actors/shell/on_loop.hpp>
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/contact.hpp>
+
+#include <utility>
+
+namespace understudy {
+
+/// Starts an actor in CAF's threads, or in a thread of its own if `detached`.
+template <class Actor, class... Args>
+[[nodiscard]] any_actor spawn_actor(caf::actor_system& system, bool detached, Args&&... args) {
+  if (detached)
+    return forget_type(system.spawn<Actor, caf::detached>(std::forward<Args>(args)...));
+  return forget_type(system.spawn<Actor>(std::forward<Args>(args)...));
+}
+
+/// The thread of an actor that may run on an event loop.
+struct workplace {
+  actor_runner* loop = nullptr;
+  bool detached = false; ///< without a loop: has a thread of its own
+};
+
+/// Starts an actor in the thread that `where` names.
+template <class Actor, class... Args>
+[[nodiscard]] any_actor spawn_actor(caf::actor_system& system, workplace where, Args&&... args) {
+  if (!where.loop)
+    return spawn_actor<Actor>(system, where.detached, std::forward<Args>(args)...);
+  caf::actor_config config{where.loop};
+  return forget_type(system.spawn_class<on_loop<Actor>, caf::no_spawn_options>(
+      config, std::forward<Args>(args)...));
+}
+
+/// The threads of one node.
+class workplaces {
+public:
+  /// `loop` serves the sockets of the node; none: it has no network.
+  workplaces(placement wish, actor_runner* loop)
+      : loop_{wish == placement::event_loop ? loop : nullptr},
+        detaches_{wish != placement::scheduled} {}
+
+  [[nodiscard]] workplace core() const { return {loop_, detaches_}; }
+
+  /// For the puller, the monitor and the forwarder. `calls_application`: the actor calls a function
+  /// of the application.
+  [[nodiscard]] workplace replaceable(bool calls_application) const {
+    return {calls_application ? nullptr : loop_, false};
+  }
+
+  /// Returns true if each actor that waits for the disk has a thread of its own.
+  [[nodiscard]] bool detaches_writers() const { return detaches_; }
+
+  /// Returns true if the replica has a thread of its own. A message to CAF's shared threads would
+  /// wake all of them.
+  [[nodiscard]] bool detaches_replica() const { return loop_ != nullptr; }
+
+private:
+  actor_runner* loop_;
+  bool detaches_;
+};
+
+} // namespace understudy

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/calls.hpp>
+#include <understudy/api/deferred_call.hpp>
+#include <understudy/api/machine_messages.hpp>
+#include <understudy/api/node_body.hpp>
+#include <understudy/api/reply_slots.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/machine.hpp>
+
+#include <concepts>
+#include <cstddef>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// Commands and queries for callbacks and coroutines, made by `caller::async`:
+///
+/// \code
+/// const auto calls = node.async(pool);
+/// calls.submit(inventory::restock{"apple", 3}, [](const expected<int>& left) { ... });
+/// const inventory::restock pears{"pear", 1};
+/// const auto left = co_await calls.submit(pears);
+/// \endcode
+///
+/// Create the command before the `co_await` expression. g++ 12 miscompiles a temporary aggregate
+/// with a string in that expression, and the program crashes.
+///
+/// No thread waits for a reply. Every call gets one result, at the latest at its deadline or when
+/// the node or client stops. A call may outlive this object.
+template <state_machine M> class async_calls {
+public:
+  async_calls(std::shared_ptr<const node_body> body, executor on)
+      : body_{std::move(body)},
+        on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr} {}
+
+  /// See `caller::submit`.
+  template <command_of<M> C> auto submit(const C& what, interval deadline = {}) const {
+    return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
+  }
+  template <command_of<M> C> auto submit_with_receipt(const C& what, interval deadline = {}) const {
+    return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
+                                                                true, deadline);
+  }
+
+  /// See `caller::submit_all`.
+  template <command_range_of<M> Commands>
+  auto submit_all(const Commands& what, interval deadline = {}) const {
+    using value = typename detail::item_of<Commands>::reply;
+    using results = std::vector<expected<value>>;
+    return defer<results>([requests = detail::command_requests<M>(what),
+                           deadline](const node_body& body, auto then) mutable {
+      auto calls = detail::calls_for<value>(body, std::move(requests), std::move(then));
+      body.call(calls, deadline);
+    });
+  }
+
+  /// See `caller::query`.
+  template <query_of<M> Q>
+  auto query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+    return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
+  }
+  template <query_of<M> Q>
+  auto query_with_receipt(const Q& what, const read_options& how = {},
+                          interval deadline = {}) const {
+    return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
+                                                                false, deadline);
+  }
+
+  /// Short for `submit(what).then(callback)`.
+  template <command_of<M> C, std::invocable<expected<typename C::reply>> Callback>
+  void submit(const C& what, Callback callback) const {
+    submit(what).then(std::move(callback));
+  }
+
+  /// Short for `query(what).then(callback)`.
+  template <query_of<M> Q, std::invocable<expected<typename Q::reply>> Callback>
+  void query(const Q& what, Callback callback) const {
+    query(what).then(std::move(callback));
+  }
+
+  /// Waits until there is space for `count` more calls, and returns an `expected<reservation>`.
+  /// Producers that reserve first are slowed down, in their order, instead of being refused with
+  /// `overloaded`. Calls without a reservation can still take the space. Fails with `too_large` if
+  /// `count` can never fit.
+  auto reserve(std::size_t count = 1) const {
+    return ask<reservation>(
+        [count](const node_body& body, auto then) { body.reserve(count, std::move(then)); });
+  }
+
+protected:
+  /// Returns the call that `begin(body, result_taker<Result>)` begins.
+  template <class Result, class Begin> [[nodiscard]] auto ask(Begin begin) const {
+    return defer<expected<Result>>([begin = std::move(begin)](const node_body& body, auto then) {
+      begin(body, [shared = std::make_shared<decltype(then)>(std::move(then))](
+                      expected<Result> result) { (*shared)(std::move(result)); });
+    });
+  }
+
+private:
+  template <class Result, class Begin> [[nodiscard]] auto defer(Begin begin) const {
+    auto bound = [body = body_, begin = std::move(begin)](auto then) mutable {
+      begin(*body, std::move(then));
+    };
+    return deferred_call<Result, decltype(bound)>{on_, std::move(bound)};
+  }
+
+  template <class Reply, class Result = Reply>
+  [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
+    return defer<expected<Result>>(
+        [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
+          body.call(std::move(what), deadline,
+                    detail::slot_for<Reply, Result>(changes_data, std::move(then)));
+        });
+  }
+
+  std::shared_ptr<const node_body> body_;
+  std::shared_ptr<const executor> on_;
+};
+
+} // namespace understudy

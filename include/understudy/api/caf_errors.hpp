@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Converts between `failure` and `caf::error`, for callers that are actors.
+///
+/// \code
+/// [](const caf::error& e) {
+///   if (e == understudy::errc::overloaded)
+///     ...
+/// }
+/// \endcode
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/public_messages.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+
+#include <cstdint>
+
+#if UNDERSTUDY_CAF_1
+CAF_ERROR_CODE_ENUM(understudy::errc)
+#endif
+
+namespace understudy {
+
+#if !UNDERSTUDY_CAF_1
+namespace detail {
+inline constexpr caf::atom_value error_category = caf::atom("understudy");
+} // namespace detail
+
+/// Lets an `errc` convert to a `caf::error`. CAF finds this by argument-dependent lookup.
+inline caf::error make_error(errc code) {
+  return {static_cast<std::uint8_t>(code), detail::error_category};
+}
+#endif
+
+/// Returns the failure as a `caf::error`, with its text and the leader's id.
+[[nodiscard]] UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why);
+
+/// Returns the error as a `failure`. CAF's own errors become `outcome_unknown`, because no reply
+/// arrived and the request may have had an effect.
+[[nodiscard]] UNDERSTUDY_SEAM failure as_failure(const caf::error& why);
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/api/caf_errors_engine.hpp>
+#endif

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/caf_errors.hpp>
+#include <understudy/core/errors.hpp>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why) {
+  auto context = caf::make_message(why.detail, why.leader.value);
+#if UNDERSTUDY_CAF_1
+  return caf::error{why.code, std::move(context)};
+#else
+  return {static_cast<std::uint8_t>(why.code), detail::error_category, std::move(context)};
+#endif
+}
+
+UNDERSTUDY_SEAM failure as_failure(const caf::error& why) {
+#if UNDERSTUDY_CAF_1
+  const bool ours = why.category() == caf::type_id_v<errc>;
+#else
+  const bool ours = why.category() == detail::error_category;
+#endif
+  if (!ours)
+    return {errc::outcome_unknown, caf::to_string(why)};
+  failure result{static_cast<errc>(why.code())};
+  if (why.context().size() == 2) {
+    result.detail = why.context().get_as<std::string>(0);
+    result.leader = {why.context().get_as<std::uint64_t>(1)};
+  }
+  return result;
+}
+
+} // namespace understudy

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Hides the differences between CAF 0.17 and CAF 1.x.
+///
+/// Debian and Ubuntu ship CAF 0.17, and upstream is at 1.x. This header gives one name to features
+/// that they spell differently. Nodes never let CAF serialize a message. They pass messages by
+/// reference within a process, and their connections carry understudy's own format.
+
+#include <understudy/api/caf_fallback.hpp>
+#include <understudy/core/time.hpp>
+
+#include <caf/actor_registry.hpp>
+#include <caf/all.hpp>
+
+#include <concepts>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+/// True on CAF 1.x. CAF_VERSION is unusable for this, because 1.1.0 defines it as octal 0100.
+#ifdef CAF_VERSION_MAJOR
+#define UNDERSTUDY_CAF_1 (CAF_VERSION_MAJOR >= 1)
+#else
+#define UNDERSTUDY_CAF_1 0
+#endif
+
+// -- declaring message types ----------------------------------------------------------------------
+
+/// Declares types that actors send each other: a state machine's commands, queries and replies.
+///
+/// \code
+/// UNDERSTUDY_MESSAGES(inventory, inventory::restock, inventory::in_stock)
+/// \endcode
+///
+/// Put it in a header, in the global namespace, after the types and before an actor uses them.
+/// `name` must be a unique identifier. Leave out types that CAF knows (int, std::string). One list
+/// takes at most 64 types. Give a second state machine its own list.
+///
+/// On CAF 0.17 only types that understudy cannot encode (see `wire::codable`) have to be listed,
+/// and a type may be listed twice. A listed type keeps its `inspect`: see caf_fallback.hpp.
+///
+/// On CAF 1.x every type has to be listed exactly once. A type that contains a comma needs
+/// parentheses: `(std::map<int, article>)`. The macro declares a block of type ids at a position
+/// computed from `name`. If the blocks of two names overlap, CAF reports it at startup: change one
+/// of the names. Leave out a type that already has an id from `CAF_ADD_TYPE_ID`.
+#if UNDERSTUDY_CAF_1
+#define UNDERSTUDY_MESSAGES(name, ...)                                                             \
+  UNDERSTUDY_MESSAGES_FROM(name, ::understudy::detail::first_message_id(#name), __VA_ARGS__)
+#define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
+  CAF_BEGIN_TYPE_ID_BLOCK(name, first_id)                                                          \
+  UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)                                   \
+  CAF_END_TYPE_ID_BLOCK(name)                                                                      \
+  namespace understudy::detail {                                                                   \
+  inline const bool name##_messages_known                                                          \
+      = (caf::init_global_meta_objects<caf::id_block::name>(), true);                              \
+  }
+#define UNDERSTUDY_ADD_MESSAGE(name, type)                                                         \
+  CAF_ADD_TYPE_ID(name, (UNDERSTUDY_BARE(type)))                                                   \
+  namespace caf {                                                                                  \
+  template <> struct allowed_unsafe_message_type<UNDERSTUDY_BARE(type)> : std::true_type {};       \
+  }
+#else
+#define UNDERSTUDY_MESSAGES(name, ...) UNDERSTUDY_MESSAGES_FROM(name, 0, __VA_ARGS__)
+#define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
+  namespace understudy_messages {                                                                  \
+  template <class T>                                                                               \
+    requires is_one_of<T UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)>           \
+  std::true_type listed(type_tag<T>);                                                              \
+  }
+#define UNDERSTUDY_ADD_MESSAGE(name, type) , UNDERSTUDY_BARE(type)
+#endif
+
+// Expands to `type` without its optional parentheses.
+#define UNDERSTUDY_BARE(type) UNDERSTUDY_BARE1(UNDERSTUDY_OPEN type)
+#define UNDERSTUDY_BARE1(...) UNDERSTUDY_BARE2(__VA_ARGS__)
+#define UNDERSTUDY_BARE2(...) UNDERSTUDY_NO_##__VA_ARGS__
+#define UNDERSTUDY_OPEN(...) UNDERSTUDY_OPEN __VA_ARGS__
+#define UNDERSTUDY_NO_UNDERSTUDY_OPEN
+
+// Expands to macro(fixed, x) for each x. A macro cannot expand itself. So a pair of parentheses
+// defers the rest of the list, and the result is scanned 3^4 times.
+#define UNDERSTUDY_FOR_EACH(macro, fixed, ...)                                                     \
+  __VA_OPT__(UNDERSTUDY_SCAN(UNDERSTUDY_FOR_EACH_STEP(macro, fixed, __VA_ARGS__)))
+#define UNDERSTUDY_FOR_EACH_STEP(macro, fixed, first, ...)                                         \
+  macro(fixed, first)                                                                              \
+      __VA_OPT__(UNDERSTUDY_FOR_EACH_AGAIN UNDERSTUDY_PUT_OFF(macro, fixed, __VA_ARGS__))
+#define UNDERSTUDY_FOR_EACH_AGAIN() UNDERSTUDY_FOR_EACH_STEP
+#define UNDERSTUDY_PUT_OFF ()
+#define UNDERSTUDY_SCAN(...) UNDERSTUDY_SCAN3(UNDERSTUDY_SCAN3(UNDERSTUDY_SCAN3(__VA_ARGS__)))
+#define UNDERSTUDY_SCAN3(...) UNDERSTUDY_SCAN2(UNDERSTUDY_SCAN2(UNDERSTUDY_SCAN2(__VA_ARGS__)))
+#define UNDERSTUDY_SCAN2(...) UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(__VA_ARGS__)))
+#define UNDERSTUDY_SCAN1(...) UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(__VA_ARGS__)))
+#define UNDERSTUDY_SCAN0(...) __VA_ARGS__
+
+namespace understudy {
+
+namespace detail {
+
+/// Returns the first type id of the block `name` on CAF 1.x. The 512 possible positions lie above
+/// the ids that an application assigns by hand, and above understudy's own ids.
+constexpr std::uint16_t first_message_id(std::string_view name) {
+  std::uint32_t mixed = 2166136261u;
+  for (const char c : name)
+    mixed = (mixed ^ static_cast<unsigned char>(c)) * 16777619u;
+  return static_cast<std::uint16_t>(20'000 + (mixed >> 16) % 512 * 64);
+}
+
+#if UNDERSTUDY_CAF_1
+template <class Out, class... In> struct signature {
+  using type = caf::result<Out>(In...);
+};
+#else
+template <class Out, class... In> struct signature {
+  using type = typename caf::replies_to<In...>::template with<Out>;
+};
+template <class... In> struct signature<void, In...> {
+  using type = caf::reacts_to<In...>;
+};
+#endif
+
+} // namespace detail
+
+/// One signature of a typed actor, which takes `In...` and replies with `Out` unless that is void.
+template <class Out, class... In> using handles = typename detail::signature<Out, In...>::type;
+
+// -- sending --------------------------------------------------------------------------------------
+
+/// A type-erased actor handle. Messages sent through it are not type-checked.
+using any_actor = caf::strong_actor_ptr;
+
+/// Erases the type of an actor handle.
+template <class Handle> [[nodiscard]] any_actor forget_type(const Handle& handle) {
+  return caf::actor_cast<any_actor>(handle);
+}
+
+namespace detail {
+
+template <class... Ts>
+caf::mailbox_element_ptr envelope(caf::message_id id, any_actor sender, Ts&&... what) {
+#if UNDERSTUDY_CAF_1
+  return caf::make_mailbox_element(std::move(sender), id, std::forward<Ts>(what)...);
+#else
+  return caf::make_mailbox_element(std::move(sender), id, {}, std::forward<Ts>(what)...);
+#endif
+}
+
+} // namespace detail
+
+/// Runs actors: CAF's threads, or an event loop.
+#if UNDERSTUDY_CAF_1
+using actor_runner = caf::scheduler;
+#else
+using actor_runner = caf::execution_unit;
+#endif
+
+/// The return type of an actor's `enqueue`.
+using enqueue_result = decltype(std::declval<caf::abstract_actor&>().enqueue(
+    caf::mailbox_element_ptr{}, static_cast<actor_runner*>(nullptr)));
+
+/// The sender of a message and its execution context. It is not a template, so that sending is
+/// compiled once for all actors.
+struct origin {
+  any_actor sender = nullptr;
+  actor_runner* context = nullptr;
+};
+
+/// Returns `self` as an origin, which is valid while `self` handles its current message.
+template <class Self> [[nodiscard]] origin origin_of(Self& self) {
+  return {any_actor{self.ctrl()}, self.context()};
+}
+
+/// Sends a one-way message. Does nothing if `to` is null.
+template <class... Ts> void post(const origin& from, const any_actor& to, Ts&&... what) {
+  if (to)
+    to->enqueue(detail::envelope({}, from.sender, std::forward<Ts>(what)...), from.context);
+}
+
+/// Sends a one-way message from outside of any actor.
+template <class... Ts> void post_from_outside(const any_actor& to, Ts&&... what) {
+  post(origin{}, to, std::forward<Ts>(what)...);
+}
+
+/// Sends a request from the actor `self`, on either version of CAF. Take the reply with
+/// `.then(...)` or `.receive(...)`.
+template <class Self, class Handle, class Timeout, class... Ts>
+[[nodiscard]] auto ask(const Self& self, const Handle& to, Timeout limit, Ts&&... what) {
+#if UNDERSTUDY_CAF_1
+  return self->mail(std::forward<Ts>(what)...).request(to, limit);
+#else
+  return self->request(to, limit, std::forward<Ts>(what)...);
+#endif
+}
+
+/// Returns true if messages wait for `self`, which calls this in a handler.
+[[nodiscard]] inline bool has_mail(caf::scheduled_actor& self) {
+  return !self.mailbox().empty();
+}
+
+/// Combines handlers, which are tried in order. CAF's compile time for a single list grows with the
+/// square of its length. The chain avoids this by compiling each handler separately.
+template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers... handlers) {
+  caf::message_handler all;
+  ((all = all.or_else(caf::message_handler{std::move(handlers)})), ...);
+  return all;
+}
+
+/// Sends `self` a message at `when`. The message cannot be canceled. It holds the actor's memory
+/// until then, but does not keep the actor running.
+///
+/// The message has no sender, because CAF 0.17 leaves the mailbox of an ended broker open. A
+/// message from that broker in its own mailbox would leak the broker.
+template <class Self, class... Ts> void post_to_self_at(Self& self, instant when, Ts&&... what) {
+  self.clock().schedule_message(when, any_actor{self.ctrl()},
+                                detail::envelope({}, nullptr, std::forward<Ts>(what)...));
+}
+
+// -- lifetime of actors ---------------------------------------------------------------------------
+
+/// Returns the name for entry number `key` of the `actor_registry`.
+///
+/// An entry under an id is not reliable: CAF erases it when the first actor with that id ends, even
+/// if another actor has replaced it. An entry under a name stays until it is erased.
+[[nodiscard]] inline auto registry_name(std::uint64_t key) {
+#if UNDERSTUDY_CAF_1
+  return "understudy." + std::to_string(key);
+#else
+  return static_cast<caf::atom_value>(key);
+#endif
+}
+
+/// Calls `on_down(caf::actor_id)` in `self` when `whom` ends, or at once if it has already ended.
+/// An actor must pass the same `on_down` each time, because CAF 0.17 has one handler per actor.
+template <class Self, class OnDown>
+void watch_actor(Self& self, const any_actor& whom, OnDown on_down) {
+#if UNDERSTUDY_CAF_1
+  self.monitor(whom, [id = whom->id(), on_down](const caf::error&) { on_down(id); });
+#else
+  self.set_down_handler([on_down](caf::down_msg& down) { on_down(down.source.id()); });
+  self.monitor(whom);
+#endif
+}
+
+/// Ends an actor at once, whatever is still in its mailbox.
+template <class Handle> void kill(const Handle& whom) {
+  if (whom)
+    caf::anon_send_exit(caf::actor_cast<caf::actor>(whom), caf::exit_reason::kill);
+}
+
+/// Calls `what` for each message that `self` has no handler for, in place of CAF's warning on the
+/// console. The sender of a request receives `unexpected_message`.
+template <class Self, class What> void on_unexpected(Self& self, What what) {
+#if UNDERSTUDY_CAF_1
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  self.set_default_handler([what](caf::scheduled_actor*, caf::message&) -> caf::skippable_result {
+    what();
+    return caf::make_error(caf::sec::unexpected_message);
+  });
+#pragma GCC diagnostic pop
+#else
+  self.set_default_handler(
+      [what](caf::scheduled_actor*, caf::message_view&) -> caf::result<caf::message> {
+        what();
+        return caf::sec::unexpected_message;
+      });
+#endif
+}
+
+} // namespace understudy

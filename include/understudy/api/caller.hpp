@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides the calls that nodes and clients both offer to an application.
+
+#include <understudy/api/async_calls.hpp>
+#include <understudy/api/calls.hpp>
+#include <understudy/api/change_sender.hpp>
+#include <understudy/api/machine_messages.hpp>
+#include <understudy/api/node_body.hpp>
+#include <understudy/api/receiver.hpp>
+#include <understudy/api/reply_slots.hpp>
+#include <understudy/api/watcher.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/machine.hpp>
+
+#include <future>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// Sends commands and queries of `M`, with futures or as actor messages. Copies are handles of the
+/// same node or client, which stops when its last handle is destroyed.
+///
+/// Every call is thread-safe and non-blocking. A future is always set, at the latest at its
+/// deadline or when the node or client stops. The default deadline comes from the options.
+template <state_machine M> class caller {
+public:
+  explicit caller(std::shared_ptr<const node_body> body) : body_{std::move(body)} {}
+
+  [[nodiscard]] member_id id() const { return body_->id(); }
+
+  /// Returns the actor that takes the commands and queries of `M` as requests, and `subscribe`.
+  [[nodiscard]] machine_actor<M> actor() const {
+    return caf::actor_cast<machine_actor<M>>(body_->newest()->doors.front);
+  }
+
+  /// Replicates `what` and returns the state machine's reply. The command is applied at most once.
+  /// Only `outcome_unknown` leaves open whether it was applied.
+  template <command_of<M> C>
+  [[nodiscard]] std::future<expected<typename C::reply>> submit(const C& what,
+                                                                interval deadline = {}) const {
+    return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
+  }
+
+  /// Replicates `what` as `submit` does. The reply includes the commit token and the number of
+  /// copies.
+  template <command_of<M> C>
+  [[nodiscard]] std::future<expected<answered<typename C::reply>>>
+  submit_with_receipt(const C& what, interval deadline = {}) const {
+    return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
+                                                                true, deadline);
+  }
+
+  /// Replicates many commands together, which costs less than one by one. The results are in the
+  /// order of the commands, and each command succeeds or fails by itself. A node refuses
+  /// the commands beyond `session_window` with `overloaded`.
+  template <command_range_of<M> Commands>
+  [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
+    using value = typename detail::item_of<Commands>::reply;
+    std::future<std::vector<expected<value>>> results;
+    auto calls = detail::calls_for<value>(*body_, detail::command_requests<M>(what),
+                                          detail::fulfiller_of(results));
+    body_->call(calls, deadline);
+    return results;
+  }
+
+  /// Returns the calls for callbacks and coroutines, which run on `on`.
+  [[nodiscard]] async_calls<M> async(executor on) const { return {body_, std::move(on)}; }
+
+  /// Queries the state machine with the consistency in `how`. The default is linearizable.
+  template <query_of<M> Q>
+  [[nodiscard]] std::future<expected<typename Q::reply>>
+  query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+    return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
+  }
+
+  /// Queries as `query` does. The reply includes the index that it reflects and the data's age.
+  template <query_of<M> Q>
+  [[nodiscard]] std::future<expected<answered<typename Q::reply>>>
+  query_with_receipt(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+    return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
+                                                                false, deadline);
+  }
+
+  /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
+  /// `receipt.index.next()`.
+  [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from}; }
+
+  /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the
+  /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or
+  /// with an exit message to the returned actor.
+  caf::actor subscribe_to_changes(log_index from, const receiver_of<change_batch<M>>& who) const {
+    return body_->system.template spawn<detail::change_sender<M>>(
+        std::make_shared<watch_cursor>(body_, from), who.actor());
+  }
+
+  /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
+  /// when the last actor of the node or client has ended. Waiting for it is optional.
+  std::shared_future<void> stop() const {
+    body_->stop(false);
+    return ended();
+  }
+
+  /// Returns the future that is set when the last actor has ended, for any reason.
+  [[nodiscard]] std::shared_future<void> ended() const { return body_->over; }
+
+  /// Returns the internal state that all handles share.
+  [[nodiscard]] const node_body& body() const { return *body_; }
+
+protected:
+  template <class Reply, class Result = Reply>
+  [[nodiscard]] std::future<expected<Result>> call(expected<request_body>&& what, bool changes_data,
+                                                   interval deadline) const {
+    future_slot<Reply, Result> slot{changes_data};
+    auto result = slot.future();
+    body_->call(std::move(what), deadline, std::move(slot));
+    return result;
+  }
+
+private:
+  std::shared_ptr<const node_body> body_;
+};
+
+} // namespace understudy

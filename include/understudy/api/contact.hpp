@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/enum_text.hpp>
+#include <understudy/core/ids.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace understudy {
+
+/// The id and address of a node. A `node` converts to it.
+struct contact {
+  member_id id = {};
+  std::string address = {};
+};
+
+/// The threads of a node's actors. `actors/shell/workplace.hpp` has the details.
+enum class placement : std::uint8_t {
+  /// The raft core has its own thread. Elections do not wait for the application's busy actors, and
+  /// an idle node replies in a fraction of a millisecond.
+  detached_core = 0,
+  /// Everything shares the actor system's threads. For many nodes in a process, and for tests on
+  /// CAF's deterministic scheduler.
+  scheduled = 1,
+  /// Everything that passes commands on runs in the thread that serves the sockets. The state
+  /// machine, callbacks and disks have other threads. Without a network, this is `detached_core`.
+  event_loop = 2,
+};
+
+[[nodiscard]] constexpr const char* enumerators(placement) {
+  return "detached_core scheduled event_loop";
+}
+
+} // namespace understudy

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/machine_messages.hpp>
+
+#include <exception>
+#include <string>
+#include <utility>
+
+namespace understudy::detail {
+
+[[nodiscard]] inline expected<bytes> encode_safely(request_encoder encode) {
+  try {
+    return encode();
+  } catch (const std::exception& e) {
+    return fail(errc::rejected, std::string{"the request cannot be encoded: "} + e.what());
+  } catch (...) {
+    return fail(errc::rejected, "the request cannot be encoded");
+  }
+}
+
+UNDERSTUDY_SEAM expected<request_body> checked_command(request_encoder encode,
+                                                       expected<void> (*check)(const bytes&)) {
+  auto body = encode_safely(encode);
+  if (!body)
+    return tl::unexpected<failure>{std::move(body.error())};
+  if (auto good = check(*body); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  return command{.session = {}, .number = {}, .answered_below = {}, .body = std::move(*body)};
+}
+
+UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how, request_encoder encode) {
+  auto body = encode_safely(encode);
+  if (!body)
+    return tl::unexpected<failure>{std::move(body.error())};
+  return query{.body = std::move(*body),
+               .consistency = how.consistency,
+               .at_least = how.at_least,
+               .age_max = how.age_max};
+}
+
+} // namespace understudy::detail

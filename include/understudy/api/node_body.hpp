@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Connects the handles of a node or client with its actors.
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/call_slot.hpp>
+#include <understudy/api/calls.hpp>
+#include <understudy/api/contact.hpp>
+#include <understudy/api/leave_result.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/request_body.hpp>
+#include <understudy/core/roster_change.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/membership/forecast.hpp>
+#include <understudy/membership/journal_line.hpp>
+#include <understudy/recovery/remains.hpp>
+#include <understudy/status/status.hpp>
+
+#include <cstddef>
+#include <functional>
+#include <future>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+struct node_context;
+class incarnations;
+class node_actors;
+
+/// The actors that handles send to. A client has only `front`.
+struct entry_points {
+  any_actor front = nullptr;  ///< takes calls
+  any_actor back = nullptr;   ///< takes admin requests
+  any_actor core = nullptr;   ///< has the log
+  any_actor keeper = nullptr; ///< has the state machine
+};
+
+/// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
+/// destroyed. `node`, `caller` and `cluster_client` document the functions.
+///
+/// The fields belong to the first incarnation, except `over`. The functions act on the newest one.
+struct node_body {
+  node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
+            caf::actor_system& in, entry_points open, std::shared_ptr<incarnations> of_node = {});
+  node_body(const node_body&) = delete;
+  node_body& operator=(const node_body&) = delete;
+  ~node_body();
+
+  /// Returns the body of the newest incarnation, which may be this one.
+  [[nodiscard]] std::shared_ptr<const node_body> newest() const;
+
+  [[nodiscard]] member_id id() const;
+  [[nodiscard]] contact address() const;
+  [[nodiscard]] node_status status() const;
+  [[nodiscard]] expected<node_status>
+  wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
+
+  /// Begins `calls` together. Each ends by `deadline`, where 0 selects the options' default.
+  void call(std::span<outside_call> calls, interval deadline) const;
+  /// Begins one call, or passes the error to `slot`.
+  void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
+  void reserve(std::size_t count, result_taker<reservation> then) const;
+
+  void subscribe(caf::actor who, bool with_state = false) const;
+  void update_nodes(const std::vector<contact>& nodes) const;
+
+  /// Begins to stop. `over` completes when all actors have ended.
+  void stop(bool abrupt) const;
+
+  /// If `then` is set, it receives the result in place of the future.
+  std::future<expected<leave_result>> leave(interval limit, bool keep_seat,
+                                            result_taker<leave_result> then = {}) const;
+  std::future<expected<log_index>> give_order(order what, result_taker<log_index> then = {}) const;
+  std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;
+
+  std::future<expected<void>> ping() const;
+  std::future<expected<forecast>> plan_if(std::vector<supposed> what) const;
+  std::future<expected<cluster_survey>> survey(member_id without) const;
+  std::future<expected<bool>> safe_to_stop(member_id who) const;
+  std::future<expected<std::vector<journal_line>>> journal() const;
+  std::future<expected<remains>> look_at_remains() const;
+  std::future<expected<remains>> open_remains() const;
+
+  /// Faults for tests: see api/node_faults.hpp.
+  void crash() const;
+  void freeze() const;
+
+  const std::shared_ptr<node_context> stage;
+  const any_actor supervisor;
+  const std::vector<any_actor> actors;
+  const entry_points doors;
+  const std::shared_ptr<incarnations> lives; ///< set in the first incarnation of a node
+  const std::shared_future<void> over;
+  caf::actor_system& system;
+};
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/start/node_body_engine.hpp>
+#include <understudy/start/node_remains_engine.hpp>
+#endif

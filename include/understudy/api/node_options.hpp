@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/contact.hpp>
+#include <understudy/api/network_opener.hpp>
+#include <understudy/api/node_parts.hpp>
+#include <understudy/core/applied_command.hpp>
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/member_report.hpp>
+#include <understudy/core/node_event.hpp>
+#include <understudy/forwarding/options.hpp>
+#include <understudy/listener/options.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/raft/options.hpp>
+#include <understudy/recovery/remains.hpp>
+#include <understudy/storage/any_store.hpp>
+#include <understudy/storage/load_progress.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace understudy {
+
+/// The options for starting a node. A new node needs `found` or `seeds`, and all other fields can
+/// keep their defaults. With `expect`, it founds a cluster together with its seeds.
+struct node_options {
+  std::string name = {}; ///< human-readable; at most 255 bytes
+  bool found = false;    ///< makes a new cluster, unless a seed belongs to one
+  /// Number of nodes that found a cluster together, at most 64. All have the same number, different
+  /// names, and all their addresses as seeds. They wait until exactly that many run. If there is a
+  /// cluster already, the node enters it. 0: it waits for a cluster.
+  std::uint32_t expect = 0;
+  std::vector<contact> seeds = {}; ///< nodes to ask for the cluster
+  settings rules = {};             ///< used by a founder; other nodes report differences
+  /// Founds a new cluster with the data of a cluster that has permanently lost its majority: see
+  /// `inherit`. Use it without `found`, `expect` and `seeds`. The new cluster keeps the old
+  /// settings. The node moves existing data in `directory` aside.
+  std::optional<remains> recover = {};
+
+  /// The directory for the node's data. The node restarts from it under its id, with all that it
+  /// has confirmed. It must exist and belong to this node alone. Empty: the data ends with the
+  /// process.
+  std::string directory = {};
+  /// Opens another kind of store. Use it instead of `directory`.
+  store_opener store = {};
+  /// Receives the progress while `spawn_node` reads the node's data, in the same thread.
+  load_hook on_loading = {};
+
+  /// Connects the node with nodes of other processes: see `over_tcp`. Empty: its cluster is within
+  /// this actor system.
+  network_opener network = {};
+
+  /// The URLs of this node's `page`. The pages of other nodes continue there when their node ends.
+  page_urls pages = {};
+
+  core_options core = {}; ///< the node overwrites `volatile_log` and `asks_to_lead_alone`
+  puller_options puller = {};
+  forwarder_options forwarder = {};
+  /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules`,
+  /// `contacts`, `election_timeout` and `rejoin`.
+  monitor_options monitor = {};
+
+  understudy::placement placement = placement::event_loop;
+  /// Size of the newest changes that the node keeps in memory for watchers; 0: no watchers.
+  std::size_t watch_bytes = watch_bytes_default;
+
+  /// Receives every change of the state machine: see `applied_hook`, and `on_change` for types.
+  applied_hook on_applied = {};
+  /// Called for every event of this node, one at a time. It must return quickly, and not throw.
+  std::function<void(const node_event&)> on_event = {};
+  log_sink log = log_to_stderr;  ///< takes warnings; may be empty
+  std::uint64_t random_seed = 0; ///< for ids and jitter; 0: from the operating system
+
+  /// Components and actors of the application that run inside the node: see docs/parts.md.
+  node_parts parts = {};
+
+  /// If the cluster evicts this node while it runs, it enters again under a new id, behind the same
+  /// handles. A node that was evicted while it was stopped always does so.
+  bool rejoin = false;
+};
+
+} // namespace understudy

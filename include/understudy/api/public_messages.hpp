@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Declares to CAF the messages between applications and nodes, other than commands and queries.
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/call_slot.hpp>
+#include <understudy/api/calls.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/node_event.hpp>
+
+#include <cstdint>
+#include <functional>
+
+namespace understudy {
+
+/// To `node.actor()`: send `to` each `node_event` from now on.
+struct subscribe {
+  caf::actor to = {};      ///< none: the sender
+  bool with_state = false; ///< begins with an event of the kind `current_state`
+};
+
+/// A callback for an actor, from `run_in`. The actor's handler calls `run()`.
+struct actor_task {
+  std::function<void()> run = {};
+};
+
+namespace detail {
+
+/// The library's type ids lie above those that an application assigns by hand, and below
+/// `first_message_id`.
+inline constexpr std::uint16_t public_message_ids = 19'000;
+
+} // namespace detail
+
+} // namespace understudy
+
+UNDERSTUDY_MESSAGES_FROM(understudy_public, ::understudy::detail::public_message_ids,
+                         understudy::errc, understudy::node_event, understudy::subscribe,
+                         understudy::read_options, understudy::call_from_outside,
+                         understudy::actor_task)

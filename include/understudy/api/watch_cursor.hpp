@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/node_body.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/core/applied_command.hpp>
+#include <understudy/core/seam.hpp>
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <vector>
+
+namespace understudy {
+
+namespace wire {
+class watch_reader;
+} // namespace wire
+
+/// The position of a `watcher`, and its requests. Thread-safe.
+class watch_cursor : public std::enable_shared_from_this<watch_cursor> {
+public:
+  /// Receives one batch. `add` runs outside the event loop.
+  struct reader {
+    std::function<expected<void>(const applied_command&)> add = {}; ///< a failure ends the batch
+    result_taker<void> done = {};
+  };
+
+  watch_cursor(const std::shared_ptr<const node_body>& body, log_index from);
+  watch_cursor(const watch_cursor&) = delete;
+  watch_cursor& operator=(const watch_cursor&) = delete;
+  ~watch_cursor();
+
+  /// See `watcher::next`.
+  void next(interval wait, reader to);
+
+  /// Returns true if a later `next` can succeed after this failure.
+  [[nodiscard]] static bool is_passing(errc code) {
+    return code == errc::stale || code == errc::no_leader || code == errc::timed_out;
+  }
+
+  [[nodiscard]] log_index position() const { return position_; }
+
+private:
+  void ask(instant until, reader to);
+  void take(expected<reply>&& result, instant until, reader to);
+  /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
+  [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
+
+  const std::weak_ptr<const node_body> body_; ///< an open request must not keep the node running
+  const std::shared_ptr<node_context> shared_;
+  caf::actor_system& system_;
+  const std::unique_ptr<wire::watch_reader> replies_;
+  std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads
+  std::atomic<bool> busy_ = false;
+};
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/start/watch_cursor_engine.hpp>
+#endif

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/api/deferred_call.hpp>
+#include <understudy/api/reply_slots.hpp>
+#include <understudy/api/watch_cursor.hpp>
+#include <understudy/change.hpp>
+
+#include <chrono>
+#include <future>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Passes the next batch of `cursor` to `then(expected<std::vector<change<M>>>)`.
+template <class M, class Then> void read_changes(watch_cursor& cursor, interval wait, Then then) {
+  const auto all = std::make_shared<std::vector<change<M>>>();
+  const auto add = [all](const applied_command& encoded) {
+    return decode_change<M>(encoded).map([&](change<M>&& one) { all->push_back(std::move(one)); });
+  };
+  const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
+    (*to)(std::move(good).map([&] { return std::move(*all); }));
+  };
+  cursor.next(wait, {add, done});
+}
+
+} // namespace detail
+
+/// Hands out the changes of a state machine in log order, each once. Made by `caller::watch`.
+///
+/// A watcher fetches changes only during `next`, so a slow watcher delays neither nodes nor other
+/// watchers. It is a handle of its node or client. Copies share the position.
+template <state_machine M> class watcher {
+public:
+  using batch = expected<std::vector<change<M>>>;
+
+  static constexpr interval wait_default = std::chrono::seconds{10};
+
+  watcher(std::shared_ptr<const node_body> body, log_index from)
+      : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from)} {}
+
+  /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
+  /// skips no change. docs/watching.md lists the failures. The call continues if the watcher is
+  /// destroyed, and ends with its node or client.
+  [[nodiscard]] std::future<batch> next(interval wait = wait_default) {
+    std::future<batch> result;
+    async_next({}, wait).then(detail::fulfiller_of(result));
+    return result;
+  }
+
+  /// `next` for a callback or a coroutine, which runs on `on`.
+  auto async_next(executor on, interval wait = wait_default) {
+    auto begin = [cursor = cursor_, wait]<class Then>(Then then) {
+      detail::read_changes<M>(*cursor, wait, std::move(then));
+    };
+    return deferred_call<batch, decltype(begin)>{
+        on ? std::make_shared<const executor>(std::move(on)) : nullptr, std::move(begin)};
+  }
+
+  /// Returns the index at which the next batch begins. `watch(position())` continues there, at any
+  /// node or client of the cluster.
+  [[nodiscard]] log_index position() const { return cursor_->position(); }
+
+private:
+  std::shared_ptr<const node_body> body_;
+  std::shared_ptr<watch_cursor> cursor_;
+};
+
+} // namespace understudy

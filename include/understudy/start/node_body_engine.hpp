@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/shell/answer_async.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/api/node_body.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/membership/monitor.hpp>
+#include <understudy/raft/core.hpp>
+
+#include <atomic>
+#include <functional>
+#include <future>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Sends `question(slot)` to an actor of the node, and returns the future for its reply.
+template <class Result, class Question>
+[[nodiscard]] std::future<expected<Result>>
+ask_inside(const node_body& body, any_actor entry_points::* whom, failure otherwise,
+           Question question, result_taker<Result> then = {}) {
+  auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
+  auto result = slot->future();
+  if (const auto now = body.newest(); !now->stage->closed)
+    post_from_outside(now->doors.*whom, node_control{question(std::move(slot))});
+  return result;
+}
+
+/// Calls `look(const monitor&)` in the monitor's actor.
+template <class Result, class Look>
+[[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look) {
+  return ask_inside<Result>(
+      body, &entry_points::back, {errc::stopped, "the node is stopped"}, [&](auto slot) {
+        return look_from_outside{[slot = std::move(slot), look = std::move(look)](
+                                     const monitor& m) { slot->answer(look(m)); }};
+      });
+}
+
+inline void refuse(const node_body& at, std::span<outside_call> calls, errc code,
+                   const char* text) {
+  at.stage->board.count_refused(code, calls.size());
+  const auto why = fail(code, text);
+  for (auto& one : calls)
+    if (one.slot.has_future())
+      one.slot.answer(why);
+    else // a callback that tries again must not block the thread that empties the intake
+      answer_async(at.system, std::move(one.slot), why);
+}
+
+} // namespace detail
+
+UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
+                                     const node_actors& all, caf::actor_system& in,
+                                     entry_points open, std::shared_ptr<incarnations> of_node)
+    : stage{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
+      doors{std::move(open)}, lives{std::move(of_node)}, over{lives ? lives->over() : all.over()},
+      system{in} {}
+
+UNDERSTUDY_SEAM node_body::~node_body() {
+  if (lives)
+    lives->report_abandoned();
+  stop(false);
+}
+
+UNDERSTUDY_SEAM std::shared_ptr<const node_body> node_body::newest() const {
+  auto later = lives && stage->outgoing ? lives->newest() : nullptr;
+  return later ? later : std::shared_ptr<const node_body>{later, this}; // owns nothing
+}
+
+UNDERSTUDY_SEAM member_id node_body::id() const {
+  return newest()->stage->self;
+}
+
+UNDERSTUDY_SEAM contact node_body::address() const {
+  const auto now = newest();
+  return {now->stage->self, now->stage->address};
+}
+
+UNDERSTUDY_SEAM node_status node_body::status() const {
+  return stage->board.read();
+}
+
+UNDERSTUDY_SEAM expected<node_status>
+node_body::wait_until(const std::function<bool(const node_status&)>& condition,
+                      interval limit) const {
+  return stage->board.wait_until(condition, limit);
+}
+
+UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
+  if (const auto now = newest(); now.get() != this)
+    return now->call(calls, deadline);
+  if (is_between_lives(*stage))
+    return detail::refuse(*this, calls, errc::removed, "this node enters again: try again later");
+  if (stage->closed) // the slots report `stopped` when they are destroyed
+    return stage->board.count_refused(errc::stopped, calls.size());
+  const auto until
+      = deadline > interval{0} ? end_of_wait(system.clock().now(), deadline) : instant{};
+  for (auto& one : calls)
+    one.deadline = until;
+  const auto how = stage->calls.add(calls);
+  if (how == call_intake::result::first)
+    post_from_outside(doors.front, node_control{calls_wait{}});
+  if (how == call_intake::result::full)
+    detail::refuse(*this, calls, errc::overloaded, "too many open calls: calls_max is reached");
+}
+
+UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
+                                     call_slot&& slot) const {
+  if (!what) {
+    stage->board.count_refused(what.error().code);
+    return slot.answer(tl::unexpected<failure>{std::move(what.error())});
+  }
+  outside_call one{std::move(*what), std::move(slot)};
+  call({&one, 1}, deadline);
+}
+
+UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservation> then) const {
+  auto slot = std::make_shared<result_slot<reservation>>(
+      failure{errc::stopped, "the node or client is stopped"}, std::move(then));
+  if (const auto now = newest(); !now->stage->closed)
+    post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
+}
+
+UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
+  const auto now = newest();
+  if (lives && is_between_lives(*now->stage)) {
+    if (std::exchange(with_state, false)) // its next incarnation knows nothing yet
+      post_from_outside(forget_type(who), node_event{.what = node_event::kind::current_state,
+                                                     .node_name = status().name});
+    lives->keep(who);
+  }
+  post_from_outside(now->supervisor, understudy::subscribe{std::move(who), with_state});
+}
+
+UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {
+  nodes_known known;
+  for (const auto& n : nodes) {
+    auto news = stage->peers.add_seed(n.id, n.address);
+    post_from_outside(supervisor, node_control{watch_peers{std::move(news.to_watch)}});
+    post_from_outside(supervisor, node_control{peers_gone{std::move(news.gone)}});
+    known.nodes.push_back(n.id);
+  }
+  post_from_outside(doors.front, from_sibling{std::move(known)});
+}
+
+UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
+  if (lives)
+    lives->end();
+  const auto now = newest();
+  now->stage->closed = true;
+  post_from_outside(now->supervisor, node_control{stop_node{abrupt}});
+}
+
+UNDERSTUDY_SEAM std::future<expected<leave_result>>
+node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then) const {
+  const char* const broken = keep_seat ? "the node stopped before its calls were answered"
+                                       : "the node stopped before it left the cluster";
+  if (lives)
+    lives->end();
+  return detail::ask_inside<leave_result>(
+      *this, &entry_points::back, {errc::stopped, broken},
+      [&](auto slot) { return leave_from_outside{limit, keep_seat, std::move(slot)}; },
+      std::move(then));
+}
+
+UNDERSTUDY_SEAM std::future<expected<log_index>>
+node_body::give_order(order what, result_taker<log_index> then) const {
+  const auto otherwise
+      = newest()->stage->closed
+            ? failure{errc::stopped, "the node is stopped"}
+            : failure{errc::outcome_unknown,
+                      "the node stopped before the leader replied to the admin request"};
+  return detail::ask_inside<log_index>(
+      *this, &entry_points::back, otherwise,
+      [&](auto slot) { return order_from_outside{std::move(what), {}, std::move(slot)}; },
+      std::move(then));
+}
+
+UNDERSTUDY_SEAM std::future<expected<log_index>>
+node_body::snapshot_now(result_taker<log_index> then) const {
+  return detail::ask_inside<log_index>(
+      *this, &entry_points::core,
+      {errc::stopped, "the node stopped before the snapshot was stored"},
+      [](auto slot) { return snapshot_from_outside{std::move(slot)}; }, std::move(then));
+}
+
+UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
+  auto slot = std::make_shared<result_slot<void>>(failure{errc::stopped, "the node is stopped"});
+  auto result = slot->future();
+  const auto now = newest();
+  if (is_between_lives(*now->stage))
+    slot->answer({});
+  if (now->stage->closed || now->stage->outgoing)
+    return result;
+  const auto count
+      = [slot = std::move(slot), missing = std::make_shared<std::atomic<int>>(2)](const auto&) {
+          if (--*missing == 0)
+            slot->answer({});
+        };
+  post_from_outside(now->doors.core, node_control{core_look_from_outside{count}});
+  post_from_outside(now->doors.back, node_control{look_from_outside{count}});
+  return result;
+}
+
+UNDERSTUDY_SEAM std::future<expected<forecast>>
+node_body::plan_if(std::vector<supposed> what) const {
+  return detail::ask_monitor<forecast>(
+      *this, [what = std::move(what)](const monitor& m) { return m.what_if(what); });
+}
+
+UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
+  return detail::ask_inside<cluster_survey>(
+      *this, &entry_points::back, {errc::stopped, "the node is stopped"},
+      [&](auto slot) { return survey_from_outside{without, std::move(slot)}; });
+}
+
+UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {
+  return detail::ask_monitor<bool>(*this, [who](const monitor& m) { return m.safe_to_stop(who); });
+}
+
+UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>> node_body::journal() const {
+  using lines = std::vector<journal_line>;
+  return detail::ask_monitor<lines>(*this, [](const monitor& m) -> expected<lines> {
+    const auto& all = m.journal().lines();
+    return lines{all.begin(), all.end()};
+  });
+}
+
+UNDERSTUDY_SEAM void node_body::crash() const {
+  const auto now = newest();
+  now->stage->frozen = true;
+  stop(true);
+  for (const auto& actor : now->actors)
+    kill(actor);
+}
+
+UNDERSTUDY_SEAM void node_body::freeze() const {
+  newest()->stage->frozen = true;
+}
+
+} // namespace understudy

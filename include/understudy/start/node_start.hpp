@@ -1,0 +1,346 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts a node: as a new member, as a member that resumes, or as the founder of a recovered
+/// cluster. membership/start_plan.hpp and membership/recovery_plan.hpp make the decisions.
+
+#include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/shell/directory.hpp>
+#include <understudy/actors/shell/network.hpp>
+#include <understudy/api/node_options.hpp>
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/member_place.hpp>
+#include <understudy/core/random.hpp>
+#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/starts.hpp>
+#include <understudy/membership/option_checks.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/membership/recovery_plan.hpp>
+#include <understudy/membership/start_plan.hpp>
+#include <understudy/parts/part_checks.hpp>
+#include <understudy/recovery/head_start.hpp>
+#include <understudy/recovery/refounding.hpp>
+#include <understudy/recovery/remains.hpp>
+#include <understudy/replica/thrown_by.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/start/start_notes.hpp>
+#include <understudy/storage/any_store.hpp>
+#include <understudy/storage/earlier_life.hpp>
+#include <understudy/storage/store_in.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// Returns the options of the node's membership monitor.
+[[nodiscard]] inline monitor_options monitor_options_of(const node_options& o, member self,
+                                                        std::optional<own_record> returning) {
+  auto result = o.monitor;
+  result.self = std::move(self);
+  result.returning = std::move(returning);
+  result.found = o.found;
+  result.expect = o.expect;
+  result.suspect_after = o.core.suspect_after;
+  result.rules = o.rules;
+  result.contacts.clear();
+  for (const auto& seed : o.seeds)
+    result.contacts.push_back(seed.id);
+  return result;
+}
+
+/// Returns all errors in the options of all components as one failure, or success.
+[[nodiscard]] inline expected<void> validate(const node_options& o, const member& self,
+                                             const std::optional<own_record>& returning) {
+  std::string all;
+  const auto add = [&](const char* part, const std::vector<std::string>& complaints) {
+    for (const auto& complaint : complaints)
+      all += (all.empty() ? "" : "; ") + std::string{part} + complaint;
+  };
+  add("core: ", complaints(o.core));
+  add("", complaints(o.puller));
+  add("forwarder: ", complaints(o.forwarder));
+  add("", complaints(monitor_options_of(o, self, returning)));
+  add("parts: ", complaints(o.parts.all()));
+  if (std::max(o.pages.open.size(), o.pages.admin.size()) > page_urls::bytes_max)
+    add("pages: ", {"a URL must have at most " + std::to_string(page_urls::bytes_max) + " bytes"});
+  if (!o.directory.empty() && o.store)
+    add("", {"directory and store are both set: use only one of them"});
+  if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))
+    add("", {"recover founds a new cluster: use it without found, expect and seeds"});
+  if (all.empty())
+    return {};
+  return fail(errc::invalid_option, std::move(all));
+}
+
+/// The identity of a node, its store and its network.
+struct node_start {
+  member self = {};
+  std::string service = {};                 ///< the service of its state machine
+  std::optional<any_store> store = {};      ///< none: its log ends with the process
+  recovered_state found = {};               ///< state of the previous incarnation
+  std::optional<own_record> returning = {}; ///< its entry in the roster, if it resumes
+  start_list starts = {};                   ///< all starts in its directory, including this
+  opened_network network = {};
+
+  [[nodiscard]] node_identity identity() const { return {self.id, self.start}; }
+};
+
+/// Returns a new member, with a name and random ids.
+[[nodiscard]] inline member draw_member(const node_options& o, random_source& random,
+                                        std::uint32_t machine_version) {
+  return {.id = {draw_nonzero(random)},
+          .name = o.name,
+          .start = random.next(),
+          .durable = o.store || !o.directory.empty(),
+          .machine_version = machine_version};
+}
+
+/// Opens the node's network and sets its address. `voters` check the starts of a node that resumes.
+[[nodiscard]] inline expected<void> connect(const node_options& o, random_source& random,
+                                            caf::actor_system& system, node_start& start,
+                                            std::vector<member_place> voters = {}) {
+  network_wish wish{.id = start.self.id,
+                    .start = start.self.start,
+                    .name = start.self.name,
+                    .machine_version = start.self.machine_version,
+                    .service = start.service,
+                    .resumes = start.returning.has_value(),
+                    .new_name = o.name,
+                    .seed = random.next(),
+                    .log = o.log,
+                    .voters = std::move(voters)};
+  if (start.returning)
+    wish.former_address = start.returning->self.address;
+  if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
+    return read;
+  start.starts = wish.starts;
+  auto opened = (o.network ? o.network : open_local_network)(system, std::move(wish));
+  if (!opened)
+    return tl::unexpected<failure>{std::move(opened.error())};
+  start.network = std::move(*opened);
+  start.self.address = start.network.address;
+  start.self.protocol_version = start.network.protocol_version;
+  if (!start.returning)
+    return {};
+  if (!o.network)
+    start.self.address = start.returning->self.address;
+  return check_move(*start.returning, start.self.address,
+                    !o.directory.empty() && start.self.protocol_version >= starts_shown_since);
+}
+
+[[nodiscard]] inline store_opener opener_of(const node_options& o) {
+  return o.directory.empty() ? o.store : storage::directory_opener(o.directory, {.streams = true});
+}
+
+/// Plans the start of a node whose store is open, and stores the head start if there is one.
+[[nodiscard]] inline expected<start_plan> plan_from_store(const node_options& o,
+                                                          node_start& start) {
+  const bool is_empty = !o.directory.empty() && !newest_configuration(start.found).content;
+  const auto old = is_empty ? find_head_start(o.directory) : std::nullopt;
+  std::optional<retired_log> retired;
+  if (old)
+    retired = {old->from.node, old->from.kept, old->is_refused};
+  auto plan = plan_start({start.self, o.found, o.expect}, start.found, retired);
+  if (!plan || !old)
+    return plan;
+  if (auto& begin = plan->head_start) {
+    auto stored = store_head_start(*start.store, std::move(*begin));
+    if (!stored)
+      return tl::unexpected<failure>{std::move(stored.error())};
+    start.found = std::move(*stored);
+    discard(*old);
+  }
+  if (o.log)
+    o.log(log_prefix(display_name(start.self.id, o.name)) + "member "
+          + display_name(old->from.node, o.name, true)
+          + " has lost its place in the roster. This node "
+          + (plan->head_start ? "reuses its log from " : "leaves its doubtful log in ") + old->path
+          + " and enters cluster " + std::to_string(plan->cluster.value));
+  return plan;
+}
+
+/// Returns the last address of a member. Another node may use it now.
+[[nodiscard]] inline contact place_of(const member& m) {
+  const auto place = location_in(m.address);
+  if (place.empty())
+    return {m.id, m.address};
+  const member_id id{digest_of(std::as_bytes(std::span{place}))}; // as a seed of the same address
+  return {id, std::string{place}};
+}
+
+/// Applies a plan to the options.
+inline void follow(const start_plan& plan, node_options& o) {
+  o.found = plan.found;
+  o.expect = plan.expect;
+  if (plan.cluster)
+    o.monitor.cluster = plan.cluster;
+  for (const auto& m : plan.contacts) {
+    const auto place = place_of(m);
+    if (o.seeds.size() < contacts_limit
+        && std::ranges::find(o.seeds, place.id, &contact::id) == o.seeds.end())
+      o.seeds.push_back(place);
+  }
+}
+
+[[nodiscard]] expected<node_start> begin_node(node_options& o, random_source& random,
+                                              caf::actor_system& system,
+                                              std::uint32_t machine_version, std::string service);
+
+/// The node's certificate does not contain the name in the roster. So the node enters the cluster
+/// again under its new name and a new id.
+[[nodiscard]] inline expected<node_start> begin_renamed(node_options& o, random_source& random,
+                                                        caf::actor_system& system,
+                                                        std::uint32_t machine_version,
+                                                        node_start& old) {
+  auto done = old.store->retire();
+  if (done)
+    done = old.store->close();
+  if (!done)
+    return tl::unexpected<failure>{std::move(done.error())};
+  return begin_node(o, random, system, machine_version, std::move(old.service));
+}
+
+/// Determines the node's identity, and adds the members in its log to the options. Checks the
+/// options before it reads from a disk.
+inline expected<node_start> begin_node(node_options& o, random_source& random,
+                                       caf::actor_system& system, std::uint32_t machine_version,
+                                       std::string service) {
+  node_start start{.self = draw_member(o, random, machine_version), .service = std::move(service)};
+  const bool may_return = start.self.durable && !o.found && o.seeds.empty();
+  const auto supposed = may_return ? std::optional{own_record{.self = start.self}} : std::nullopt;
+  if (auto good = validate(o, start.self, supposed); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (!start.self.durable) {
+    if (auto done = connect(o, random, system, start); !done)
+      return tl::unexpected<failure>{std::move(done.error())};
+    return start;
+  }
+  auto before = open_incarnation(opener_of(o), {.newcomer = {start.self.id, start.self.start},
+                                                .seed = random.next(),
+                                                .on_loading = o.on_loading,
+                                                .service = start.service});
+  if (!before)
+    return tl::unexpected<failure>{std::move(before.error())};
+  start.self.id = before->self.id;
+  start.self.start = before->self.start;
+  start.store = std::move(before->store);
+  start.found = std::move(before->found);
+  const auto plan = plan_from_store(o, start);
+  if (!plan)
+    return tl::unexpected<failure>{plan.error()};
+  start.self = plan->self;
+  start.returning = plan->returning;
+  follow(*plan, o);
+  auto good = validate(o, start.self, start.returning);
+  if (good)
+    good = connect(o, random, system, start, plan->voters);
+  if (!good && good.error().code == errc::not_trusted && start.returning
+      && start.self.name != o.name)
+    return check_rename(*plan, o.name).and_then([&] {
+      return begin_renamed(o, random, system, machine_version, start);
+    });
+  if (good)
+    good = store_start(o.directory, start.identity(), start.starts);
+  if (!good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  return start;
+}
+
+/// Opens a store for the founder of a recovered cluster. Moves old data of the recovered cluster
+/// aside. Fails if the data belongs to another cluster, which an earlier recovery may have founded.
+[[nodiscard]] inline expected<any_store> open_for_recovery(const node_options& o, store_wish wish) {
+  const auto opener = opener_of(o);
+  auto store = opener(wish);
+  if (!store || store->identity() == wish.newcomer)
+    return store;
+  auto there = store->recover();
+  if (!there)
+    return tl::unexpected<failure>{std::move(there.error())};
+  auto good = store->close();
+  if (good)
+    good = check_recovery_store(*there, o.recover->kept);
+  if (!good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  wish.anew = true;
+  return opener(wish);
+}
+
+/// Returns the state of the recovered cluster, and opens the store of a durable `founder`. Turns
+/// exceptions, from the state machine or from inconsistent data, into a failure.
+[[nodiscard]] inline expected<recovered_state>
+refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
+                const machine_port& machine, random_source& random) {
+  refounding_hooks hooks{.on_loading = o.on_loading};
+  if (founder.self.durable)
+    hooks.open_store = [&] {
+      return open_for_recovery(o, {.newcomer = founder.identity(),
+                                   .seed = random.next(),
+                                   .on_loading = o.on_loading,
+                                   .service = founder.service})
+          .map([&](any_store store) { return founder.store.emplace(std::move(store)).drafts(); });
+    };
+  expected<recovered_state> made;
+  const auto why = thrown_by([&] {
+    made = refound(*o.recover, founder.self, cluster, machine.copy(),
+                   std::chrono::system_clock::now(), hooks);
+  });
+  if (why)
+    return fail(errc::machine_stopped, "the new cluster cannot start from this data: " + *why);
+  return made;
+}
+
+/// Writes the initial state of a recovered cluster to its new store, and syncs it. After a failure,
+/// the next start does not resume from the store.
+[[nodiscard]] inline expected<recovered_state> store_first(any_store& store,
+                                                           expected<recovered_state> first) {
+  const auto done = first.and_then([&](const recovered_state& made) {
+    return store.write({.write = {1}, .base = made.base, .keep = {}, .vote = made.vote})
+        .and_then([&] { return store.sync(); });
+  });
+  if (done)
+    return first;
+  static_cast<void>(store.retire());
+  return fail(done.error().code,
+              done.error().detail + "; nothing was recovered, and the old data was moved aside");
+}
+
+/// Starts the founder, and only member, of a new cluster with the data of an old one.
+[[nodiscard]] inline expected<node_start> begin_recovered(const node_options& o,
+                                                          random_source& random,
+                                                          caf::actor_system& system,
+                                                          const machine_port& machine) {
+  const auto& kind = machine.kind();
+  const auto [founder, cluster] = plan_recovery(draw_member(o, random, kind.version),
+                                                o.recover->node, o.recover->kept, random);
+  node_start start{.self = founder, .service = kind.service};
+  if (auto good = validate(o, start.self, own_record{cluster, start.self}); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (auto done = connect(o, random, system, start); !done)
+    return tl::unexpected<failure>{std::move(done.error())};
+  auto found = refound_guarded(o, start, cluster, machine, random);
+  if (start.store)
+    found = store_first(*start.store, std::move(found));
+  if (!found)
+    return tl::unexpected<failure>{std::move(found.error())};
+  start.found = std::move(*found);
+  start.returning = find_own_record(start.found, start.self.id);
+  if (!o.directory.empty()) // as a new durable store reports it
+    start.found.commit = log_position{};
+  if (auto done = store_start(o.directory, start.identity(), start.starts); !done)
+    return tl::unexpected<failure>{std::move(done.error())};
+  return start;
+}
+
+} // namespace understudy::detail

@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/core_actor.hpp>
+#include <understudy/actors/forwarder_actor.hpp>
+#include <understudy/actors/log_writer_actor.hpp>
+#include <understudy/actors/monitor_actor.hpp>
+#include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/parts/part_spawner.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/keeper_task.hpp>
+#include <understudy/actors/shell/links.hpp>
+#include <understudy/actors/shell/network.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/actors/shell/shell.hpp>
+#include <understudy/actors/shell/workplace.hpp>
+#include <understudy/actors/snapshot_writer_actor.hpp>
+#include <understudy/actors/store_reader_actor.hpp>
+#include <understudy/api/start.hpp>
+#include <understudy/core/random.hpp>
+#include <understudy/forwarding/client.hpp>
+#include <understudy/forwarding/forwarder.hpp>
+#include <understudy/listener/puller.hpp>
+#include <understudy/membership/monitor.hpp>
+#include <understudy/parts/part_checks.hpp>
+#include <understudy/raft/core.hpp>
+#include <understudy/replica/replica.hpp>
+#include <understudy/start/node_start.hpp>
+#include <understudy/storage/any_store.hpp>
+#include <understudy/storage/log_writer.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Adds an actor that takes the notices of `Components`.
+template <class... Components> [[nodiscard]] any_actor join(node_actors& all, any_actor actor) {
+  all.add_actor<Components...>(actor);
+  return actor;
+}
+
+/// Starts the actors that exchange messages with other nodes, and the application's parts.
+[[nodiscard]] inline member_actors start_member_actors(caf::actor_system& system, node_actors& all,
+                                                       const std::shared_ptr<node_context>& stage,
+                                                       const node_options& options,
+                                                       node_start& start, const workplaces& places,
+                                                       random_source& random,
+                                                       machine_interface machine) {
+  const auto id = start.self.id;
+  const auto membership = monitor_options_of(options, start.self, start.returning);
+  const auto& parts = options.parts.all();
+  const auto start_of = [&](const node_part& own) {
+    return part_start{system,
+                      all,
+                      stage,
+                      own,
+                      {start.self, random.next(), options.puller, membership, options.forwarder}};
+  };
+  const auto start_replaceable = [&]<class Actor, class C>(type_list<Actor>, part_place place,
+                                                           bool calls_application, C built_in,
+                                                           auto... more) {
+    if (const auto* own = part_at(parts, place))
+      return join<C>(all,
+                     options.parts.spawner().spawn(start_of(*own), std::move(built_in), more...));
+    return join<C>(all, spawn_actor<Actor>(system, places.replaceable(calls_application), stage,
+                                           std::move(built_in), more...));
+  };
+
+  member_actors actors;
+  actors[0]
+      = join<raft_core>(all, spawn_actor<core_actor>(system, places.core(), stage,
+                                                     raft_core{id, options.core, random.next(),
+                                                               std::exchange(start.found, {})}));
+  actors[1] = start_replaceable(type_list<shell<puller>>{}, part_place::puller,
+                                options.puller.distance != nullptr,
+                                puller{id, options.puller, random.next() >> 1});
+  actors[2] = start_replaceable(type_list<monitor_actor<monitor>>{}, part_place::monitor,
+                                options.monitor.admission != nullptr,
+                                monitor{membership, random_source{random.next()}});
+  actors[3] = start_replaceable(type_list<forwarder_actor<forwarder>>{}, part_place::forwarder,
+                                machine.kind->calls_check,
+                                forwarder{id, options.forwarder, random_source{random.next()},
+                                          start.returning ? node_life::resumed : node_life::first},
+                                machine);
+  for (std::size_t i = 0; i < parts.size(); ++i)
+    if (parts[i].place == part_place::added)
+      options.parts.spawner().add(start_of(parts[i]), i);
+  return actors;
+}
+
+/// Starts the state machine's actor and returns it. Also starts the actors that work on its data.
+[[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
+                                             const std::shared_ptr<node_context>& stage,
+                                             const node_options& options, node_start& start,
+                                             const workplaces& places, hosted_machine what) {
+  const bool detached = places.detaches_writers();
+  const bool writes = start.store || what.machine->kind().can_freeze;
+  const auto drafts = start.store ? start.store->drafts() : draft_maker{};
+  auto keeper = join<replica>(
+      all,
+      what.spawn_keeper(
+          system,
+          std::make_shared<keeper_task>(keeper_task{
+              stage,
+              replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts},
+              places.detaches_replica() ? start.network.poll_limit : interval{0}}),
+          places.detaches_replica()));
+  static_cast<void>(join<snapshot_writer>(
+      all, spawn_actor<snapshot_writer_actor>(
+               system, detached && writes, stage,
+               snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}, drafts,
+                               options.core.snapshot_bytes_max})));
+  if (!start.store)
+    return keeper;
+  static_cast<void>(join<store_reader>(
+      all, spawn_actor<store_reader_actor>(system, detached, stage, store_reader{})));
+  static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
+      all, spawn_actor<log_writer_actor>(system, detached, stage,
+                                         log_writer<any_store>{std::move(*start.store)})));
+  return keeper;
+}
+
+/// Starts the actors of one incarnation. The body of the first one owns `lives`.
+[[nodiscard]] inline expected<std::shared_ptr<const node_body>>
+start_incarnation(caf::actor_system& system, node_options options, hosted_machine what,
+                  const std::shared_ptr<incarnations>& lives, bool is_first) {
+  const auto& kind = what.machine->kind();
+  random_source random{draw_seed(options.random_seed)};
+  auto start = options.recover ? begin_recovered(options, random, system, *what.machine)
+                               : begin_node(options, random, system, kind.version, kind.service);
+  if (!start)
+    return tl::unexpected<failure>{std::move(start.error())};
+  const auto& self = start->self;
+  options.core.volatile_log = !self.durable;
+  options.core.asks_to_lead_alone = !options.recover;
+  options.core.machine_freezes = kind.can_freeze;
+  options.monitor.election_timeout = options.core.election_timeout_max;
+  options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
+
+  options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
+  options.forwarder.proof_time = 2 * options.core.election_timeout_max;
+  options.forwarder.since_of = kind.since_in;
+  if (!options.parts.all().empty())
+    options.forwarder.check = kind.check;
+  auto stage = std::make_shared<node_context>(
+      self.id, self.address, std::move(start->network.links), lives->board(), lives);
+  stage->board.begin(self.id,
+                     {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
+  stage->exits.then([lives] { lives->ended(); });
+  node_actors all{system, stage, {.on_event = options.on_event, .log = options.log}};
+  for (auto& who : lives->take_subscribers())
+    post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
+
+  stage->calls.allow(options.forwarder.calls.calls_max);
+  const workplaces places{options.placement, start->network.loop};
+  const auto actors = start_member_actors(system, all, stage, options, *start, places, random,
+                                          {&kind, what.handlers});
+  const auto keeper = start_keepers(system, all, stage, options, *start, places, std::move(what));
+
+  if (start->network.exchange) {
+    all.add_exchange(start->network.exchange);
+    post_from_outside(start->network.exchange,
+                      node_control{connect_receivers{stage, {actors.begin(), actors.end()}}});
+  }
+  local_links::publish(system, self.address, actors);
+  all.connect_and_start(options.seeds);
+  return std::make_shared<const node_body>(stage, all, system,
+                                           entry_points{actors[3], actors[2], actors[0], keeper},
+                                           is_first ? lives : nullptr);
+}
+
+/// Returns the options with which a node enters its cluster again. `id` is its previous id.
+[[nodiscard]] inline node_options options_to_enter(node_options o, const enter_again& what,
+                                                   member_id id) {
+  start_plan plan{.cluster = what.cluster};
+  if (what.roster)
+    std::ranges::copy_if(what.roster->members, std::back_inserter(plan.contacts),
+                         [&](const member& m) { return m.id != id; });
+  follow(plan, o);
+  o.on_loading = {};
+  if (o.random_seed != 0) // the same seed would draw the same id
+    o.random_seed = id.value;
+  return o;
+}
+
+/// Returns the function that starts the later incarnations of a node, or reports why it cannot.
+[[nodiscard]] inline incarnations::starter
+starter_for(caf::actor_system& system, node_options options, const hosted_machine& first) {
+  return [&system, options = std::move(options),
+          blank = std::shared_ptr<const machine_port>{first.machine->copy()},
+          handlers = first.handlers, spawn = first.spawn_keeper](
+             const enter_again& what, incarnations& lives) -> std::shared_ptr<const node_body> {
+    const auto before = lives.board()->read();
+    const auto next
+        = start_incarnation(system, options_to_enter(options, what, before.id),
+                            {blank->copy(), handlers, spawn}, lives.shared_from_this(), false);
+    if (next)
+      return *next;
+    lives.board()->update([&](status_notes& notes) { notes.trouble = next.error(); });
+    const node_event event{.what = node_event::kind::node_stopped,
+                           .who = before.id,
+                           .code = next.error().code,
+                           .detail = "the node cannot enter again: " + next.error().detail,
+                           .who_name = before.name,
+                           .node_name = before.name};
+    if (options.log)
+      options.log(log_prefix(before.name) + event.detail);
+    if (options.on_event)
+      options.on_event(event);
+    for (const auto& who : lives.take_subscribers())
+      post_from_outside(forget_type(who), event);
+    return nullptr;
+  };
+}
+
+inline void update_incarnation(const node_body& next, std::vector<caf::actor> subscribers,
+                               bool stops) {
+  for (auto& late : subscribers)
+    next.subscribe(std::move(late));
+  if (stops)
+    next.stop(false);
+}
+
+/// Returns a sink that passes one line at a time to `log`, from any thread.
+[[nodiscard]] inline log_sink one_at_a_time(log_sink log) {
+  if (!log)
+    return log;
+  return [log = std::move(log),
+          turn = std::make_shared<std::recursive_mutex>()](std::string_view line) {
+    const std::lock_guard lock{*turn};
+    log(line);
+  };
+}
+
+} // namespace detail
+
+UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
+start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
+  auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
+  options.log = detail::one_at_a_time(std::move(options.log));
+  const auto lives = std::make_shared<incarnations>(
+      system, detail::starter_for(system, options, what), detail::update_incarnation, options.log);
+  options.recover = std::move(recover);
+  return detail::start_incarnation(system, std::move(options), std::move(what), lives, true);
+}
+
+UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
+start_client(caf::actor_system& system, std::vector<contact> nodes, const client_options& options,
+             std::uint64_t random_seed, const network_opener& network, machine_interface machine) {
+  if (auto good = validate(options); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (nodes.empty())
+    return fail(errc::invalid_option, "nodes must name at least one node");
+  random_source random{detail::draw_seed(random_seed)};
+  const member_id self{detail::draw_nonzero(random)};
+  auto opened
+      = (network ? network : open_local_network)(system, {.id = self,
+                                                          .start = random.next(),
+                                                          .machine_version = machine.kind->version,
+                                                          .service = machine.kind->service,
+                                                          .is_client = true,
+                                                          .seed = random.next(),
+                                                          .log = log_to_stderr});
+  if (!opened)
+    return tl::unexpected<failure>{std::move(opened.error())};
+  auto stage = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
+  node_actors all{system, stage, {}};
+  std::vector<member_id> ids;
+  for (const auto& n : nodes)
+    ids.push_back(n.id);
+  stage->calls.allow(options.calls.calls_max);
+  const workplaces places{placement::event_loop, opened->loop};
+  const auto front = detail::join<client>(
+      all, spawn_actor<forwarder_actor<client>>(
+               system, places.replaceable(machine.kind->calls_check), stage,
+               client{options, std::move(ids), random_source{random.next()}}, machine));
+  if (opened->exchange) {
+    all.add_exchange(opened->exchange);
+    std::vector<any_actor> actors(actor_kind_count);
+    actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
+    post_from_outside(opened->exchange, node_control{connect_receivers{stage, std::move(actors)}});
+  }
+  all.connect_and_start(nodes);
+  return std::make_shared<const node_body>(stage, all, system, entry_points{front});
+}
+
+} // namespace understudy

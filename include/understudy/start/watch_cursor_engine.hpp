@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/actors/shell/answer_async.hpp>
+#include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/incarnations.hpp>
+#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/shell/node_context.hpp>
+#include <understudy/api/watch_cursor.hpp>
+#include <understudy/wire/watch.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+namespace detail {
+
+/// Answers `slot` with a passing failure, after a pause. A node refuses all calls at once while it
+/// enters again, so a watcher would spin without the pause.
+inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
+  constexpr std::chrono::milliseconds pause{50};
+  system.spawn([waiting = std::make_shared<call_slot>(std::move(slot)),
+                until = system.clock().now() + pause](caf::event_based_actor* self) {
+    post_to_self_at(*self, until, node_control{timer_due{}});
+    return caf::behavior{[self, waiting](node_control&) {
+      waiting->answer(fail(errc::no_leader, "the node was evicted, and enters the cluster again"));
+      self->quit();
+    }};
+  });
+}
+
+} // namespace detail
+
+UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
+                                           log_index from)
+    : body_{body}, shared_{body->stage}, system_{body->system},
+      replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
+  ++shared_->watchers;
+}
+
+UNDERSTUDY_SEAM watch_cursor::~watch_cursor() {
+  --shared_->watchers;
+}
+
+UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
+  if (busy_.exchange(true))
+    return to.done(fail(errc::busy, "the watcher's previous `next` has no result yet"));
+  ask(end_of_wait(system_.clock().now(), wait), std::move(to));
+}
+
+UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
+  // The watchers of a handle share this size, so that their replies fit into a connection's queue.
+  constexpr std::size_t replies_bytes_max = std::size_t{16} << 20;
+  constexpr std::chrono::seconds grace{2};
+  const auto body = body_.lock();
+  auto then
+      = [self = shared_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
+          self->take(std::move(result), until, std::move(to));
+        };
+  call_slot slot{false, [this, at = body ? body->newest()->stage : shared_,
+                         then = std::move(then)](expected<reply>&& result) mutable {
+                   const auto code = result ? errc::none : result.error().code;
+                   if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
+                     detail::report_reentry(system_, {false, std::move(then)});
+                   else if (code != errc::stopped)
+                     answer_async(system_, {false, std::move(then)}, std::move(result));
+                   else // the actor system may be shutting down
+                     then(std::move(result));
+                 }};
+  const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
+  if (body)
+    body->call(replies_->request(wait, replies_bytes_max / shared_->watchers), wait + grace,
+               std::move(slot));
+}
+
+UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to) {
+  const auto count = read(std::move(result), to);
+  position_ = replies_->position();
+  const auto code = count ? errc::none : count.error().code;
+  const bool may_come = count == 0U || is_passing(code);
+  if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))
+    return ask(until, std::move(to));
+  busy_ = false;
+  to.done(count.map([](std::size_t) {}));
+}
+
+UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& result,
+                                                         const reader& to) {
+  if (!result && result.error().code == errc::undecodable)
+    return fail(errc::version_unsupported, "the node runs a release without watching: update it");
+  if (!result)
+    return tl::unexpected{std::move(result.error())};
+  if (result->index.next() < position())
+    return fail(errc::stale, "the watcher begins at index " + std::to_string(position().value)
+                                 + ", but the node has only applied up to "
+                                 + std::to_string(result->index.value));
+  const auto batch = replies_->read(result->body);
+  if (!batch)
+    return tl::unexpected{batch.error()};
+  std::size_t count = 0;
+  for (const auto& one : *batch) {
+    if (const auto added = to.add(one); !added) {
+      *replies_ = wire::watch_reader{one.index};
+      if (count > 0)
+        return count;
+      return fail(added.error().code,
+                  "index " + std::to_string(one.index.value) + ": " + added.error().detail);
+    }
+    ++count;
+  }
+  return count;
+}
+
+} // namespace understudy

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the report that a node sends in a survey.
+
+#include <understudy/core/member_report.hpp>
+#include <understudy/membership/monitor.hpp>
+#include <understudy/membership/sentences.hpp>
+#include <understudy/status/readiness.hpp>
+#include <understudy/status/status.hpp>
+
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+/// Returns the reason why a node is not ready, and its progress if it catches up. Returns an empty
+/// text if there is neither.
+[[nodiscard]] inline std::string problem_of(const node_status& now) {
+  const auto state = readiness_of(now);
+  const auto progress = progress_of(now);
+  if (state == readiness::ready && progress.empty())
+    return {};
+  if (state == readiness::failed)
+    return now.trouble.detail.substr(0, 500);
+  if (state == readiness::stopping)
+    return "stopping";
+  if (now.obstacle.code != errc::none && !now.catch_up.is_active())
+    return now.obstacle.detail;
+  if (state != readiness::no_leader)
+    return progress.empty() ? "catching up" : "catching up: " + progress;
+  const std::string reason = now.leader ? "cannot reach the leader" : "knows no leader";
+  return now.catch_up.is_active() ? reason + "; " + progress : reason;
+}
+
+[[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,
+                                              member_id without, instant now) {
+  constexpr std::size_t decisions_max = 20;
+  member_report report{.role = status.role,
+                       .term = status.term,
+                       .commit = status.commit,
+                       .applied = status.applied,
+                       .problem = problem_of(status),
+                       .why_not_voter = status.why_not_voter,
+                       .pages = status.pages,
+                       .requests = status.measures.calls.taken,
+                       .commits = status.measures.core.commit_latency.count(),
+                       .commit_seconds = status.measures.core.commit_latency.sum_seconds};
+  const auto& lines = seats.journal().lines();
+  for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
+    if (auto text = sentence_of(*i); !text.empty())
+      report.decisions.push_back({now - i->when, std::move(text)});
+  if (without)
+    if (const auto then = seats.what_if({{without, fate::dies}}))
+      report.forecast = {then->voters, then->majority};
+  return report;
+}
+
+} // namespace understudy

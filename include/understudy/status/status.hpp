@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Defines the status that a node reports about itself and its cluster.
+
+#include <understudy/core/certificate_dates.hpp>
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/connection_counters.hpp>
+#include <understudy/core/divergence.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/member_report.hpp>
+#include <understudy/core/node_state.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/forwarding/counters.hpp>
+#include <understudy/listener/counters.hpp>
+#include <understudy/membership/leave_step.hpp>
+#include <understudy/raft/counters.hpp>
+#include <understudy/replica/counters.hpp>
+#include <understudy/storage/counters.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <ostream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace understudy {
+
+[[nodiscard]] constexpr std::string_view to_string(role r) {
+  switch (r) {
+  case role::joining:
+    return "joining";
+  case role::listener:
+    return "listener";
+  case role::temporary_listener:
+    return "temporary_listener";
+  case role::follower:
+    return "follower";
+  case role::candidate:
+    return "candidate";
+  case role::leader:
+    return "leader";
+  }
+  return "unlisted";
+}
+
+inline std::ostream& operator<<(std::ostream& out, role r) {
+  return out << to_string(r);
+}
+
+/// One row of the roster.
+struct member_status {
+  member_id id = {};
+  std::string name = {};
+  std::string address = {};        ///< the address at which other nodes reach it
+  std::size_t rank = 0;            ///< from 1; 0: it has no rank
+  enum role role = role::listener; ///< by the newest configuration; a peer is never `candidate`
+  standing status = standing::present;
+  bool pinned = false;
+  std::uint32_t protocol_version = 1; ///< the newest protocol version that it supports
+  std::uint32_t machine_version = 1;  ///< the newest state machine version that it supports
+  log_index match = {};               ///< on the leader: the last index that it has confirmed
+  bool in_contact = false;            ///< on the leader: it has replied recently
+  /// Entries of the leader's log that the member has not confirmed. Set only on the leader, for the
+  /// members that it replicates to.
+  std::optional<std::uint64_t> lag = {};
+};
+
+/// The counters of a node's components since its start. The counters of the puller and of the
+/// connections are fields of `node_status`.
+struct node_measures {
+  core_counters core = {};
+  replica_counters replica = {};
+  store_counters store = {};
+  call_counters calls = {};
+  std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
+
+  /// Returns the number of snapshots that the node has taken or received.
+  [[nodiscard]] std::uint64_t snapshots() const { return core.snapshots + core.installs; }
+};
+
+/// The snapshots with which a node catches up. All sizes are in bytes, and 0 without a snapshot.
+struct snapshot_progress {
+  std::uint64_t incoming = 0; ///< the size of the snapshot that the node is receiving
+  std::uint64_t received = 0; ///< the part of `incoming` that it has stored
+  std::uint64_t loading = 0;  ///< the size of the snapshot that its state machine is loading
+
+  [[nodiscard]] bool is_active() const { return incoming > 0 || loading > 0; }
+};
+
+/// The state of one node at one moment.
+struct node_status {
+  member_id id = {};
+  std::string name = {};
+  cluster_id cluster = {}; ///< none: the node has not entered a cluster
+  enum role role = role::joining;
+  std::size_t rank = 0;           ///< in the committed roster; 0: none
+  std::string why_not_voter = {}; ///< one human-readable line; empty for a voter
+  failure obstacle = {};          ///< the node's last failure to enter, or its eviction
+  term_number term = {};
+  member_id leader = {}; ///< none: the leader is unknown
+  log_index last = {};   ///< the end of the log
+  log_index commit = {};
+  log_index applied = {};
+  std::uint64_t lag = 0;    ///< entries known to be committed somewhere and not applied here
+  std::uint32_t copies = 0; ///< on the leader: nodes that hold a write when it is acknowledged
+  std::vector<member_status> members = {}; ///< in join order
+  std::vector<member_id> voters = {};      ///< by the newest configuration
+  settings rules = {};                     ///< of the cluster
+  std::uint32_t machine_version = 1;       ///< the state machine version that the cluster uses
+  std::uint32_t protocol_version = 1;      ///< the protocol version that the cluster uses
+  std::size_t sessions = 0;                ///< open in the whole cluster, as applied here
+  member_id source = {};                   ///< the current or last pull source
+  puller_counters pulls = {};
+  std::size_t open_calls = 0;         ///< calls that this node has taken and not completed
+  std::uint64_t retries = 0;          ///< number of times that a call was sent again
+  reconcile_counters reconciled = {}; ///< outcomes of open calls settled through the log
+  bool changing = false;              ///< the newest configuration is joint, or not committed yet
+  std::string plan = {};     ///< on the leader: the planned voters, and what delays the change
+  bool plan_settled = false; ///< on the leader: the plan is complete
+  std::uint64_t unexpected_messages = 0; ///< messages that an actor could not handle
+  connection_counters connections = {};  ///< connections to other processes
+  leave_step leaving = {};               ///< the current step of leaving
+  /// The node can serve. It is a member that is not leaving, reaches a leader, and has applied all
+  /// entries committed before its start. A leader has also applied an entry of its own term.
+  bool ready = false;
+  bool stopped = false; ///< the node refuses new calls
+  failure trouble = {}; ///< the reason why the node or its state machine has stopped, if any
+  node_measures measures = {};
+  std::vector<certificate_dates> certificates = {}; ///< for each use, the first to expire
+  page_urls pages = {};
+  /// No leader has replied to this node for twice `core.election_timeout_max`, or since its start.
+  bool cut_off = false;
+  /// The members that have applied entries differently, each until it leaves the roster.
+  std::vector<divergence> divergences = {};
+  snapshot_progress catch_up = {};
+
+  [[nodiscard]] const member_status* member(member_id who) const {
+    for (const auto& one : members)
+      if (one.id == who)
+        return &one;
+    return nullptr;
+  }
+};
+
+/// The whole cluster, as one node has found it by asking all members.
+struct cluster_survey {
+  node_status own = {};
+  std::map<member_id, member_report> reports = {}; ///< of the members that have replied
+
+  /// Returns false if `m` runs a release without surveys, unlike this node. Nodes without a network
+  /// all have protocol version 1.
+  [[nodiscard]] bool can_report(const member_status& m) const {
+    const auto* self = own.member(own.id);
+    return m.protocol_version >= surveys_since || !self || self->protocol_version < surveys_since;
+  }
+};
+
+/// Returns the progress of a node that catches up, such as `150 of 412 MB of a snapshot received
+/// (36 %)`, `loading a snapshot of 412 MB` or `900 entries to apply`. Returns an empty text for any
+/// other node. A ready node reports only snapshots, because it often lags by a few entries.
+[[nodiscard]] inline std::string progress_of(const node_status& s) {
+  const auto mb = [](std::uint64_t bytes) { return std::to_string((bytes + 999'999) / 1'000'000); };
+  const auto& now = s.catch_up;
+  if (s.stopped || s.trouble.code != errc::none)
+    return {};
+  if (now.incoming > 0)
+    return mb(now.received) + " of " + mb(now.incoming) + " MB of a snapshot received ("
+           + std::to_string(now.received * 100 / now.incoming) + " %)";
+  if (now.loading > 0)
+    return "loading a snapshot of " + mb(now.loading) + " MB";
+  if (s.ready || s.lag == 0 || s.leaving != leave_step{})
+    return {};
+  return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
+}
+
+/// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`
+UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s);
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/status/status_engine.hpp>
+#endif

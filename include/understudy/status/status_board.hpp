@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Collects the reports of a node's actors, and builds a `node_status` from them.
+
+#include <understudy/core/certificate_dates.hpp>
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/connection_counters.hpp>
+#include <understudy/core/error_counts.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/notices.hpp>
+#include <understudy/core/starts.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/forwarding/counters.hpp>
+#include <understudy/listener/counters.hpp>
+#include <understudy/membership/leave_step.hpp>
+#include <understudy/membership/plan_result.hpp>
+#include <understudy/roster/role_of.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
+#include <understudy/status/status.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <concepts>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+/// The reports of a node's actors. Each actor writes its own fields.
+struct status_notes {
+  instant begun = {}; ///< the node's start time
+  std::string name = {};
+  core_view core = {};
+  /// The last term in which this node, as leader, committed an entry of its own term. `led_through`
+  /// is the commit index when it first did so.
+  term_number led = {};
+  log_index led_through = {};
+  log_index last = {};
+  log_index commit = {};
+  log_index applied = {};
+  log_index covered = {};          ///< the last entry in the newest snapshot
+  std::uint64_t covered_bytes = 0; ///< the size of that snapshot
+  std::size_t sessions = 0;
+  member_id source = {};
+  std::uint64_t pull_lag = 0;
+  puller_counters pulls = {};
+  std::size_t open_calls = 0;
+  std::uint64_t retries = 0;
+  reconcile_counters reconciled = {};
+  std::optional<plan_result> plan = {};
+  leave_step leaving = {};
+  std::vector<divergence> divergences = {};
+  bool cut_off = false;   ///< the monitor's probes have no reply
+  bool is_served = false; ///< the forwarder receives results from the leader
+  std::uint64_t unexpected_messages = 0;
+  connection_counters connections = {};
+  bool stopped = false;
+  failure obstacle = {};
+  failure trouble = {};
+  node_measures measures = {};
+  page_urls pages = {};
+  /// A function, because the application reloads certificates without notifying the node.
+  std::function<std::vector<certificate_dates>()> certificates = {};
+};
+
+namespace detail {
+
+inline void add_members(node_status& s, const core_view& core) {
+  const auto& roster = *core.committed.content;
+  const auto seating = seats(roster);
+  for (const auto& m : roster.members) {
+    member_status row{.id = m.id,
+                      .name = m.name,
+                      .address = m.address,
+                      .rank = seating.rank_of(m.id),
+                      .role = role_of(core, m.id, m.id == s.id),
+                      .status = m.status,
+                      .pinned = m.pinned,
+                      .protocol_version = m.protocol_version,
+                      .machine_version = m.machine_version};
+    if (const auto peer = std::ranges::find(core.peers, m.id, &peer_progress::id);
+        peer != core.peers.end()) {
+      row.match = peer->match;
+      row.in_contact = peer->in_contact;
+      row.lag = core.last.index - peer->match;
+    }
+    s.members.push_back(std::move(row));
+  }
+}
+
+/// Records the commit index at the time when a leader first commits an entry of its own term.
+inline void note_leadership(status_notes& notes) {
+  if (!notes.core.term_committed || notes.led == notes.core.term)
+    return;
+  notes.led = notes.core.term;
+  notes.led_through = notes.core.commit;
+}
+
+/// Returns true if the node has applied all entries committed before it started or began to lead.
+[[nodiscard]] inline bool has_caught_up(const status_notes& notes) {
+  const auto& core = notes.core;
+  return core.leads ? notes.led == core.term && notes.applied >= notes.led_through
+                    : core.fresh_at > notes.begun;
+}
+
+/// Builds a status from the notes. Values that follow from the roster are computed on each call.
+[[nodiscard]] inline node_status as_status(member_id self, const status_notes& notes) {
+  const auto& core = notes.core;
+  node_status s{.id = self, .name = notes.name};
+  s.role = role_of(core, self, true);
+  s.term = core.term;
+  s.leader = core.leads ? self : core.leader;
+  s.last = notes.last;
+  s.commit = notes.commit;
+  s.applied = notes.applied;
+  s.lag = std::max(notes.pull_lag, s.commit - s.applied);
+  s.catch_up = {.incoming = core.incoming.size,
+                .received = core.incoming.received,
+                .loading = notes.applied < notes.covered ? notes.covered_bytes : 0};
+  s.copies = core.leads ? core.copies : 0;
+  s.sessions = notes.sessions;
+  s.source = notes.source;
+  s.pulls = notes.pulls;
+  s.open_calls = notes.open_calls;
+  s.retries = notes.retries;
+  s.reconciled = notes.reconciled;
+  s.leaving = notes.leaving;
+  s.divergences = notes.divergences;
+  s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
+  s.unexpected_messages = notes.unexpected_messages;
+  s.connections = notes.connections;
+  s.measures = notes.measures;
+  s.pages = notes.pages;
+  if (notes.certificates)
+    s.certificates = notes.certificates();
+  if (core.newest.content)
+    s.changing = core.newest.content->joint() || core.newest.index != core.committed.index;
+  if (notes.plan && core.leads) {
+    s.plan = notes.plan->detail;
+    s.plan_settled = !s.changing && is_at_rest(notes.plan->reason);
+  }
+  s.stopped = notes.stopped;
+  s.trouble = notes.trouble;
+  if (core.newest.content)
+    s.voters = core.newest.content->voters;
+  s.obstacle = core.incoming.obstacle;
+  if (!core.committed.content) {
+    if (s.obstacle.code == errc::none)
+      s.obstacle = notes.obstacle;
+    s.why_not_voter = "has not entered a cluster";
+    if (s.obstacle.code != errc::none)
+      s.why_not_voter += ": " + s.obstacle.detail;
+    return s;
+  }
+  const auto& roster = *core.committed.content;
+  if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
+    s.obstacle = notes.obstacle;
+  s.cluster = roster.cluster;
+  s.rules = roster.rules;
+  s.machine_version = roster.machine_version;
+  s.protocol_version = roster.protocol_version;
+  s.rank = seats(roster).rank_of(self);
+  if (!has_vote(core.newest.content ? *core.newest.content : roster, self))
+    s.why_not_voter = why_not_voter(roster, self);
+  add_members(s, core);
+  const auto* own = find(roster, self);
+  s.ready = own && own->status == standing::present && s.leader && !s.cut_off
+            && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
+            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none;
+  return s;
+}
+
+} // namespace detail
+
+/// Holds the status that a node's actors write and its handles read. Thread-safe.
+class status_board {
+public:
+  /// `begun` is when the node started, by the clock of its actors.
+  explicit status_board(member_id self, instant begun = {}) : self_{self} { notes_.begun = begun; }
+
+  /// Calls `change(status_notes&)` under the lock, and wakes all waiting threads.
+  template <std::invocable<status_notes&> Change> void update(Change change) {
+    {
+      const std::lock_guard lock{mutex_};
+      change(notes_);
+      detail::note_leadership(notes_);
+      ++version_;
+      if (waiting_ == 0)
+        return;
+    }
+    changed_.notify_all();
+  }
+
+  /// Replaces all notes with those of a new incarnation.
+  void begin(member_id self, status_notes first) {
+    update([&](status_notes& notes) {
+      self_ = self;
+      notes = std::move(first);
+    });
+  }
+
+  /// Counts calls that were refused before they reached the request forwarder. Takes no lock.
+  void count_refused(errc why, std::uint64_t calls = 1) { refused_early_.add(why, calls); }
+
+  /// Returns the state that the node has confirmed to other members, and `core_view::led_from`.
+  [[nodiscard]] std::pair<confirmed_state, log_index> confirmed() const {
+    const std::lock_guard lock{mutex_};
+    return {notes_.core.confirmed, notes_.core.led_from};
+  }
+
+  [[nodiscard]] node_status read() const {
+    std::uint64_t version = 0;
+    return read(version);
+  }
+
+  /// Waits until `condition` holds. Fails with `timed_out` after `limit` of real time, or with
+  /// `stopped` if the node stops first. The error text is the last status.
+  template <std::predicate<const node_status&> Condition>
+  [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
+    const auto end = end_of_wait(std::chrono::steady_clock::now(), limit);
+    while (true) {
+      std::uint64_t seen = 0;
+      auto now = read(seen);
+      if (condition(std::as_const(now)))
+        return now;
+      if (!now.stopped && news_after(seen, end))
+        continue;
+      std::ostringstream text;
+      text << now;
+      return fail(now.stopped ? errc::stopped : errc::timed_out, text.str());
+    }
+  }
+
+private:
+  [[nodiscard]] node_status read(std::uint64_t& version) const {
+    std::unique_lock lock{mutex_};
+    version = version_;
+    const auto self = self_;
+    auto notes = notes_;
+    lock.unlock();
+    refused_early_.add_to(notes.measures.calls.refused);
+    return detail::as_status(self, notes);
+  }
+
+  /// Waits for a version other than `seen`. Returns true if it appears before `end`.
+  [[nodiscard]] bool news_after(std::uint64_t seen, instant end) const {
+    std::unique_lock lock{mutex_};
+    ++waiting_;
+    const bool news = changed_.wait_until(lock, end, [&] { return version_ != seen; });
+    --waiting_;
+    return news;
+  }
+
+  member_id self_;
+  mutable std::mutex mutex_;
+  mutable std::condition_variable changed_;
+  mutable std::size_t waiting_ = 0;
+  std::uint64_t version_ = 0;
+  status_notes notes_;
+  shared_error_counts refused_early_;
+};
+
+} // namespace understudy

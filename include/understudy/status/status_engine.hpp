@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/status/status.hpp>
+
+#include <ostream>
+
+namespace understudy {
+
+UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s) {
+  const auto name_of = [&](member_id id) { return name_among(s.members, id); };
+  out << name_among(s.members, s.id, s.name) << ' ' << s.role << ", rank " << s.rank << " of "
+      << s.members.size() << ", term " << s.term << ", leader "
+      << (s.leader ? name_of(s.leader) : "none") << ", log " << s.last << '/' << s.commit << '/'
+      << s.applied << ", lag " << s.lag << ", voters";
+  for (const auto v : s.voters)
+    out << ' ' << name_of(v);
+  if (s.copies != 0)
+    out << ", copies " << s.copies;
+  if (const auto progress = progress_of(s); !progress.empty())
+    out << ", catching up: " << progress;
+  if (!s.why_not_voter.empty())
+    out << ", not a voter: " << s.why_not_voter;
+  for (const auto& d : s.divergences)
+    out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
+  if (s.stopped)
+    out << ", stopped";
+  if (s.trouble.code != errc::none)
+    out << ", trouble: " << s.trouble;
+  return out;
+}
+
+} // namespace understudy
