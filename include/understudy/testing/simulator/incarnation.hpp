@@ -58,6 +58,7 @@ struct incarnation {
   start_order order = {};   ///< the start options of its first process
   cluster_id reenters = {}; ///< the cluster that the node has asked to enter again
   std::uint64_t starts = 0; ///< number of its processes
+  instant entered = {};     ///< the time of its newest event `entered`
 
   bool retired = false;  ///< the id is no longer used
   bool refused = false;  ///< members have refused the disk as a copy

@@ -410,6 +410,8 @@ private:
   void note(party& p, const node_event& e) {
     base::note(p.id, to_string(e.what), e.detail);
     lives_.at(p.id).retired |= e.what == node_event::kind::evicted;
+    if (e.what == node_event::kind::entered)
+      lives_.at(p.id).entered = now();
     notes_.note(p.id, e, counters_);
   }
 

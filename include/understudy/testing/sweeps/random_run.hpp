@@ -321,8 +321,12 @@ private:
       return std::to_string(run_.open_calls()) + " calls are open";
     if (auto wrong = unrest(run_); !wrong.empty())
       return wrong;
+    const auto& in = *run_.look(run_.leader()).newest.content;
+    if (!detail::contains(in.voters, run_.leader())
+        && std::ranges::all_of(in.voters, [this](member_id id) { return run_.runs(id); }))
+      return run_.name_of(run_.leader()) + " has no vote, but has not handed the leadership back";
     // A pin may hold back a change, which would begin when the request to unpin arrives.
-    for (const auto& m : run_.look(run_.leader()).newest.content->members)
+    for (const auto& m : in.members)
       if (run_.runs(m.id) && (m.pinned || faults_.is_misrepresented(m)))
         return run_.name_of(m.id) + (m.pinned ? " is pinned" : " is shown as another build");
     for (const auto id : run_.nodes())

@@ -75,7 +75,7 @@ public:
 
   /// Checks that exactly the nodes without a link to and from `leader` report that they are cut
   /// off. `leader` is none if there is no majority. The last fault must be three election timeouts
-  /// old.
+  /// old. A node that has just entered has one election timeout for its first probe.
   void check_readiness(member_id leader) {
     if (run_.options().membership.election_timeout == interval{0})
       return; // the nodes send no probes
@@ -87,7 +87,8 @@ public:
           = leader && run_.net().connected(id, leader) && run_.net().connected(leader, id);
       if (!reaches && (!own.cut_off || run_.part<forwarder>(id).is_served()))
         run_.fail_run("L7", run_.name_of(id) + " reaches no leader, but is ready");
-      if (reaches && own.cut_off && detail::look_up(in_force(), id))
+      const bool is_new = run_.now() - run_.life_of(id).entered < patience();
+      if (reaches && own.cut_off && !is_new && detail::look_up(in_force(), id))
         run_.fail_run("L7", run_.name_of(id) + " reaches the leader, but is not ready");
     }
   }
