@@ -88,7 +88,7 @@ int run(const demo_options& options) {
     return 2;
   auto report = play{
       system, options, std::make_shared<load_control>(log.requests, options.repeat),
-      [&](const stage& now) {
+      [&](const demo_cluster& now) {
         page.show(now);
       }}.perform();
   report.path = options.input.empty() ? "built-in" : options.input;

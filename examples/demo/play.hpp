@@ -6,10 +6,10 @@
 
 #include <understudy/roster/settings.hpp>
 
+#include "demo_cluster.hpp"
 #include "load.hpp"
 #include "report.hpp"
 #include "screen.hpp"
-#include "stage.hpp"
 #include "verdict.hpp"
 
 #include <algorithm>
@@ -72,9 +72,10 @@ struct demo_options {
 }
 
 /// Returns the options of a cluster that keeps its data below the directory `part`.
-[[nodiscard]] inline stage_options stage_of(const demo_options& options, const char* part,
-                                            std::uint64_t seed) {
-  stage_options made{.rules = rules_of(options), .clients_per_node = options.clients, .seed = seed};
+[[nodiscard]] inline cluster_options cluster_options_of(const demo_options& options,
+                                                        const char* part, std::uint64_t seed) {
+  cluster_options made{
+      .rules = rules_of(options), .clients_per_node = options.clients, .seed = seed};
   if (!options.strict)
     made.client.calls.deadline_default = busy_host_limit;
   if (!options.durable.empty())
@@ -83,9 +84,9 @@ struct demo_options {
 }
 
 /// Returns true if all running nodes have applied the same index, and know no newer entry.
-[[nodiscard]] inline bool all_have_applied_the_same(const stage& stage) {
+[[nodiscard]] inline bool all_have_applied_the_same(const demo_cluster& cluster) {
   std::optional<understudy::log_index> common;
-  for (const auto& p : stage.players()) {
+  for (const auto& p : cluster.players()) {
     if (!p.alive)
       continue;
     const auto s = p.node.status();
@@ -99,10 +100,11 @@ struct demo_options {
 class play {
 public:
   play(caf::actor_system& system, const demo_options& options,
-       std::shared_ptr<load_control> control, std::function<void(const stage&)> show)
+       std::shared_ptr<load_control> control, std::function<void(const demo_cluster&)> show)
       : options_{options}, show_{std::move(show)}, screen_{options.plain},
         control_{std::move(control)},
-        stage_{system, control_, stage_of(options, "nodes", options.seed)}, system_{system} {}
+        cluster_{system, control_, cluster_options_of(options, "nodes", options.seed)},
+        system_{system} {}
 
   demo_report perform() {
     report_.max_voters = options_.max_voters;
@@ -114,7 +116,7 @@ public:
     leave();
     crash();
     elect_listener();
-    if (stage_.is_durable())
+    if (cluster_.is_durable())
       lose_all();
     replace_everybody();
     finish();
@@ -131,7 +133,8 @@ private:
       return 0;
     screen_.say("measuring the maximum load for one second");
     auto control = std::make_shared<load_control>(built_in_requests(10'000), 1);
-    stage rehearsal{system_, control, stage_of(options_, "rehearsal", options_.seed + 1)};
+    demo_cluster rehearsal{system_, control,
+                           cluster_options_of(options_, "rehearsal", options_.seed + 1)};
     for (std::size_t i = 0; i < options_.nodes; ++i) {
       if (!must(rehearsal.add_node())
           || !await("the rehearsal's cluster", 10s, [&] { return rehearsal.is_stable(); }))
@@ -148,8 +151,8 @@ private:
   }
 
   void grow() {
-    while (stage_.alive() < options_.nodes) {
-      const auto count = stage_.alive() + 1;
+    while (cluster_.alive() < options_.nodes) {
+      const auto count = cluster_.alive() + 1;
       auto step = count == 1 ? begin("found", {"S1", "S8", "S13"})
                              : begin("grow to " + std::to_string(count), {"S8", "S9", "S10"});
       enter();
@@ -160,15 +163,15 @@ private:
 
   void pull_sources() {
     auto step = begin("pull sources", {"S2", "S7", "S11", "S12"});
-    const auto voters = stage_.roles().voters.size();
+    const auto voters = cluster_.roles().voters.size();
     const auto listens = [](const player& p) {
       const auto role = p.node.status().role;
       return p.alive && (role == role::listener || role == role::temporary_listener);
     };
-    if (std::ranges::none_of(stage_.players(), listens))
+    if (std::ranges::none_of(cluster_.players(), listens))
       return skip(step, "there is no listener");
     await("each listener to pull from a follower", 10s, [&] {
-      return std::ranges::all_of(stage_.players(), [&](const player& p) {
+      return std::ranges::all_of(cluster_.players(), [&](const player& p) {
         return !listens(p) || voters == 1 || p.node.status().pulls.from_followers > 0;
       });
     });
@@ -178,8 +181,8 @@ private:
   void leave() {
     for (const bool leads : {false, true}) {
       auto step = begin(leads ? "leader leaves" : "follower leaves", {"S3", "S4", "S10"});
-      auto* who = leads ? stage_.leader() : stage_.follower();
-      if (!who || stage_.alive() < 2) {
+      auto* who = leads ? cluster_.leader() : cluster_.follower();
+      if (!who || cluster_.alive() < 2) {
         skip(step, "no other node can take over");
         continue;
       }
@@ -190,19 +193,19 @@ private:
   }
 
   void crash() {
-    lose("follower crashes", {"S3", "S4", "S10"}, stage_.follower(),
-         [this](player& who) { stage_.crash(who); });
-    lose("leader crashes", {"S5", "S6"}, stage_.leader(),
-         [this](player& who) { stage_.crash(who); });
+    lose("follower crashes", {"S3", "S4", "S10"}, cluster_.follower(),
+         [this](player& who) { cluster_.crash(who); });
+    lose("leader crashes", {"S5", "S6"}, cluster_.leader(),
+         [this](player& who) { cluster_.crash(who); });
     // Its connections stay open, so the other nodes notice the failure only by timeout.
-    lose("leader freezes", {"S5", "S3"}, stage_.leader(),
-         [this](player& who) { stage_.freeze(who); });
+    lose("leader freezes", {"S5", "S3"}, cluster_.leader(),
+         [this](player& who) { cluster_.freeze(who); });
   }
 
   template <class Blow>
   void lose(const std::string& name, std::vector<std::string> rows, player* who, Blow blow) {
     auto step = begin(name, std::move(rows));
-    if (!who || !stage_.can_lose(*who))
+    if (!who || !cluster_.can_lose(*who))
       return skip(step, "the other voters would not be a majority");
     screen_.say(who->name + (name.ends_with("freezes") ? " freezes" : " is killed"));
     const auto lost = who->name;
@@ -214,11 +217,11 @@ private:
 
   /// Restarts a lost node if it is durable. Otherwise starts a new node to replace it.
   void make_good(const std::string& lost) {
-    if (!stage_.is_durable())
+    if (!cluster_.is_durable())
       return enter();
-    auto& who = *stage_.named(lost);
-    stage_.crash(who); // needed if the node was only frozen
-    must(stage_.restart(who));
+    auto& who = *cluster_.named(lost);
+    cluster_.crash(who); // needed if the node was only frozen
+    must(cluster_.restart(who));
     heal(lost + " restarts");
   }
 
@@ -226,14 +229,14 @@ private:
   void lose_all() {
     auto step = begin("all are killed", {"S13"});
     std::vector<std::string> names;
-    for (auto& p : stage_.players())
+    for (auto& p : cluster_.players())
       if (p.alive)
         names.push_back(p.name);
     screen_.say("all nodes are killed at once");
     for (const auto& name : names)
-      stage_.crash(*stage_.named(name));
+      cluster_.crash(*cluster_.named(name));
     for (const auto& name : names)
-      must(stage_.restart(*stage_.named(name)));
+      must(cluster_.restart(*cluster_.named(name)));
     await_leader(step.name);
     heal("all nodes restart");
     end(step, loss_pause_max);
@@ -246,18 +249,18 @@ private:
   void elect_listener() {
     auto step = begin("listener elected", {"S5", "S3"});
     for (step.tries = 1; step.tries <= tries_max; ++step.tries) {
-      auto* leads = stage_.leader();
-      const auto before = stage_.roles();
-      if (!leads || !stage_.can_lose(*leads) || !has_understudy(before))
+      auto* leads = cluster_.leader();
+      const auto before = cluster_.roles();
+      if (!leads || !cluster_.can_lose(*leads) || !has_understudy(before))
         return skip(step, "no listener would take the leader's seat");
       control_->feed.hold(true);
-      stage_.wait([this] { return control_->open == 0 && all_have_applied_the_same(stage_); }, 10s,
-                  drawing("the load is paused"));
+      cluster_.wait([this] { return control_->open == 0 && all_have_applied_the_same(cluster_); },
+                    10s, drawing("the load is paused"));
       screen_.say("the load is paused, all logs are equal, " + leads->name + " is killed");
-      stage_.crash(*leads);
+      cluster_.crash(*leads);
       control_->feed.hold(false);
       await_leader(step.name);
-      const auto* now = stage_.leader();
+      const auto* now = cluster_.leader();
       const bool listened
           = now && std::ranges::find(before.voters, now->name) == before.voters.end();
       make_good(before.leader);
@@ -272,7 +275,7 @@ private:
   /// Replaces all nodes as a rolling update does: a new node enters, then an old node leaves.
   void replace_everybody() {
     std::vector<std::string> names;
-    for (auto p = stage_.players().rbegin(); p != stage_.players().rend(); ++p)
+    for (auto p = cluster_.players().rbegin(); p != cluster_.players().rend(); ++p)
       if (p->alive)
         names.push_back(p->name);
     for (const auto& name : names) {
@@ -290,21 +293,21 @@ private:
     await("the end of the load", 60s,
           [this] { return control_->feed.over() && control_->open == 0; });
     await("all nodes to reach the same index", 10s,
-          [this] { return all_have_applied_the_same(stage_); });
+          [this] { return all_have_applied_the_same(cluster_); });
     note_steps(control_->scores.steps(), report_);
-    compare_counts(stage_, *control_, report_);
-    compare_states(stage_, report_);
+    compare_counts(cluster_, *control_, report_);
+    compare_states(cluster_, report_);
     if (options_.strict)
       std::ranges::move(std::exchange(report_.remarks, {}), std::back_inserter(report_.complaints));
-    stage_.strike();
+    cluster_.strike();
   }
 
   // -- parts of a step ----------------------------------------------------------------------
 
   step_report begin(std::string name, std::vector<std::string> rows) {
     stalls_.take();
-    retries_ = stage_.retries();
-    reconciled_ = stage_.reconciled();
+    retries_ = cluster_.retries();
+    reconciled_ = cluster_.reconciled();
     copies_min_ = 0;
     began_ = std::chrono::steady_clock::now();
     control_->scores.begin_step(began_);
@@ -313,13 +316,13 @@ private:
 
   /// Starts a node, waits until the cluster is stable, and adds clients for the node.
   void enter() {
-    if (!must(stage_.add_node()))
+    if (!must(cluster_.add_node()))
       return;
-    const auto newest = stage_.players().size() - 1;
-    heal(stage_.players()[newest].name + " enters");
-    must(stage_.add_clients(newest));
+    const auto newest = cluster_.players().size() - 1;
+    heal(cluster_.players()[newest].name + " enters");
+    must(cluster_.add_clients(newest));
     std::size_t clients = 0;
-    for (const auto& p : stage_.players())
+    for (const auto& p : cluster_.players())
       clients += p.clients.size();
     control_->rate_per_second = rate_ / static_cast<double>(std::max<std::size_t>(clients, 1));
   }
@@ -329,9 +332,9 @@ private:
   bool await(const std::string& what, std::chrono::seconds usual,
              const std::function<bool()>& condition) {
     const auto meanwhile = drawing("waiting for " + what);
-    if (stage_.wait(condition, usual, meanwhile))
+    if (cluster_.wait(condition, usual, meanwhile))
       return true;
-    const bool holds = !options_.strict && stage_.wait(condition, busy_host_limit, meanwhile);
+    const bool holds = !options_.strict && cluster_.wait(condition, busy_host_limit, meanwhile);
     if (holds)
       report_.remarks.push_back("waited more than " + std::to_string(usual.count()) + " s for "
                                 + what);
@@ -341,11 +344,11 @@ private:
   }
 
   void heal(const std::string& event) {
-    await("a stable cluster after " + event, heal_limit, [this] { return stage_.is_stable(); });
+    await("a stable cluster after " + event, heal_limit, [this] { return cluster_.is_stable(); });
   }
 
   void see_off(const std::string& name) {
-    auto leaving = stage_.leave(*stage_.named(name));
+    auto leaving = cluster_.leave(*cluster_.named(name));
     if (!await(name + " to leave", 15s,
                [&] { return leaving.wait_for(0s) == std::future_status::ready; }))
       return;
@@ -358,17 +361,17 @@ private:
 
   /// Waits until a running node is the leader.
   void await_leader(const std::string& step) {
-    await("a new leader in the step " + step, 10s, [this] { return stage_.leader() != nullptr; });
+    await("a new leader in the step " + step, 10s, [this] { return cluster_.leader() != nullptr; });
   }
 
   void end(step_report& step, std::chrono::milliseconds pause_max) {
     const milliseconds healed = std::chrono::steady_clock::now() - began_;
     step.healed_ms = healed.count();
     let_pass(300ms, step.name); // the step includes the new clients' load
-    step.nodes = stage_.alive();
-    step.roles = stage_.roles();
-    step.retries = stage_.retries() - retries_;
-    step.reconciled = stage_.reconciled() - reconciled_;
+    step.nodes = cluster_.alive();
+    step.roles = cluster_.roles();
+    step.retries = cluster_.retries() - retries_;
+    step.reconciled = cluster_.reconciled() - reconciled_;
     step.copies_min = copies_min_;
     step.machine_stall_ms = stalls_.take().count();
     step.pause_max_ms = milliseconds{pause_max}.count() + step.machine_stall_ms;
@@ -390,17 +393,17 @@ private:
 
   void let_pass(std::chrono::milliseconds length, const std::string& step) {
     const auto until = std::chrono::steady_clock::now() + length;
-    stage_.wait([&] { return std::chrono::steady_clock::now() >= until; }, 2 * length,
-                drawing(step));
+    cluster_.wait([&] { return std::chrono::steady_clock::now() >= until; }, 2 * length,
+                  drawing(step));
   }
 
   /// Checks that the number of nodes in each role follows the seats table (tests/requirements.md,
   /// S8 to S10).
   void check_seats(const std::string& step) {
-    const auto n = stage_.alive();
+    const auto n = cluster_.alive();
     const auto claims = std::min<std::size_t>(n, options_.max_voters);
     await("the roles of the seats table in the step " + step, 0s, [&] {
-      const auto roles = stage_.roles();
+      const auto roles = cluster_.roles();
       return roles.voters.size() == seats_of(n)
              && roles.temporary_listeners.size() == claims - seats_of(n)
              && roles.listeners.size() == n - claims;
@@ -413,14 +416,14 @@ private:
   }
 
   [[nodiscard]] bool has_understudy(const names_by_role& roles) const {
-    return seats_of(stage_.alive() - 1) > roles.voters.size() - 1;
+    return seats_of(cluster_.alive() - 1) > roles.voters.size() - 1;
   }
 
   std::function<void()> drawing(std::string what) {
     return [this, what = std::move(what)] {
-      show_(stage_);
-      screen_.draw(what, stage_, control_->feed);
-      const auto* leads = stage_.leader();
+      show_(cluster_);
+      screen_.draw(what, cluster_, control_->feed);
+      const auto* leads = cluster_.leader();
       const auto copies = leads ? leads->node.status().copies : 0;
       if (copies > 0 && (copies_min_ == 0 || copies < copies_min_))
         copies_min_ = copies;
@@ -437,11 +440,11 @@ private:
   static constexpr int tries_max = 5;
 
   const demo_options& options_;
-  std::function<void(const stage&)> show_; ///< updates the page
+  std::function<void(const demo_cluster&)> show_; ///< updates the page
   screen screen_;
   stall_meter stalls_;
   std::shared_ptr<load_control> control_;
-  stage stage_;
+  demo_cluster cluster_;
   caf::actor_system& system_;
   demo_report report_;
   double rate_ = 0;

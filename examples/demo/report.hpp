@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "stage.hpp"
+#include "demo_cluster.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -4,8 +4,8 @@
 /// \file
 /// Shows the progress of the demo: a live table on a terminal, and plain lines elsewhere.
 
+#include "demo_cluster.hpp"
 #include "feed.hpp"
-#include "stage.hpp"
 #include <unistd.h>
 
 #include <chrono>
@@ -31,7 +31,7 @@ public:
   }
 
   /// Redraws the live table, at most ten times a second. Does nothing without a terminal.
-  void draw(const std::string& step, const stage& stage, const feed& feed) {
+  void draw(const std::string& step, const demo_cluster& cluster, const feed& feed) {
     const auto now = std::chrono::steady_clock::now();
     if (!live_ || now - drawn_at_ < std::chrono::milliseconds{100})
       return;
@@ -40,7 +40,7 @@ public:
     drawn_at_ = now;
     line(step);
     draw_row({"node", "role", "rank", "term", "commit", "lag", "req/s"});
-    for (const auto& p : stage.players())
+    for (const auto& p : cluster.players())
       draw_player(p, passed.count());
     draw_bar(feed);
     std::fflush(stdout);

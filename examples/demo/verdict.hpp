@@ -4,10 +4,10 @@
 /// \file
 /// Checks the callers' results and the nodes' states at the end of the demo.
 
+#include "demo_cluster.hpp"
 #include "load.hpp"
 #include "measure.hpp"
 #include "report.hpp"
-#include "stage.hpp"
 
 #include <cmath>
 #include <cstddef>
@@ -38,15 +38,16 @@ inline void note_steps(const std::vector<step_figures>& figures, demo_report& re
 }
 
 /// Compares the counts that callers received with the counts of the input.
-inline void compare_counts(const stage& stage, const load_control& control, demo_report& report) {
+inline void compare_counts(const demo_cluster& cluster, const load_control& control,
+                           demo_report& report) {
   auto expected = control.feed.counts_per_pass();
   for (auto& [address, count] : expected)
     count *= control.feed.passes();
   report.passes = control.feed.passes();
   report.requests = control.scores.all();
-  report.retries = stage.retries();
-  report.reconciled = stage.reconciled();
-  report.elections_won_by_listener = stage.won_from_outside();
+  report.retries = cluster.retries();
+  report.reconciled = cluster.reconciled();
+  report.elections_won_by_listener = cluster.won_from_outside();
   report.difference = control.scores.compare(expected);
   const auto& r = report.requests;
   if (r.failed + r.unknown > 0)
@@ -57,7 +58,7 @@ inline void compare_counts(const stage& stage, const load_control& control, demo
   if (report.difference.lost + report.difference.duplicated > 0)
     report.complaints.push_back(std::to_string(report.difference.lost) + " counts lost, "
                                 + std::to_string(report.difference.duplicated) + " duplicated");
-  for (const auto& p : stage.players()) {
+  for (const auto& p : cluster.players()) {
     const auto pulls = p.node.status().pulls;
     report.pulls_from_leader += pulls.from_leader;
     report.pulls_from_followers += pulls.from_followers;
@@ -65,9 +66,9 @@ inline void compare_counts(const stage& stage, const load_control& control, demo
 }
 
 /// Compares the states of all running nodes.
-inline void compare_states(const stage& stage, demo_report& report) {
+inline void compare_states(const demo_cluster& cluster, demo_report& report) {
   report.equal = true;
-  for (const auto& p : stage.players()) {
+  for (const auto& p : cluster.players()) {
     if (!p.alive)
       continue;
     const auto summary

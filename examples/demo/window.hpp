@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include "demo_cluster.hpp"
 #include "serve_page.hpp"
-#include "stage.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -47,7 +47,7 @@ public:
   void wait_for_viewer() const { viewed_.wait(false); }
 
   /// Shows the cluster from its oldest running node.
-  void show(const stage& cluster) {
+  void show(const demo_cluster& cluster) {
     const auto found = std::ranges::find_if(cluster.players(), &player::alive);
     const std::lock_guard lock{mutex_};
     if (found != cluster.players().end())

@@ -110,26 +110,27 @@ struct toy_filler {
 struct toy_node {
   toy_node(caf::actor_system& system, std::uint64_t id, toy_core core, bool together = false,
            const std::function<void(const any_actor& core)>& before_start = {})
-      : stage{std::make_shared<node_context>(member_id{id}, local_links::new_address(id * 4),
-                                             std::make_unique<local_links>(system))} {
+      : shared{std::make_shared<node_context>(member_id{id}, local_links::new_address(id * 4),
+                                              std::make_unique<local_links>(system))} {
     node_actors all{system,
-                    stage,
+                    shared,
                     {.on_event = [seen = events](const node_event& e) { seen->push_back(e); },
                      .log = [lines = log](std::string_view line) { lines->emplace_back(line); }}};
     any_actor first;
     if (together) {
-      first = spawn_actor<shell<toy_core, toy_writer>>(system, false, stage, std::move(core),
+      first = spawn_actor<shell<toy_core, toy_writer>>(system, false, shared, std::move(core),
                                                        toy_writer{});
       all.add_actor<toy_core, toy_writer>(first);
     } else {
-      first = spawn_actor<shell<toy_core>>(system, false, stage, std::move(core));
+      first = spawn_actor<shell<toy_core>>(system, false, shared, std::move(core));
       all.add_actor<toy_core>(first);
-      all.add_actor<toy_writer>(spawn_actor<shell<toy_writer>>(system, false, stage, toy_writer{}));
+      all.add_actor<toy_writer>(
+          spawn_actor<shell<toy_writer>>(system, false, shared, toy_writer{}));
     }
-    const auto other = spawn_actor<shell<toy_filler>>(system, false, stage, toy_filler{});
+    const auto other = spawn_actor<shell<toy_filler>>(system, false, shared, toy_filler{});
     all.add_actor<toy_filler>(other);
-    local_links::publish(system, stage->address, {first, other, other, other});
-    body_ = std::make_unique<node_body>(stage, all, system, entry_points{.front = other});
+    local_links::publish(system, shared->address, {first, other, other, other});
+    body_ = std::make_unique<node_body>(shared, all, system, entry_points{.front = other});
     if (before_start)
       before_start(first);
     all.connect_and_start({});
@@ -139,7 +140,7 @@ struct toy_node {
   [[nodiscard]] any_actor core() const { return body_->actors.front(); }
   [[nodiscard]] bool over() const { return body_->over.wait_for(0s) == std::future_status::ready; }
 
-  std::shared_ptr<node_context> stage;
+  std::shared_ptr<node_context> shared;
   std::shared_ptr<std::vector<node_event>> events = std::make_shared<std::vector<node_event>>();
   std::shared_ptr<std::vector<std::string>> log = std::make_shared<std::vector<std::string>>();
 
@@ -222,16 +223,16 @@ TEST_CASE_FIXTURE(fixture, "a letter is answered at the actor it came from, rost
   const diary heard = std::make_shared<std::vector<std::string>>();
   toy_node one{system, 1, {notes}};
   toy_node two{system, 2, {.notes = heard, .peers = {{1}}}};
-  static_cast<void>(two.stage->peers.add_seed({1}, one.stage->address));
+  static_cast<void>(two.shared->peers.add_seed({1}, one.shared->address));
   run();
   post_from_outside(two.core(), from_sibling{take_snapshot{}});
   run();
   CHECK(count(heard, "vote of 1 in 1") == 1);
-  CHECK(one.stage->peers.find({2}, actor_kind::core) == two.core());
+  CHECK(one.shared->peers.find({2}, actor_kind::core) == two.core());
   end(two);
   // Node 1 knows its guest only from the letter, and still detects that the guest has ended.
   CHECK(count(notes, "lost 2") == 1);
-  CHECK(one.stage->peers.find({2}, actor_kind::core) == nullptr);
+  CHECK(one.shared->peers.find({2}, actor_kind::core) == nullptr);
   end(one);
 }
 
@@ -285,7 +286,7 @@ TEST_CASE_FIXTURE(fixture, "a broken invariant stops the node, loudly") {
   CHECK(node.events->front().detail == "the number of the beast");
   REQUIRE(node.log->size() == 1);
   CHECK(node.log->front().find("the number of the beast") != std::string::npos);
-  const auto status = node.stage->board.read();
+  const auto status = node.shared->board.read();
   CHECK(status.stopped);
   CHECK(status.trouble == failure{errc::node_broken, "the number of the beast"});
   CHECK_FALSE(peer.over());
@@ -303,9 +304,9 @@ TEST_CASE_FIXTURE(fixture, "a node of which one actor is ended from outside ends
   }
   run();
   CHECK(node.over());
-  CHECK(node.stage->closed);
-  CHECK(node.stage->board.read().stopped);
-  CHECK_FALSE(local_links{system}.reach(node.stage->address));
+  CHECK(node.shared->closed);
+  CHECK(node.shared->board.read().stopped);
+  CHECK_FALSE(local_links{system}.reach(node.shared->address));
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -322,7 +323,7 @@ TEST_CASE_FIXTURE(fixture, "a frozen node hears nothing, says nothing, and can s
   toy_node one{system, 1, {.notes = notes, .period = 20ms}};
   const diary heard = std::make_shared<std::vector<std::string>>();
   toy_node two{system, 2, {.notes = heard, .peers = {{1}}}};
-  static_cast<void>(two.stage->peers.add_seed({1}, one.stage->address));
+  static_cast<void>(two.shared->peers.add_seed({1}, one.shared->address));
   run();
   testing::freeze(one);
   notes->clear();
@@ -340,7 +341,7 @@ TEST_CASE_FIXTURE(fixture,
   toy_node one{system, 1, {notes}};
   const diary heard = std::make_shared<std::vector<std::string>>();
   toy_node two{system, 2, {.notes = heard, .peers = {{1}}}};
-  auto news = two.stage->peers.add_seed({1}, one.stage->address);
+  auto news = two.shared->peers.add_seed({1}, one.shared->address);
   post_from_outside(two.body().supervisor, node_control{watch_peers{std::move(news.to_watch)}});
   run();
   notes->clear();
@@ -359,7 +360,7 @@ TEST_CASE_FIXTURE(fixture, "messages that nobody knows are counted, and seldom l
   for (int i = 0; i < 100; ++i)
     post_from_outside(node.core(), std::string{"hello"});
   run();
-  CHECK(node.stage->board.read().unexpected_messages == 100);
+  CHECK(node.shared->board.read().unexpected_messages == 100);
   CHECK(node.log->size() == 7); // 1, 2, 4 ... 64
   end(node);
 }

@@ -47,15 +47,15 @@ struct shop {
   std::unique_ptr<node_body> body;
 
   shop() {
-    auto stage = std::make_shared<node_context>(member_id{7}, local_links::new_address(28),
-                                                std::make_unique<local_links>(world.system));
-    node_actors all{world.system, stage, {.log = [lines = log](std::string_view line) {
+    auto shared = std::make_shared<node_context>(member_id{7}, local_links::new_address(28),
+                                                 std::make_unique<local_links>(world.system));
+    node_actors all{world.system, shared, {.log = [lines = log](std::string_view line) {
                       lines->emplace_back(line);
                     }}};
     keeper = spawn_keeper<shopkeeper>(world.system, std::make_shared<keeper_task>(keeper_task{
-                                                        stage, replica{make_port<inventory>()}}));
+                                                        shared, replica{make_port<inventory>()}}));
     all.add_actor<replica>(keeper);
-    body = std::make_unique<node_body>(stage, all, world.system,
+    body = std::make_unique<node_body>(shared, all, world.system,
                                        entry_points{.front = keeper, .keeper = keeper});
     all.connect_and_start({});
     world.run();

@@ -20,11 +20,11 @@ TEST_CASE("everything but a query is a write") {
 TEST_CASE("C4: a write is in doubt while it is out, and after an attempt without an answer") {
   call c{.body = command{}};
   CHECK(!in_doubt(c));
-  for (const auto out : {call_stage::sent, call_stage::proposed}) {
-    c.stage = out;
+  for (const auto out : {call_phase::sent, call_phase::proposed}) {
+    c.phase = out;
     CHECK(in_doubt(c));
   }
-  c.stage = call_stage::held;
+  c.phase = call_phase::held;
   CHECK(!in_doubt(c));
   c.doubtful = true;
   CHECK(in_doubt(c));

@@ -294,7 +294,7 @@ TEST_CASE_FIXTURE(fixture, "everything can run on the scheduler's threads") {
 }
 
 TEST_CASE("a whole cluster runs on CAF's deterministic scheduler, in no time of its own") {
-  test_support::deterministic_system stage;
+  test_support::deterministic_system virtual_time;
   std::vector<inventory_node> nodes;
   for (const auto* name : {"a", "b", "c"}) {
     node_options o{.name = name, .found = nodes.empty(), .log = {}};
@@ -302,10 +302,10 @@ TEST_CASE("a whole cluster runs on CAF's deterministic scheduler, in no time of 
     o.random_seed = nodes.size() + 1;
     if (!nodes.empty())
       o.seeds = {nodes.front()};
-    nodes.push_back(spawn_node<inventory>(stage.system, std::move(o)).value());
+    nodes.push_back(spawn_node<inventory>(virtual_time.system, std::move(o)).value());
   }
   const auto all = [&](auto condition) {
-    return stage.pass_until(
+    return virtual_time.pass_until(
         [&] {
           return std::ranges::all_of(nodes, [&](const auto& n) { return condition(n.status()); });
         },
@@ -313,7 +313,7 @@ TEST_CASE("a whole cluster runs on CAF's deterministic scheduler, in no time of 
   };
   REQUIRE(all([](const node_status& s) { return s.ready && s.voters.size() == 3; }));
   auto sold = nodes[2].submit(inventory::restock{"apple", 3});
-  stage.pass(10ms);
+  virtual_time.pass(10ms);
   REQUIRE(sold.wait_for(0s) == std::future_status::ready);
   CHECK(value(std::move(sold)) == 3);
 
@@ -324,13 +324,13 @@ TEST_CASE("a whole cluster runs on CAF's deterministic scheduler, in no time of 
   nodes.erase(first);
   REQUIRE(all([&](const node_status& s) { return s.leader && s.leader != led; }));
   auto more = nodes[0].submit(inventory::restock{"apple", 4});
-  stage.pass(10ms);
+  virtual_time.pass(10ms);
   CHECK(value(std::move(more)) == 7);
 
   static_cast<void>(frozen.stop());
   for (const auto& n : nodes)
     static_cast<void>(n.stop());
-  stage.run();
+  virtual_time.run();
   CHECK(is_over(frozen.body().over));
 }
 

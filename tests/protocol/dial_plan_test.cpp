@@ -73,7 +73,7 @@ TEST_CASE("a node retries on time after it skips the address of a connected peer
   REQUIRE(node.lost.size() == 1); // each skipped attempt reports member 3 as lost
   hall.run_for(5ms);
   CHECK(node.lost.size() > 1);
-  CHECK(node.board.counters().dialed == 0);
+  CHECK(node.switchboard.counters().dialed == 0);
 }
 
 } // namespace dial_plan_test

@@ -44,9 +44,9 @@ struct fixture {
     start_list all;
     for (const auto n : numbers)
       all.add({.number = n});
-    auto& board = hall.open_at(where, exchange_hall::hello_of(id), {}, all).board;
-    board.was_at(to_address(exchange_hall::address_of(id)));
-    board.learn({9}, {{{5}, {"node 5"}}, {{6}, {"node 6"}}, {{7}, {"node 7"}}}, {5});
+    auto& switchboard = hall.open_at(where, exchange_hall::hello_of(id), {}, all).switchboard;
+    switchboard.was_at(to_address(exchange_hall::address_of(id)));
+    switchboard.learn({9}, {{{5}, {"node 5"}}, {{6}, {"node 6"}}, {{7}, {"node 7"}}}, {5});
     hall.send(where, {}); // lets the switchboard settle
   }
 
@@ -106,7 +106,7 @@ TEST_CASE("a restarted node is accepted as soon as the old connection has ended"
     s.meet(51, 1);
   }
   CHECK(s.end_of(51) == errc::none);
-  CHECK(s.hall.at(1).board.is_connected(member_id{5}));
+  CHECK(s.hall.at(1).switchboard.is_connected(member_id{5}));
   CHECK(s.hall.wires_between(51, 1) == 1);
 }
 
@@ -126,7 +126,7 @@ TEST_CASE("the original stops if a copy has started after it") {
 TEST_CASE("an old copy of a directory is refused by each member that knows more") {
   fixture s{1};
   s.start(50, {1});
-  s.hall.at(50).board.records().confirm_own({.vote = {{5}, {1}}, .last = {10}}, {});
+  s.hall.at(50).switchboard.records().confirm_own({.vote = {{5}, {1}}, .last = {10}}, {});
   s.meet(50, 1);
   s.hall.run_for(200ms);
   s.hall.send(50, exchange_hall::address_of(1)); // updates travel with messages
@@ -162,8 +162,8 @@ TEST_CASE("if two members have accepted two processes, no confirmed entry is los
     s.hall.open(3);
     s.start(50, {1});
     s.start(51, {1, 2}, found);
-    s.hall.at(50).board.records().confirm_own(one.by_original, {});
-    s.hall.at(51).board.records().confirm_own(one.by_copy, {});
+    s.hall.at(50).switchboard.records().confirm_own(one.by_original, {});
+    s.hall.at(51).switchboard.records().confirm_own(one.by_copy, {});
     s.talk(50, 1);
     s.talk(51, 3);
     s.talk(3, 1);
@@ -253,12 +253,12 @@ TEST_CASE("a node with a directory recognizes itself among its seeds") {
 
 TEST_CASE("a moved node does not disturb another cluster at its former address") {
   fixture s{1};
-  s.hall.open_at(5, exchange_hall::hello_of(3)).board.learn({8}, {});
+  s.hall.open_at(5, exchange_hall::hello_of(3)).switchboard.learn({8}, {});
   s.resume(5, 50, {1, 2});
   s.talk(50, 1);
   s.hall.run_for(2 * former_address::retry);
   CHECK(s.hall.wires_between(50, 1) == 1);
-  CHECK(s.hall.at(5).board.counters().accepted == 1);
+  CHECK(s.hall.at(5).switchboard.counters().accepted == 1);
   CHECK(s.hall.at(5).clusters.empty());
   CHECK(s.hall.at(50).clusters.empty());
 }
@@ -311,8 +311,8 @@ TEST_CASE("a node is accepted again after a start with an older protocol") {
   s.hall.kill(50);
   auto older = exchange_hall::hello_of(5);
   older.protocol_max = 2;
-  s.hall.open_at(51, older).board.send(exchange_hall::address_of(1),
-                                       encode(append_entries{.term = {7}}), s.hall.now());
+  s.hall.open_at(51, older).switchboard.send(exchange_hall::address_of(1),
+                                             encode(append_entries{.term = {7}}), s.hall.now());
   s.meet(51, 1);
   s.hall.kill(51);
   s.hall.open_at(52, exchange_hall::hello_of(5), {},
@@ -323,8 +323,8 @@ TEST_CASE("a node is accepted again after a start with an older protocol") {
 
 TEST_CASE("a moved node is reached once the previous owner of its address is disconnected") {
   fixture s{1};
-  s.hall.at(1).board.learn({}, {{{2}, {"node 2", endpoint{"host", 51, {2}}}},
-                                {{5}, {"node 5", endpoint{"host", 50, {5}}}}});
+  s.hall.at(1).switchboard.learn({}, {{{2}, {"node 2", endpoint{"host", 51, {2}}}},
+                                      {{5}, {"node 5", endpoint{"host", 50, {5}}}}});
   s.start(51, {1});
   s.meet(51, 1);
   s.hall.run_for(2s);
@@ -350,7 +350,7 @@ TEST_CASE("a member takes no further message of a connected process whose identi
   fixture s{1};
   s.start(50, {1});
   s.meet(50, 1);
-  s.hall.at(1).board.records().declare_void({5});
+  s.hall.at(1).switchboard.records().declare_void({5});
   s.meet(50, 1);
   CHECK(s.hall.received(1, 5).size() == 1);
   CHECK(s.end_of(50) == errc::directory_copied);
@@ -376,17 +376,17 @@ TEST_CASE("of three starts that connect at the same time, exactly one is not ref
 
 TEST_CASE("a member forgets the starts of a node some time after the roster has dropped it") {
   fixture s{1};
-  auto& board = s.hall.at(1).board;
-  board.learn({}, {{{2}, {"node 2"}}, {{5}, {"node 5"}}});
+  auto& switchboard = s.hall.at(1).switchboard;
+  switchboard.learn({}, {{{2}, {"node 2"}}, {{5}, {"node 5"}}});
   s.start(50, {1});
   s.meet(50, 1);
   s.hall.kill(50);
   s.hall.run_for(peer_register::unneeded_max + 1s);
-  board.learn({}, {{{2}, {"node 2"}}});
+  switchboard.learn({}, {{{2}, {"node 2"}}});
   s.hall.run_for(1s);
-  CHECK_FALSE(board.records().address_of({5}).empty());
+  CHECK_FALSE(switchboard.records().address_of({5}).empty());
   s.hall.run_for(peer_register::unneeded_max);
-  CHECK(board.records().address_of({5}).empty());
+  CHECK(switchboard.records().address_of({5}).empty());
 }
 
 TEST_CASE("an updated node replaces the dead connection of its start with an older protocol") {
@@ -416,7 +416,7 @@ TEST_CASE("a member does not look for a node at the address of a connected peer"
   s.meet(51, 1);
   s.hall.send(1, endpoint{"host", 51, {6}});
   s.hall.run_for(100ms);
-  CHECK(s.hall.at(51).board.counters().accepted == 0);
+  CHECK(s.hall.at(51).switchboard.counters().accepted == 0);
 }
 
 } // namespace disputes_test

@@ -78,8 +78,8 @@ TEST_CASE("the bytes that one peer counts as sent equal those that the other cou
   hall.open(2);
   hall.send(1, exchange_hall::address_of(2), 4);
   hall.run_for(10ms);
-  const auto& one = hall.at(1).board.counters();
-  const auto& other = hall.at(2).board.counters();
+  const auto& one = hall.at(1).switchboard.counters();
+  const auto& other = hall.at(2).switchboard.counters();
   CHECK(one.open == 1);
   CHECK(other.open == 1);
   CHECK(one.sent_bytes > other.sent_bytes); // a hello each, and one message
@@ -94,8 +94,8 @@ TEST_CASE("a node that is among its own seeds finds out, and asks no more") {
   hall.run_for(2s);
   REQUIRE(hall.at(1).met.size() >= 1);
   CHECK(hall.at(1).met[0].second == member_id{1});
-  CHECK(hall.at(1).board.counters().open == 0);
-  CHECK(hall.at(1).board.counters().dialed == 1);
+  CHECK(hall.at(1).switchboard.counters().open == 0);
+  CHECK(hall.at(1).switchboard.counters().dialed == 1);
   CHECK(hall.at(1).complaints.empty());
   CHECK(hall.at(1).messages.empty());
 }
@@ -117,7 +117,7 @@ TEST_CASE("calls for a member that is gone leave the connection to its successor
   for (const bool is_called : {false, true}) {
     exchange_hall hall{16};
     const auto next = exchange_hall::address_of(2);
-    hall.open(1).board.learn({5}, {{member_id{2}, {"node 2", next}}});
+    hall.open(1).switchboard.learn({5}, {{member_id{2}, {"node 2", next}}});
     hall.open(2);
     if (is_called)
       hall.send(1, next);
@@ -139,8 +139,8 @@ TEST_CASE("calls for a member that is gone leave the connection to its successor
 
 TEST_CASE("a member that ends is found out, also by one that never has anything to send to it") {
   exchange_hall hall{15};
-  hall.open(1).board.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}},
-                                 {member_id{3}, {"node 3", std::nullopt}}});
+  hall.open(1).switchboard.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}},
+                                       {member_id{3}, {"node 3", std::nullopt}}});
   hall.open(2);
   hall.open(3);
   for (const std::uint64_t from : {2u, 3u})
@@ -235,8 +235,8 @@ TEST_CASE("garbage ends its own connection, and nobody else's") {
   for (int i = 0; i < 100; ++i)
     hall.intrude(2, std::vector<std::byte>(64, std::byte{'G'}));
   hall.run_for(100ms);
-  CHECK(hall.at(2).board.counters().faulty == 100);
-  CHECK(hall.at(2).board.counters().open == 1);
+  CHECK(hall.at(2).switchboard.counters().faulty == 100);
+  CHECK(hall.at(2).switchboard.counters().open == 1);
   CHECK(hall.at(2).complaints.size() == 7); // 1, 2, 4, ... 64
   hall.send(1, exchange_hall::address_of(2), 2);
   hall.run_for(10ms);
@@ -249,12 +249,12 @@ TEST_CASE("T4: half-open connections are few, short-lived, and in nobody's way")
   hall.open(2);
   for (int i = 0; i < 500; ++i)
     hall.intrude(2, {});
-  CHECK(hall.at(2).board.counters().open == switchboard_options{}.strangers_max);
+  CHECK(hall.at(2).switchboard.counters().open == switchboard_options{}.strangers_max);
   hall.send(1, exchange_hall::address_of(2), 1);
   hall.run_for(100ms);
   CHECK(hall.received(2, 1) == numbers{1});
   hall.run_for(3s);
-  CHECK(hall.at(2).board.counters().open == 1);
+  CHECK(hall.at(2).switchboard.counters().open == 1);
 }
 
 TEST_CASE("options that make no sense are named") {
@@ -281,7 +281,7 @@ TEST_CASE("there is a limit to connections") {
     hall.send(other, exchange_hall::address_of(1));
   }
   hall.run_for(1s);
-  const auto& seen = hall.at(1).board.counters();
+  const auto& seen = hall.at(1).switchboard.counters();
   CHECK(seen.open == 3);
   CHECK(seen.accepted == seen.refused + 3);
   CHECK(seen.refused > 0);
@@ -336,12 +336,12 @@ TEST_CASE("a stranger that has proved nothing tells of no cluster") {
                       {protocol::encode(stranger), frame{frame_kind::service, bytes{"stock"}}}));
   auto client = member_of(8, 6);
   client.role = peer_role::client;
-  hall.open(2, running("stock")).board.learn({5}, {});
+  hall.open(2, running("stock")).switchboard.learn({5}, {});
   hall.intrude(2, protocol_samples::on_the_wire(
                       {protocol::encode(client), frame{frame_kind::service, bytes{"stock"}}}));
   hall.run_for(10ms);
   for (const std::uint64_t id : {1u, 2u}) {
-    CHECK(hall.at(id).board.counters().faulty == 1);
+    CHECK(hall.at(id).switchboard.counters().faulty == 1);
     CHECK(hall.at(id).clusters.empty());
   }
 }
@@ -353,8 +353,8 @@ TEST_CASE("a node that names no service is admitted as long as the roster has su
     CAPTURE(oldest);
     exchange_hall hall{19};
     hall.open(1, running("stock"))
-        .board.learn({5}, {{member_id{1}, {"node 1", std::nullopt, 3}},
-                           {member_id{3}, {"node 3", std::nullopt, oldest}}});
+        .switchboard.learn({5}, {{member_id{1}, {"node 1", std::nullopt, 3}},
+                                 {member_id{3}, {"node 3", std::nullopt, oldest}}});
     hall.open(old);
     hall.send(2, exchange_hall::address_of(1));
     auto known = exchange_hall::hello_of(3); // a member that was started again as an older build
@@ -372,7 +372,7 @@ TEST_CASE("a node that names no service is admitted as long as the roster has su
 
 TEST_CASE("T6: a peer with a member's id must have that member's name") {
   exchange_hall hall{14};
-  hall.open(1).board.learn({5}, {{member_id{2}, {"node 2"}}, {member_id{3}, {"node 3"}}});
+  hall.open(1).switchboard.learn({5}, {{member_id{2}, {"node 2"}}, {member_id{3}, {"node 3"}}});
   auto impostor = exchange_hall::hello_of(2);
   impostor.name = "node 3";
   hall.open(impostor);
@@ -388,7 +388,7 @@ TEST_CASE("T6: a peer with a member's id must have that member's name") {
 
 TEST_CASE("T6: a client that calls itself a member does not come between it and the others") {
   exchange_hall hall{16};
-  hall.open(1).board.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}}});
+  hall.open(1).switchboard.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}}});
   hall.open(2);
   hall.send(1, exchange_hall::address_of(2), 1);
   hall.run_for(10ms);
@@ -397,7 +397,7 @@ TEST_CASE("T6: a client that calls itself a member does not come between it and 
   hall.intrude(
       1, protocol_samples::on_the_wire({protocol::encode(own), frame{frame_kind::service, {}}}));
   hall.run_for(10ms);
-  CHECK(hall.at(1).board.counters().faulty == 1);
+  CHECK(hall.at(1).switchboard.counters().faulty == 1);
   hall.send(1, exchange_hall::address_of(2), 2);
   hall.run_for(10ms);
   CHECK(hall.received(2, 1) == numbers{1, 2});
@@ -453,8 +453,8 @@ TEST_CASE("slow nodes that know each other as seed and as member keep one connec
     exchange_hall hall{seed};
     hall.event_time = random_source{seed}.between(1ms, 40ms);
     const bool has_alias = seed % 2 == 0; // two addresses are dialed in parallel
-    const auto& one = hall.open(1).board.counters();
-    const auto& two = hall.open(2).board.counters();
+    const auto& one = hall.open(1).switchboard.counters();
+    const auto& two = hall.open(2).switchboard.counters();
     for (const std::uint64_t from : {1u, 2u}) {
       auto other = exchange_hall::seed_at(3 - from);
       if (has_alias)
@@ -470,7 +470,7 @@ TEST_CASE("slow nodes that know each other as seed and as member keep one connec
     CHECK(one.dialed + two.dialed - before <= (has_alias ? 32 : 4));
     CHECK(one.open == 1);
     CHECK(two.open == 1);
-    CHECK(hall.at(1).board.is_connected(member_id{2}));
+    CHECK(hall.at(1).switchboard.is_connected(member_id{2}));
   }
 }
 
@@ -478,7 +478,7 @@ TEST_CASE("an attempt that hangs at a seed does not delay the address of its mem
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
     exchange_hall hall{seed};
-    hall.open(1).board.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}}});
+    hall.open(1).switchboard.learn({5}, {{member_id{2}, {"node 2", exchange_hall::address_of(2)}}});
     hall.open(2);
     hall.send(1, {"alias", 2, {}});
     hall.run_for(10ms);
@@ -486,7 +486,7 @@ TEST_CASE("an attempt that hangs at a seed does not delay the address of its mem
     hall.hanging_host = "alias";
     hall.cut(1);
     hall.run_for(10ms);
-    CHECK(hall.at(1).board.is_connected(member_id{2}));
+    CHECK(hall.at(1).switchboard.is_connected(member_id{2}));
   }
 }
 
@@ -503,14 +503,14 @@ TEST_CASE("a member that has moved is tried at its new address until the roster 
   hall.send(20, exchange_hall::address_of(1));
   hall.run_for(2s); // the roster is not known yet
   CHECK(one.reached.empty());
-  one.board.learn({7}, roster_at(2));
+  one.switchboard.learn({7}, roster_at(2));
   hall.run_for(2s);
   REQUIRE_FALSE(one.reached.empty());
   CHECK(one.reached.front().who == member_id{2});
   CHECK(one.reached.front().address == "tcp:host:20/2");
   CHECK(hall.wires_between(1, 20) == 1);
   CHECK(one.lost.empty());
-  one.board.learn({7}, roster_at(20));
+  one.switchboard.learn({7}, roster_at(20));
   one.reached.clear();
   hall.run_for(3s);
   CHECK(one.reached.size() <= 1); // one may have been under way

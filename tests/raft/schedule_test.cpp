@@ -12,31 +12,31 @@ using support::made_of;
 
 TEST_CASE("voters campaign in join order, the lost leader left out") {
   const auto in = made_of({1, 2, 3, 4, 5}, {5, 1, 4});
-  CHECK(campaign_place(in, {1}, {}) == 0);
-  CHECK(campaign_place(in, {4}, {}) == 1);
-  CHECK(campaign_place(in, {5}, {}) == 2);
-  CHECK(campaign_place(in, {4}, {1}) == 0);
-  CHECK(campaign_place(in, {5}, {1}) == 1);
-  CHECK(campaign_place(in, {1}, {5}) == 0);
+  CHECK(campaign_position(in, {1}, {}) == 0);
+  CHECK(campaign_position(in, {4}, {}) == 1);
+  CHECK(campaign_position(in, {5}, {}) == 2);
+  CHECK(campaign_position(in, {4}, {1}) == 0);
+  CHECK(campaign_position(in, {5}, {1}) == 1);
+  CHECK(campaign_position(in, {1}, {5}) == 0);
 }
 
 TEST_CASE("only voters have a place in the campaign schedule") {
-  CHECK_FALSE(campaign_place(made_of({1, 2, 3}, {1, 2}), {3}, {}).has_value());
-  CHECK_FALSE(campaign_place(made_of({1, 2, 3}, {1, 2}), {9}, {}).has_value());
+  CHECK_FALSE(campaign_position(made_of({1, 2, 3}, {1, 2}), {3}, {}).has_value());
+  CHECK_FALSE(campaign_position(made_of({1, 2, 3}, {1, 2}), {9}, {}).has_value());
 }
 
 TEST_CASE("in a joint configuration the voters of both halves share one schedule") {
   auto in = made_of({1, 2, 3, 4}, {4, 2});
   in.outgoing = support::ids({1, 2});
-  CHECK(campaign_place(in, {1}, {}) == 0);
-  CHECK(campaign_place(in, {2}, {}) == 1);
-  CHECK(campaign_place(in, {4}, {}) == 2);
+  CHECK(campaign_position(in, {1}, {}) == 0);
+  CHECK(campaign_position(in, {2}, {}) == 1);
+  CHECK(campaign_position(in, {4}, {}) == 2);
 }
 
 TEST_CASE("a voter that the roster has lost comes last") {
   auto in = made_of({1, 2}, {1, 2});
   in.voters.push_back({7});
-  CHECK(campaign_place(in, {7}, {}) == 2);
+  CHECK(campaign_position(in, {7}, {}) == 2);
 }
 
 TEST_CASE("the listener that would have the lost leader's seat comes first (S5)") {
@@ -51,8 +51,8 @@ TEST_CASE("the listener that would have the lost leader's seat comes first (S5)"
   CHECK(understudy_of(limited, limited, {2}) == member_id{5});
   limited.members[4].status = standing::evicted;
   CHECK(understudy_of(limited, limited, {2}) == member_id{6});
-  CHECK(campaign_place(in_force, {1}, {}, 1) == 1);
-  CHECK(campaign_place(in_force, {3}, {1}, 1) == 2);
+  CHECK(campaign_position(in_force, {1}, {}, 1) == 1);
+  CHECK(campaign_position(in_force, {3}, {1}, 1) == 2);
 }
 
 TEST_CASE("nobody comes before the voters while every seat is taken without the leader") {

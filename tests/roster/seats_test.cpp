@@ -27,7 +27,7 @@ std::vector<member> line_of(std::size_t n) {
 /// One letter a member: V voter, t temporary listener, l listener, - none.
 std::string letters(const std::vector<member>& roster, std::uint32_t max_voters) {
   std::string text;
-  for (const auto& p : seats(roster, max_voters).places)
+  for (const auto& p : seats(roster, max_voters).members)
     text += p.claim == claim::voter                ? 'V'
             : p.claim == claim::temporary_listener ? 't'
             : p.claim == claim::listener           ? 'l'
@@ -117,7 +117,7 @@ TEST_CASE("a stranger has neither rank nor claim") {
   CHECK(seats(line_of(3), 3).claim_of({9}) == claim::none);
 }
 
-TEST_CASE("a configuration's places follow its own settings") {
+TEST_CASE("a configuration's claims follow its own settings") {
   const configuration content{
       .cluster = {1}, .rules = {.max_voters = 1, .min_voters = 1}, .members = line_of(3)};
   CHECK(seats(content) == seats(content.members, 1));
@@ -135,14 +135,14 @@ TEST_CASE("I12: any roster has at most T seats, odd in number, for the first in 
     const auto roster = any_roster();
     const auto limit = any_limit();
     const auto now = seats(roster, limit);
-    const auto voters = std::ranges::count(now.places, claim::voter, &place::claim);
+    const auto voters = std::ranges::count(now.members, claim::voter, &member_claim::claim);
     RC_ASSERT(static_cast<std::size_t>(voters) == now.seats);
     RC_ASSERT(now.seats <= limit);
     RC_ASSERT(now.seats % 2 == 1 || now.count == 0);
     RC_ASSERT(earlier_is_never_worse(now));
     // Never fewer than an odd group could have.
     RC_ASSERT(now.seats + 2 > std::min<std::size_t>(now.count, limit));
-    for (const auto& p : now.places)
+    for (const auto& p : now.members)
       RC_ASSERT((p.rank == 0) == !in_line(roster[p.id.value - 1]));
   }));
 }
@@ -154,7 +154,7 @@ TEST_CASE("I12: a newcomer at the end takes nothing from anyone") {
     const auto before = seats(roster, limit);
     roster.push_back({.id = {99}});
     const auto after = seats(roster, limit);
-    for (const auto& p : before.places) {
+    for (const auto& p : before.members) {
       RC_ASSERT(after.rank_of(p.id) == p.rank);
       RC_ASSERT(after.claim_of(p.id) >= p.claim);
     }
@@ -168,10 +168,10 @@ TEST_CASE("I12: when a member goes, those behind it move up by one, and nobody o
     const auto limit = any_limit();
     const auto before = seats(roster, limit);
     const auto gone = *rc::gen::inRange<std::size_t>(0, roster.size());
-    const auto rank = before.places[gone].rank;
+    const auto rank = before.members[gone].rank;
     roster[gone].status = standing::evicted;
     const auto after = seats(roster, limit);
-    for (const auto& p : before.places) {
+    for (const auto& p : before.members) {
       if (p.id == roster[gone].id)
         continue;
       const auto moves_up = rank != 0 && p.rank > rank ? 1u : 0u;

@@ -35,9 +35,9 @@ class forwarder_actor : public basic_shell<forwarder_actor<Component>, Component
   friend typename super::work;
 
 public:
-  forwarder_actor(caf::actor_config& config, std::shared_ptr<node_context> stage,
+  forwarder_actor(caf::actor_config& config, std::shared_ptr<node_context> shared,
                   Component component, machine_interface machine)
-      : super{config, std::move(stage), std::move(component)}, machine_{machine} {}
+      : super{config, std::move(shared), std::move(component)}, machine_{machine} {}
 
   [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }
 
@@ -61,7 +61,7 @@ private:
   [[nodiscard]] any_actor successor() const {
     const auto lives = this->shared().lives.lock();
     const auto newest = lives ? lives->newest() : nullptr;
-    return newest && newest->stage.get() != &this->shared() ? newest->doors.front : nullptr;
+    return newest && newest->shared.get() != &this->shared() ? newest->doors.front : nullptr;
   }
 
   caf::message_handler extra_handlers() {

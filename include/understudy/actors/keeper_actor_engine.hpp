@@ -17,7 +17,7 @@ namespace understudy {
 class keeper_work final : public shell_work<keeper_work, replica> {
 public:
   keeper_work(keeper_actor& self, keeper_task task)
-      : shell_work{self, std::move(task.stage), std::move(task.state)}, keeper_{self},
+      : shell_work{self, std::move(task.shared), std::move(task.state)}, keeper_{self},
         polling_{task.poll_limit} {}
 
   [[nodiscard]] const machine_port& machine() const { return part<replica>().machine(); }

@@ -28,10 +28,10 @@ class monitor_actor : public basic_shell<monitor_actor<Monitor>, Monitor, survey
   friend typename super::work;
 
 public:
-  monitor_actor(caf::actor_config& config, const std::shared_ptr<node_context>& stage,
+  monitor_actor(caf::actor_config& config, const std::shared_ptr<node_context>& shared,
                 Monitor seats)
-      : super{config, stage, std::move(seats),
-              surveyor{stage->self, [this](member_id without) { return describe(without); }}} {}
+      : super{config, shared, std::move(seats),
+              surveyor{shared->self, [this](member_id without) { return describe(without); }}} {}
 
   [[nodiscard]] const char* name() const override { return "understudy.monitor_actor"; }
 

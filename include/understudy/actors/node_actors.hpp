@@ -44,8 +44,8 @@ namespace detail {
 /// Collects the actors of one node before they start.
 class node_actors {
 public:
-  node_actors(caf::actor_system& system, std::shared_ptr<node_context> stage, node_hooks hooks)
-      : shared_{std::move(stage)} {
+  node_actors(caf::actor_system& system, std::shared_ptr<node_context> shared, node_hooks hooks)
+      : shared_{std::move(shared)} {
     table_->supervisor = spawn_actor<supervisor>(system, false, shared_, std::move(hooks));
     table_->notices[index_in<node_event, notice_types>].push_back(table_->supervisor);
     table_->notices[index_in<enter_again, notice_types>].push_back(table_->supervisor);

@@ -41,8 +41,8 @@ struct node_hooks {
 
 class supervisor final : public caf::event_based_actor {
 public:
-  supervisor(caf::actor_config& config, std::shared_ptr<node_context> stage, node_hooks hooks)
-      : caf::event_based_actor(config), shared_{std::move(stage)}, hooks_{std::move(hooks)},
+  supervisor(caf::actor_config& config, std::shared_ptr<node_context> shared, node_hooks hooks)
+      : caf::event_based_actor(config), shared_{std::move(shared)}, hooks_{std::move(hooks)},
         context_{shared_->self, shared_->board.read().name} {
     shared_->exits.enter();
     on_unexpected(*this, [] {});

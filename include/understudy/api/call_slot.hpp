@@ -66,7 +66,7 @@ protected:
 private:
   /// Both functions destroy the object.
   struct receiver {
-    virtual receiver* move_to(void* place) noexcept = 0;
+    virtual receiver* move_to(void* memory) noexcept = 0;
     virtual void finish(expected<reply>&& result) = 0;
 
   protected:
@@ -76,8 +76,8 @@ private:
   template <class Then> struct receiver_of final : receiver {
     explicit receiver_of(Then&& what) : then{std::move(what)} {}
 
-    receiver* move_to(void* place) noexcept override {
-      auto* moved = ::new (place) receiver_of{std::move(then)};
+    receiver* move_to(void* memory) noexcept override {
+      auto* moved = ::new (memory) receiver_of{std::move(then)};
       std::destroy_at(this);
       return moved;
     }

@@ -93,7 +93,7 @@ struct node_body {
   void crash() const;
   void freeze() const;
 
-  const std::shared_ptr<node_context> stage;
+  const std::shared_ptr<node_context> shared;
   const any_actor supervisor;
   const std::vector<any_actor> actors;
   const entry_points doors;

@@ -197,12 +197,12 @@ public:
   }
 
 protected:
-  using place = typename tree::place;
+  using cursor = typename tree::cursor;
 
-  [[nodiscard]] iterator wrap(place at) { return {tree_, at}; }
-  [[nodiscard]] const_iterator wrap(place at) const { return {tree_, at}; }
+  [[nodiscard]] iterator wrap(cursor at) { return {tree_, at}; }
+  [[nodiscard]] const_iterator wrap(cursor at) const { return {tree_, at}; }
 
-  [[nodiscard]] std::pair<iterator, bool> wrap_result(std::pair<place, bool> result) {
+  [[nodiscard]] std::pair<iterator, bool> wrap_result(std::pair<cursor, bool> result) {
     return {wrap(result.first), result.second};
   }
 
@@ -211,12 +211,12 @@ protected:
 private:
   [[nodiscard]] access& accessed() { return tree_; }
 
-  template <class V> std::pair<place, bool> put(bool likely_last, V&& value) {
+  template <class V> std::pair<cursor, bool> put(bool likely_last, V&& value) {
     const auto create = [&] { return tree::make(std::forward<V>(value)); };
     return tree_.insert(tree::element::key_of(value), create, likely_last);
   }
 
-  template <class... Args> std::pair<place, bool> construct(bool likely_last, Args&&... args) {
+  template <class... Args> std::pair<cursor, bool> construct(bool likely_last, Args&&... args) {
     auto made = tree::make(std::forward<Args>(args)...);
     return tree_.insert(made->key(), [&] { return std::move(made); }, likely_last);
   }

@@ -22,7 +22,7 @@ namespace understudy::detail {
 /// survives insertions, erasures and copies.
 template <class Tree> class cow_iterator {
   static constexpr bool is_mutable = !std::is_const_v<Tree>;
-  using place = typename Tree::place;
+  using cursor = typename Tree::cursor;
 
 public:
   using iterator_category = std::bidirectional_iterator_tag;
@@ -33,7 +33,7 @@ public:
 
   cow_iterator() = default;
 
-  cow_iterator(Tree& tree, place at) : tree_{&tree} { move_to(at); }
+  cow_iterator(Tree& tree, cursor at) : tree_{&tree} { move_to(at); }
 
   /// Refers to the element of `other`, with the access that `tree` permits.
   cow_iterator(Tree& tree, cow_iterator<const Tree> other)
@@ -102,7 +102,7 @@ private:
   [[nodiscard]] bool is_current() const { return revision_ == tree_->revision(); }
   [[nodiscard]] bool is_in_leaf() const { return is_current() && at_.holder->leaf(); }
 
-  [[nodiscard]] place position() const {
+  [[nodiscard]] cursor position() const {
     if (!is_current()) [[unlikely]] {
       at_ = Tree::lower_bound(*tree_, mark_.key());
       revision_ = tree_->revision();
@@ -110,14 +110,14 @@ private:
     return at_;
   }
 
-  void move_to(place at) {
+  void move_to(cursor at) {
     at_ = at;
     revision_ = tree_->revision();
     mark_ = at ? bookmark{at.slot()} : bookmark{};
   }
 
   Tree* tree_ = nullptr;
-  mutable place at_;
+  mutable cursor at_;
   mutable std::uint64_t revision_ = 0; ///< of the tree when `at_` was found; 0: unknown
   bookmark mark_;
 };

@@ -42,7 +42,7 @@ namespace understudy {
 template <class Key, class T, class Compare = std::less<Key>>
 class cow_map : public detail::cow_container<Key, std::pair<const Key, T>, Compare> {
   using base = detail::cow_container<Key, std::pair<const Key, T>, Compare>;
-  using typename base::place;
+  using typename base::cursor;
   using typename base::tree;
   template <class K> using key_like = typename base::template key_like<K>;
 
@@ -104,17 +104,17 @@ public:
   }
 
 private:
-  static place existing(place found) {
+  static cursor existing(cursor found) {
     if (!found)
       throw std::out_of_range{"cow_map::at: the key is missing"};
     return found;
   }
 
-  T& value_at(place where) { return this->tree_.lend(where).second; }
+  T& value_at(cursor where) { return this->tree_.lend(where).second; }
 
   /// Uses its arguments only if the key is new.
   template <class K, class... Args>
-  std::pair<place, bool> add(bool likely_last, K&& key, Args&&... args) {
+  std::pair<cursor, bool> add(bool likely_last, K&& key, Args&&... args) {
     const auto create = [&] {
       return tree::make(std::piecewise_construct, std::forward_as_tuple(std::forward<K>(key)),
                         std::forward_as_tuple(std::forward<Args>(args)...));
@@ -122,7 +122,7 @@ private:
     return this->tree_.insert(key, create, likely_last);
   }
 
-  template <class K, class V> std::pair<place, bool> assign(bool likely_last, K&& key, V&& value) {
+  template <class K, class V> std::pair<cursor, bool> assign(bool likely_last, K&& key, V&& value) {
     const auto create = [&] { return tree::make(std::forward<K>(key), std::forward<V>(value)); };
     const auto [where, is_new] = this->tree_.insert(key, create, likely_last);
     if (is_new)

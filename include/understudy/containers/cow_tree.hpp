@@ -33,14 +33,14 @@ public:
 
   /// The position of an element, or the end. It is valid until `revision` changes. The tree is the
   /// only owner of the node if a function that is not const has returned the position.
-  struct place {
+  struct cursor {
     node* holder = nullptr;
     std::size_t index = 0;
 
     [[nodiscard]] cow_slot<Key, Value>& slot() const { return (*holder)[index]; }
     [[nodiscard]] Value& value() const { return slot().element->value(); }
     explicit operator bool() const { return holder != nullptr; }
-    bool operator==(const place&) const = default;
+    bool operator==(const cursor&) const = default;
   };
 
   cow_tree() = default;
@@ -77,34 +77,34 @@ public:
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] const Compare& less() const { return less_; }
 
-  /// Returns a number above 0 that changes whenever a `place` may become invalid.
+  /// Returns a number above 0 that changes whenever a `cursor` may become invalid.
   [[nodiscard]] std::uint64_t revision() const { return revision_.load(std::memory_order_relaxed); }
 
   // -- searches, in a tree that is const or not ---------------------------------------------------
 
-  template <class Self> [[nodiscard]] static place first(Self& self) {
+  template <class Self> [[nodiscard]] static cursor first(Self& self) {
     return seek<side::after>(self, [](const Key&) { return false; });
   }
 
-  template <class Self> [[nodiscard]] static place last(Self& self) {
+  template <class Self> [[nodiscard]] static cursor last(Self& self) {
     return seek<side::before>(self, [](const Key&) { return true; });
   }
 
-  template <class Self, class K> [[nodiscard]] static place lower_bound(Self& self, const K& key) {
+  template <class Self, class K> [[nodiscard]] static cursor lower_bound(Self& self, const K& key) {
     return seek<side::after>(self, self.below(key));
   }
 
-  template <class Self, class K> [[nodiscard]] static place upper_bound(Self& self, const K& key) {
+  template <class Self, class K> [[nodiscard]] static cursor upper_bound(Self& self, const K& key) {
     return seek<side::after>(self, [&](const Key& one) -> bool { return !self.less_(key, one); });
   }
 
-  template <class Self> [[nodiscard]] static place predecessor(Self& self, const Key& key) {
+  template <class Self> [[nodiscard]] static cursor predecessor(Self& self, const Key& key) {
     return seek<side::before>(self, self.below(key));
   }
 
-  template <class Self, class K> [[nodiscard]] static place find(Self& self, const K& key) {
+  template <class Self, class K> [[nodiscard]] static cursor find(Self& self, const K& key) {
     const auto found = lower_bound(self, key);
-    return self.matches(found, key) ? found : place{};
+    return self.matches(found, key) ? found : cursor{};
   }
 
   // -- changes ------------------------------------------------------------------------------------
@@ -116,7 +116,7 @@ public:
   /// Inserts the element that `create` returns, unless `key` exists. Returns the position of the
   /// key, and true if it is new. `likely_last` saves the search if the key is above all others.
   template <class Create>
-  std::pair<place, bool> insert(const Key& key, Create create, bool likely_last = false) {
+  std::pair<cursor, bool> insert(const Key& key, Create create, bool likely_last = false) {
     const bool appends
         = likely_last && size_ > 0 && less_(last(std::as_const(*this)).slot().key(), key);
     const auto [gap, next]
@@ -148,7 +148,7 @@ public:
   }
 
   /// Returns a mutable reference for the application.
-  [[nodiscard]] Value& lend(place at) {
+  [[nodiscard]] Value& lend(cursor at) {
     unshare(at);
     if (lent_[newest_] != at.slot().element) {
       newest_ = (newest_ + 1) % lent_max;
@@ -158,7 +158,7 @@ public:
   }
 
   /// Replaces a shared element with an element that is constructed from `args`.
-  template <class... Args> void replace(place at, Args&&... args) {
+  template <class... Args> void replace(cursor at, Args&&... args) {
     auto* fresh = make(std::forward<Args>(args)...).release();
     std::exchange(at.slot().element, fresh)->release(element::owner);
   }
@@ -168,22 +168,22 @@ private:
 
   /// The end of a descent.
   struct landing {
-    place gap = {};  ///< in a leaf, possibly after its last element
-    place next = {}; ///< the first element after the gap
+    cursor gap = {};  ///< in a leaf, possibly after its last element
+    cursor next = {}; ///< the first element after the gap
   };
 
   template <class K> [[nodiscard]] auto below(const K& key) const {
     return [this, &key](const Key& one) -> bool { return less_(one, key); };
   }
 
-  template <class K> [[nodiscard]] bool matches(place bound, const K& key) const {
+  template <class K> [[nodiscard]] bool matches(cursor bound, const K& key) const {
     return bound && !less_(key, bound.slot().key());
   }
 
   /// Returns the element on one side of the point at which `before` becomes false.
   template <side Side, class Self, class Before>
-  [[nodiscard]] static place seek(Self& self, Before before) {
-    place found;
+  [[nodiscard]] static cursor seek(Self& self, Before before) {
+    cursor found;
     if (!self.root_)
       return found;
     for (auto* at = self.enter(self.root_);;) {
@@ -200,10 +200,10 @@ private:
   template <class Before> [[nodiscard]] landing make_space(Before before) {
     if (!root_)
       root_ = node::make(true).release();
-    place above;
-    place next;
+    cursor above;
+    cursor next;
     for (auto* at = enter(root_);;) {
-      const place here{at, at->count(before)};
+      const cursor here{at, at->count(before)};
       if (at->size() == node::capacity) {
         split(above, here);
         return make_space(before);
@@ -219,7 +219,7 @@ private:
 
   /// Splits the node of `here`. An insertion at its end leaves it almost full, so that sorted input
   /// fills the nodes.
-  void split(place above, place here) {
+  void split(cursor above, cursor here) {
     auto right = node::make(here.holder->leaf());
     if (!above) {
       above.holder = node::make(false).release();
@@ -232,9 +232,9 @@ private:
 
   /// Descends to a leaf that can lose an element.
   template <class Before> [[nodiscard]] landing make_surplus(Before before) {
-    place next;
+    cursor next;
     for (auto* at = enter(root_);;) {
-      const place here{at, at->count(before)};
+      const cursor here{at, at->count(before)};
       if (!at->leaf() && is_sparse(*at->child(here.index))) {
         at = refill(*at, here.index);
         continue;
@@ -278,7 +278,7 @@ private:
     return link;
   }
 
-  void unshare(place at) {
+  void unshare(cursor at) {
     if (at.slot().element->shared()) [[unlikely]]
       replace(at, std::as_const(at.value()));
   }

@@ -17,7 +17,7 @@
 
 namespace understudy {
 
-/// The end of a log, or a place in it.
+/// The end of a log, or a position in it.
 ///
 /// Ordered as elections compare logs: by term first, then by index (§5.4.1). Comparing both at
 /// once, as a vector, would let an old long log win (E3).

@@ -24,15 +24,15 @@ namespace understudy {
 
 namespace detail {
 
-template <class T> T* object_at(void* place) noexcept {
-  return std::launder(static_cast<T*>(place));
+template <class T> T* object_at(void* memory) noexcept {
+  return std::launder(static_cast<T*>(memory));
 }
 
 /// Copies, moves and destroys objects of one type. All are null for a trivially copyable type.
 struct lifetime_functions {
   void (*copy)(void* to, void* from) = nullptr;
   void (*move)(void* to, void* from) noexcept = nullptr;
-  void (*destroy)(void* place) noexcept = nullptr;
+  void (*destroy)(void* memory) noexcept = nullptr;
 };
 
 template <class T> struct lifetime_of {
@@ -40,7 +40,7 @@ template <class T> struct lifetime_of {
 
   static void copy(void* to, void* from) { ::new (to) T(*object_at<const T>(from)); }
   static void move(void* to, void* from) noexcept { ::new (to) T(std::move(*object_at<T>(from))); }
-  static void destroy(void* place) noexcept { object_at<T>(place)->~T(); }
+  static void destroy(void* memory) noexcept { object_at<T>(memory)->~T(); }
 };
 
 template <class T> consteval lifetime_functions functions_for() {
@@ -75,7 +75,7 @@ public:
     requires is_listed<T, List>
   // NOLINTNEXTLINE(bugprone-forwarding-reference-overload): the constraint excludes this class
   flat_variant(Value&& value) : index_{index_in<T, List>} {
-    ::new (place()) T(std::forward<Value>(value));
+    ::new (memory()) T(std::forward<Value>(value));
   }
 
   flat_variant(const flat_variant& other) : index_{other.index_} { fill(lifetime().copy, other); }
@@ -100,7 +100,7 @@ public:
   void take(T&& value) noexcept {
     destroy();
     index_ = index_in<T, List>;
-    ::new (place()) T(std::forward<T>(value));
+    ::new (memory()) T(std::forward<T>(value));
   }
 
   /// Returns the position of the value's type in `List`.
@@ -113,10 +113,10 @@ public:
 
   /// Returns the value if it is a `T`, and null otherwise.
   template <class T> [[nodiscard]] T* as() noexcept {
-    return is<T>() ? detail::object_at<T>(place()) : nullptr;
+    return is<T>() ? detail::object_at<T>(memory()) : nullptr;
   }
   template <class T> [[nodiscard]] const T* as() const noexcept {
-    return is<T>() ? detail::object_at<T>(place()) : nullptr;
+    return is<T>() ? detail::object_at<T>(memory()) : nullptr;
   }
 
   /// Returns the value, which must be a `T`.
@@ -126,7 +126,7 @@ public:
   template <class T> [[nodiscard]] T get() && { return std::move(get<T>()); }
   template <class T> [[nodiscard]] const T& get() const& {
     UNDERSTUDY_ASSERT(is<T>(), "a variant holds the expected type");
-    return *detail::object_at<T>(place());
+    return *detail::object_at<T>(memory());
   }
 
   /// Returns `visitor(value)`. The result must have the same type for all alternatives.
@@ -142,7 +142,7 @@ public:
   }
 
 private:
-  [[nodiscard]] void* place() const noexcept { return &buffer_; }
+  [[nodiscard]] void* memory() const noexcept { return &buffer_; }
 
   [[nodiscard]] const detail::lifetime_functions& lifetime() const noexcept {
     static constexpr auto table = detail::lifetimes_of(List{});
@@ -151,14 +151,14 @@ private:
 
   void fill(void (*construct)(void* to, void* from), const flat_variant& from) {
     if (construct)
-      construct(place(), from.place());
+      construct(memory(), from.memory());
     else
-      std::memcpy(place(), from.place(), sizeof buffer_);
+      std::memcpy(memory(), from.memory(), sizeof buffer_);
   }
 
   void destroy() noexcept {
     if (const auto end = lifetime().destroy)
-      end(place());
+      end(memory());
   }
 
   template <class T, class Visitor> static decltype(auto) call(Visitor& visitor, void* value) {
@@ -167,7 +167,7 @@ private:
 
   template <class... Ts, class Visitor> decltype(auto) dispatch(Visitor& visitor) const {
     static constexpr std::array table{&call<Ts, Visitor>...};
-    return table[index_](visitor, place());
+    return table[index_](visitor, memory());
   }
 
   mutable decltype(detail::buffer_of(List{})) buffer_; ///< the accessors restore `const`

@@ -52,7 +52,7 @@ template <class Tag> struct identifier {
 /// Raft's term (§5.1): at most one leader in each. The first election is for term 1.
 using term_number = counter<struct term_tag>;
 
-/// A place in the log. The first entry has index 1; 0 is "before the log".
+/// A position in the log. The first entry has index 1; 0 is "before the log".
 using log_index = counter<struct index_tag>;
 
 /// Numbers a session's requests from 1. Session and number identify a request permanently.

@@ -102,10 +102,10 @@ struct start_list {
   /// Returns the number of all starts, listed or not.
   [[nodiscard]] std::uint64_t count() const { return forgotten + listed.size(); }
 
-  /// Returns start `place`, counted from 0; null if it is not listed.
-  [[nodiscard]] const process_start* at(std::uint64_t place) const {
-    return place >= forgotten && place < count()
-               ? &listed[static_cast<std::size_t>(place - forgotten)]
+  /// Returns start `ordinal`, counted from 0; null if it is not listed.
+  [[nodiscard]] const process_start* at(std::uint64_t ordinal) const {
+    return ordinal >= forgotten && ordinal < count()
+               ? &listed[static_cast<std::size_t>(ordinal - forgotten)]
                : nullptr;
   }
 
@@ -151,8 +151,8 @@ enum class lineage : std::uint8_t {
 /// Compares two lists. Starts that one of them does not list count as equal.
 [[nodiscard]] inline lineage compare(const start_list& known, const start_list& shown) {
   const auto common = std::min(known.count(), shown.count());
-  for (auto place = std::max(known.forgotten, shown.forgotten); place < common; ++place)
-    if (known.at(place)->number != shown.at(place)->number)
+  for (auto ordinal = std::max(known.forgotten, shown.forgotten); ordinal < common; ++ordinal)
+    if (known.at(ordinal)->number != shown.at(ordinal)->number)
       return lineage::other;
   if (known.count() == shown.count())
     return lineage::same;
@@ -161,9 +161,9 @@ enum class lineage : std::uint8_t {
 
 /// Returns the first start of `of` that certainly is not one of `other`; null if there is none.
 [[nodiscard]] inline const process_start* first_own(const start_list& of, const start_list& other) {
-  for (auto place = std::max(of.forgotten, other.forgotten); place < of.count(); ++place)
-    if (place >= other.count() || other.at(place)->number != of.at(place)->number)
-      return of.at(place);
+  for (auto ordinal = std::max(of.forgotten, other.forgotten); ordinal < of.count(); ++ordinal)
+    if (ordinal >= other.count() || other.at(ordinal)->number != of.at(ordinal)->number)
+      return of.at(ordinal);
   return nullptr;
 }
 
@@ -189,8 +189,8 @@ enum class lineage : std::uint8_t {
 [[nodiscard]] inline bool has_kept(const start_list& known, const confirmed_state& confirmed,
                                    const start_list& shown) {
   const auto first = std::max(known.count(), shown.forgotten);
-  for (auto place = first; place < shown.count(); ++place)
-    if (!includes(shown.at(place)->found, confirmed))
+  for (auto ordinal = first; ordinal < shown.count(); ++ordinal)
+    if (!includes(shown.at(ordinal)->found, confirmed))
       return false;
   return true;
 }

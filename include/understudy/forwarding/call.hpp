@@ -16,8 +16,8 @@
 
 namespace understudy {
 
-/// The stage of an open call.
-enum class call_stage : std::uint8_t {
+/// The phase of an open call.
+enum class call_phase : std::uint8_t {
   held = 0,     ///< kept until there is a node to send it to
   paused = 1,   ///< kept until `due`
   sent = 2,     ///< sent to the node `at`
@@ -38,7 +38,7 @@ struct call {
   std::size_t weight_bytes = 0; ///< counts towards `bytes_max`
   std::uint32_t attempts = 0;   ///< consecutive attempts at the same node
   std::uint32_t misses = 0;     ///< nodes that could not serve this watcher
-  call_stage stage = call_stage::held;
+  call_phase phase = call_phase::held;
   bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
   bool own = false;      ///< a command whose session and number this component assigns
   bool internal = false; ///< made by this component itself, so it has no caller
@@ -65,7 +65,7 @@ struct ended_call {
 
 /// Returns true if a call may have been applied, or may still be applied.
 [[nodiscard]] inline bool in_doubt(const call& c) {
-  const bool out = c.stage == call_stage::sent || c.stage == call_stage::proposed;
+  const bool out = c.phase == call_phase::sent || c.phase == call_phase::proposed;
   return is_write(c.body) && (c.doubtful || out);
 }
 

@@ -39,7 +39,7 @@ public:
       hold(id);
   }
 
-  /// Adds a call whose next stage the owner sets. Returns none if there was no space for it.
+  /// Adds a call whose next phase the owner sets. Returns none if there was no space for it.
   [[nodiscard]] ticket admit(call&& c) {
     c.weight_bytes = weight_of(c.body);
     const bool room = calls_.size() < options_.calls_max
@@ -82,7 +82,7 @@ public:
   [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
 
-  /// Returns the space if at most `own_max` own commands may be open. One place is left for the
+  /// Returns the space if at most `own_max` own commands may be open. One slot is left for the
   /// request that opens a session. The size of further calls is unknown, so they get half of
   /// `bytes_max`.
   [[nodiscard]] call_space space(std::size_t own_max = SIZE_MAX) const {
@@ -140,13 +140,13 @@ public:
   }
 
   /// Calls `send(ticket, call&)` for each held call, oldest first. A call stays held unless `send`
-  /// changes its stage.
+  /// changes its phase.
   template <class Send> void each_held(Send send) {
     std::swap(held_, sending_);
     for (const auto id : sending_)
-      if (auto* c = calls_.find(id); c && c->stage == call_stage::held) {
+      if (auto* c = calls_.find(id); c && c->phase == call_phase::held) {
         send(id, *c);
-        if (c = calls_.find(id); c && c->stage == call_stage::held)
+        if (c = calls_.find(id); c && c->phase == call_phase::held)
           held_.push_back(id);
       }
     sending_.clear();
@@ -175,7 +175,7 @@ public:
     ++c.attempts;
     c.at = at;
     c.sent_at = now;
-    c.stage = call_stage::sent;
+    c.phase = call_phase::sent;
     calls_.schedule(c, std::min(c.deadline, now + time_left + options_.answer_grace));
     return {fresh, next_body(c), time_left};
   }
@@ -230,7 +230,7 @@ public:
   /// Calls `lose_attempt` for every attempt at a node for which `lost(member)` holds.
   template <class Predicate> void lose_attempts_at(Predicate lost) {
     for (const auto id :
-         calls_.select([&](const call& c) { return c.stage == call_stage::sent && lost(c.at); }))
+         calls_.select([&](const call& c) { return c.phase == call_phase::sent && lost(c.at); }))
       lose_attempt(id);
   }
 
@@ -242,13 +242,13 @@ public:
 
   /// Retries a paused call immediately.
   void resume(ticket id) {
-    if (calls_.find(id)->stage == call_stage::paused)
+    if (calls_.find(id)->phase == call_phase::paused)
       hold(id);
   }
 
   /// Retries all paused calls immediately, for example because the leader has changed.
   void resume_all() {
-    for (const auto id : calls_.select([](const call& c) { return c.stage == call_stage::paused; }))
+    for (const auto id : calls_.select([](const call& c) { return c.phase == call_phase::paused; }))
       hold(id);
   }
 
@@ -260,7 +260,7 @@ public:
     window_.lost(session);
     for (const auto id : calls_.select([&](const call& c) {
            return c.own && std::get<command>(c.body).session == session
-                  && (c.stage == call_stage::held || c.stage == call_stage::paused);
+                  && (c.phase == call_phase::held || c.phase == call_phase::paused);
          })) {
       auto& c = *calls_.find(id);
       if (!c.doubtful) {
@@ -279,7 +279,7 @@ public:
   /// Fails the held calls that must not be forwarded again, after this node has lost leadership.
   void refuse_last_hops(member_id leader) {
     for (const auto id :
-         calls_.select([](const call& c) { return c.last_hop && c.stage == call_stage::held; }))
+         calls_.select([](const call& c) { return c.last_hop && c.phase == call_phase::held; }))
       close(id, fail(errc::not_leader, {}, leader));
   }
 
@@ -295,7 +295,7 @@ public:
       auto* c = calls_.find(id);
       if (!c)
         continue;
-      if (c->stage == call_stage::sent) {
+      if (c->phase == call_phase::sent) {
         const auto until = std::min(c->deadline, progress_.expected_until(*c, first_attempt_));
         if (now < until) {
           calls_.schedule(*c, until);
@@ -305,7 +305,7 @@ public:
       }
       if (now >= c->deadline)
         close(id, tl::unexpected{at_deadline(*c)});
-      else if (c->stage == call_stage::sent)
+      else if (c->phase == call_phase::sent)
         lose_attempt(id, errc::timed_out);
       else
         hold(id);
@@ -380,7 +380,7 @@ private:
 
   void hold(ticket id) {
     auto& c = *calls_.find(id);
-    c.stage = call_stage::held;
+    c.phase = call_phase::held;
     calls_.schedule(c, c.deadline);
     if (needs_number(c))
       waiting_.push_back(id);
@@ -390,7 +390,7 @@ private:
 
   void pause(ticket id, instant until) {
     auto& c = *calls_.find(id);
-    c.stage = call_stage::paused;
+    c.phase = call_phase::paused;
     calls_.schedule(c, std::min(until, c.deadline));
   }
 

@@ -65,9 +65,9 @@ public:
   void close(const command& c) {
     if (!c.session || c.session != session_ || c.number < base_)
       return;
-    const auto place = static_cast<std::size_t>(c.number - base_);
-    UNDERSTUDY_ASSERT(place < closed_.size(), "only assigned numbers are closed");
-    closed_[place] = true;
+    const auto position = static_cast<std::size_t>(c.number - base_);
+    UNDERSTUDY_ASSERT(position < closed_.size(), "only assigned numbers are closed");
+    closed_[position] = true;
     for (; !closed_.empty() && closed_.front(); ++base_)
       closed_.pop_front();
   }

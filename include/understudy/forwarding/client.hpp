@@ -72,7 +72,7 @@ public:
   void on(member_id from, answers& m, instant now, outbox&) {
     for (auto& a : m.batch) {
       auto* c = calls_.find(a.id);
-      if (!c || c->stage != call_stage::sent || c->at != from)
+      if (!c || c->phase != call_phase::sent || c->at != from)
         continue; // a reply to an abandoned attempt
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
         failures_ = 0;

@@ -42,10 +42,10 @@ private:
     std::vector<ticket> seen = {}; ///< above the floor, in order
 
     [[nodiscard]] bool first_time(ticket id) {
-      const auto place = std::lower_bound(seen.begin(), seen.end(), id);
-      if (id <= floor || (place != seen.end() && *place == id))
+      const auto found = std::lower_bound(seen.begin(), seen.end(), id);
+      if (id <= floor || (found != seen.end() && *found == id))
         return false;
-      seen.insert(place, id);
+      seen.insert(found, id);
       if (seen.size() > remembered_max) {
         floor = seen.front();
         seen.erase(seen.begin());

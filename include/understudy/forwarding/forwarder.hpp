@@ -90,7 +90,7 @@ public:
       if (a.result && from == view().leader)
         served_until_ = now + options_.proof_time;
       const auto* c = calls_.find(a.id);
-      if (!c || c->stage != call_stage::sent || c->at != from)
+      if (!c || c->phase != call_phase::sent || c->at != from)
         continue; // a reply to an abandoned attempt
       if (!a.result && a.result.error().code == errc::not_leader)
         finder_.refused(from, a.result.error().leader);
@@ -152,7 +152,7 @@ public:
 
   void on(replica_answer& m, instant now, outbox&) {
     const auto* c = calls_.find(m.id);
-    if (!c || c->stage != call_stage::asking)
+    if (!c || c->phase != call_phase::asking)
       return;
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
@@ -197,7 +197,7 @@ public:
   void on(drain_calls&, instant, outbox&) {
     draining_.begin();
     const auto is_watch = [](const call& c) {
-      return c.stage == call_stage::asking && wire::is_watch(std::get<query>(c.body).body);
+      return c.phase == call_phase::asking && wire::is_watch(std::get<query>(c.body).body);
     };
     for (const auto id : calls_.select(is_watch))
       calls_.close(id, fail(errc::stopped, "the node is stopping"));
@@ -331,7 +331,7 @@ private:
   }
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {
-    c.stage = call_stage::asking;
+    c.phase = call_phase::asking;
     out.tell(ask_replica{id, std::get<query>(c.body).body, at_least, c.deadline});
   }
 
@@ -414,13 +414,13 @@ private:
 
   void serve(ticket id, call& c) {
     if (is_write(c.body)) {
-      c.stage = call_stage::proposed;
+      c.phase = call_phase::proposed;
       // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
                        payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
                        c.last_hop);
     } else {
-      c.stage = call_stage::reading;
+      c.phase = call_phase::reading;
       serving_.read(id);
     }
   }

@@ -103,8 +103,8 @@ public:
 
   /// Returns the node to try after `node` has failed.
   [[nodiscard]] member_id after(member_id node) const {
-    const auto place = std::ranges::find(order_, node);
-    return place == order_.end() || place + 1 == order_.end() ? first() : *(place + 1);
+    const auto at = std::ranges::find(order_, node);
+    return at == order_.end() || at + 1 == order_.end() ? first() : *(at + 1);
   }
 
 private:

@@ -36,7 +36,7 @@ public:
       if (!d.what.batch.empty())
         send(d, out);
     drafts_.clear();
-    places_.clear();
+    positions_.clear();
   }
 
 private:
@@ -49,10 +49,10 @@ private:
   draft& draft_for(member_id to) {
     if (!drafts_.empty() && drafts_.back().to == to)
       return drafts_.back();
-    const auto [place, fresh] = places_.try_emplace(to, drafts_.size());
+    const auto [position, fresh] = positions_.try_emplace(to, drafts_.size());
     if (fresh)
       drafts_.push_back({to, 0, blank_});
-    return drafts_[place->second];
+    return drafts_[position->second];
   }
 
   void send(draft& d, outbox& out) {
@@ -64,7 +64,7 @@ private:
   std::size_t bytes_max_;
   Batch blank_;
   std::vector<draft> drafts_;
-  std::unordered_map<member_id, std::size_t> places_;
+  std::unordered_map<member_id, std::size_t> positions_;
 };
 
 } // namespace understudy

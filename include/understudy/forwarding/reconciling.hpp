@@ -79,9 +79,9 @@ private:
   /// has its place in the log and its outcome follows soon.
   static void settle_first(ticket id, call_tracker& calls) {
     auto& c = *calls.find(id);
-    if (c.settling || c.stage == call_stage::proposed)
+    if (c.settling || c.phase == call_phase::proposed)
       return;
-    if (c.stage == call_stage::sent)
+    if (c.phase == call_phase::sent)
       calls.lose_attempt(id);
     c.settling = true;
   }

@@ -137,7 +137,7 @@ enum class next_step : std::uint8_t {
 [[nodiscard]] inline failure at_deadline(const call& c) {
   if (in_doubt(c))
     return {errc::outcome_unknown, "the deadline passed with the request in flight"};
-  if (c.stage != call_stage::held && c.stage != call_stage::paused)
+  if (c.phase != call_phase::held && c.phase != call_phase::paused)
     return {errc::timed_out, "the deadline passed before a reply arrived"};
   return {errc::no_leader, "the deadline passed before a leader was available"};
 }

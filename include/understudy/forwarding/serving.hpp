@@ -54,12 +54,12 @@ public:
   /// Takes the core's reply to a batch. Calls `refused(ticket)` for each call that is not in the
   /// log.
   template <class Refused> void on(const proposed& m, Refused refused) {
-    const auto place = std::find_if(batches_.begin(), batches_.end(),
+    const auto found = std::find_if(batches_.begin(), batches_.end(),
                                     [&](const auto& b) { return b.name == m.batch; });
-    if (place == batches_.end())
+    if (found == batches_.end())
       return; // the batch was abandoned
-    const auto batch = std::move(place->calls);
-    batches_.erase(place);
+    const auto batch = std::move(found->calls);
+    batches_.erase(found);
     UNDERSTUDY_ASSERT(m.count <= batch.size(), "the core proposes no more than the batch");
     UNDERSTUDY_ASSERT(m.count == 0 || in_log_.empty() || in_log_.back().index < m.first,
                       "within a term the log only grows");

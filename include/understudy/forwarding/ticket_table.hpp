@@ -34,31 +34,32 @@ public:
       free_.push_back(static_cast<std::uint32_t>(slots_.size()));
       slots_.emplace_back();
     }
-    const auto place = free_.back();
+    const auto position = free_.back();
     free_.pop_back();
-    slots_[place].value = std::move(value);
-    return slots_[place].id = next_ticket(place);
+    slots_[position].value = std::move(value);
+    return slots_[position].id = next_ticket(position);
   }
 
   /// Returns the value, or null if it was removed or has a newer ticket.
   [[nodiscard]] T* find(ticket id) {
-    const auto place = place_of(id);
-    return id && place < slots_.size() && slots_[place].id == id ? &slots_[place].value : nullptr;
+    const auto position = position_of(id);
+    return id && position < slots_.size() && slots_[position].id == id ? &slots_[position].value
+                                                                       : nullptr;
   }
 
   /// Gives a value a new ticket. The old ticket becomes invalid.
   ticket rename(ticket id) {
     UNDERSTUDY_ASSERT(find(id), "only a valid ticket is replaced");
-    return slots_[place_of(id)].id = next_ticket(place_of(id));
+    return slots_[position_of(id)].id = next_ticket(position_of(id));
   }
 
   /// Removes the value of a valid ticket and returns it.
   T remove(ticket id) {
     UNDERSTUDY_ASSERT(find(id), "a value is removed once");
-    const auto place = place_of(id);
-    slots_[place].id = {};
-    free_.push_back(place);
-    return std::move(slots_[place].value);
+    const auto position = position_of(id);
+    slots_[position].id = {};
+    free_.push_back(position);
+    return std::move(slots_[position].value);
   }
 
   /// Destroys all values.
@@ -87,14 +88,14 @@ private:
     T value = {};
   };
 
-  static std::uint32_t place_of(ticket id) {
+  static std::uint32_t position_of(ticket id) {
     return static_cast<std::uint32_t>(id.value & slot_mask);
   }
 
-  ticket next_ticket(std::uint32_t place) {
+  ticket next_ticket(std::uint32_t position) {
     if (++count_ << SlotBits == 0) // ticket 0 is none
       ++count_;
-    return ticket{count_ << SlotBits | place};
+    return ticket{count_ << SlotBits | position};
   }
 
   std::vector<slot> slots_;

@@ -161,14 +161,14 @@ private:
 
   template <class Sources>
   [[nodiscard]] static auto find(Sources& in, member_id id) -> decltype(in.data()) {
-    const auto place = std::find_if(in.begin(), in.end(), [&](auto& s) { return s.id == id; });
-    return place == in.end() ? nullptr : &*place;
+    const auto found = std::find_if(in.begin(), in.end(), [&](auto& s) { return s.id == id; });
+    return found == in.end() ? nullptr : &*found;
   }
 
   /// Returns the nearest available follower, or null. Among equals, picks the first after the
   /// current source.
   [[nodiscard]] const source* next_in_turn(instant now, member_id leader) const {
-    const auto start = place_after_current();
+    const auto start = position_after_current();
     const source* best = nullptr;
     for (std::size_t step = 0; step < sources_.size(); ++step) {
       const auto& s = sources_[(start + step) % sources_.size()];
@@ -205,7 +205,7 @@ private:
   }
 
   /// Returns the start of the search. This node's random id spreads listeners over the sources.
-  [[nodiscard]] std::size_t place_after_current() const {
+  [[nodiscard]] std::size_t position_after_current() const {
     const auto* current = find(sources_, current_);
     return current ? static_cast<std::size_t>(current - sources_.data()) + 1
                    : static_cast<std::size_t>(self_.value % sources_.size());

@@ -83,9 +83,9 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     next.protocol_version
         = std::min(next.protocol_version, protocol_to_use(added.protocol_version));
   }
-  for (const auto& place : seats(next).places)
-    if (place.claim == claim::voter)
-      next.voters.push_back(place.id);
+  for (const auto& seated : seats(next).members)
+    if (seated.claim == claim::voter)
+      next.voters.push_back(seated.id);
   if (before)
     if (auto good = detail::replace_lost(next, *before); !good)
       return tl::unexpected<failure>{std::move(good.error())};

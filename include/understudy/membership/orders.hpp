@@ -64,7 +64,7 @@ public:
   }
 
   /// Takes a request of this node. `result` returns the outcome.
-  [[nodiscard]] ticket place(order what, instant deadline, monitor_context s) {
+  [[nodiscard]] ticket submit(order what, instant deadline, monitor_context s) {
     open_.push_back({.id = s.tickets.next(),
                      .caller = {},
                      .own = true,
@@ -216,7 +216,7 @@ public:
   [[nodiscard]] std::optional<expected<log_index>>
   pump(order what, instant deadline, interval pause, admin_sender& sender, monitor_context s) {
     if (!id_ && s.now >= next_)
-      id_ = sender.place(std::move(what), deadline, s);
+      id_ = sender.submit(std::move(what), deadline, s);
     auto outcome = sender.result(id_);
     if (outcome) {
       id_ = {};

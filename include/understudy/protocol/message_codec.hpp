@@ -44,9 +44,9 @@ template <class... Ms> consteval auto decoders_of(type_list<Ms...>) {
 /// Fails with `undecodable` if no release up to this one writes this frame. The text has the kind.
 [[nodiscard]] inline expected<peer_message> decode(const frame& from) {
   static constexpr auto decoders = detail::decoders_of(peer_message_types{});
-  const auto place = message_index(from.kind);
-  auto read
-      = place ? decoders[*place](from.body) : fail(errc::undecodable, "the frame is not a message");
+  const auto position = message_index(from.kind);
+  auto read = position ? decoders[*position](from.body)
+                       : fail(errc::undecodable, "the frame is not a message");
   if (!read)
     read.error().detail += " (kind " + std::to_string(static_cast<unsigned>(from.kind)) + ")";
   return read;

@@ -324,9 +324,9 @@ public:
     return std::max(agreed, previous.index);
   }
 
-  /// Returns true if the log holds the entry at `place`, or it is before the base.
-  [[nodiscard]] bool agrees_at(log_position place) const {
-    return place.index < log.base().index || log.matches(place);
+  /// Returns true if the log holds the entry at `where`, or it is before the base.
+  [[nodiscard]] bool agrees_at(log_position where) const {
+    return where.index < log.base().index || log.matches(where);
   }
 
   /// Marks everything up to `index` as committed. The commit index never decreases.

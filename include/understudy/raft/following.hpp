@@ -118,7 +118,7 @@ public:
     if (now < own_turn(state) || (leader_ && !lost_))
       return;
     if (const auto rest = state.abstains_for(now); rest > interval{0}) {
-      campaign_at_ = now + rest + (leader_ ? place_in_schedule(state) : spread(state));
+      campaign_at_ = now + rest + (leader_ ? delay_in_schedule(state) : spread(state));
       return;
     }
     campaign_at_ = now + fallback(state);
@@ -143,7 +143,7 @@ private:
     lost_ = true;
     lost_at_ = now;
     state.lost_leader = leader_;
-    campaign_at_ = now + place_in_schedule(state);
+    campaign_at_ = now + delay_in_schedule(state);
   }
 
   /// Gives the candidate that received this node's vote an election timeout to win.
@@ -157,15 +157,15 @@ private:
   /// schedule resumes. The delay is at most an election timeout, because some candidates cannot
   /// win.
   void pre_voted(core_state& state, instant now) {
-    const auto own = 2 * state.options.campaign_step + place_among_voters(state, 0);
+    const auto own = 2 * state.options.campaign_step + delay_among_voters(state, 0);
     campaign_at_ = std::max(campaign_at_, now + std::min(own, state.options.election_timeout_min));
   }
 
-  /// Schedules a campaign after refusing a candidate with an older log. This node takes its place
+  /// Schedules a campaign after refusing a candidate with an older log. This node takes its turn
   /// among the voters without waiting for a listener.
   void refused_older_log(core_state& state, instant now) {
     if (!hears_leader(state, now))
-      campaign_at_ = std::min(campaign_at_, now + place_among_voters(state, 0));
+      campaign_at_ = std::min(campaign_at_, now + delay_among_voters(state, 0));
   }
 
   /// Returns the time after which a silent leader counts as lost.
@@ -186,36 +186,38 @@ private:
 
   /// Returns the delay after a lost election that lasted `took`. The winner may need as long again
   /// to receive its last stored vote and contact all nodes. To avoid deposing it, this node waits
-  /// twice `took` plus its place in the schedule. A random delay that grows with each defeat breaks
+  /// twice `took` plus its turn in the schedule. A random delay that grows with each defeat breaks
   /// ties (§9.3).
   interval after_defeat(core_state& state, interval took) const {
     const auto step = std::max(state.options.campaign_step, 2 * took);
     const auto span = step * (std::int64_t{1} << std::min(++state.defeats, 16u));
-    return std::min(step + place_in_schedule(state) + state.random.between(interval{0}, span),
+    return std::min(step + delay_in_schedule(state) + state.random.between(interval{0}, span),
                     fallback(state));
   }
 
   /// Returns this node's delay after the leader's loss. The listener that would get the seat is
   /// first.
-  interval place_in_schedule(core_state& state) const {
+  interval delay_in_schedule(core_state& state) const {
     if (!state.newest().content)
       return fallback(state);
     const auto& ranks = state.committed().content;
     const auto first
         = ranks ? understudy_of(*ranks, *state.newest().content, state.lost_leader) : member_id{};
-    return first == state.self ? interval{0} : place_among_voters(state, first ? 1 : 0);
+    return first == state.self ? interval{0} : delay_among_voters(state, first ? 1 : 0);
   }
 
   /// Returns this node's delay among the voters. A node without a vote checks again after an
   /// election timeout. A node that cannot apply or store also waits that long. It still campaigns,
   /// because it may have the only log that can win.
-  interval place_among_voters(core_state& state, std::size_t first) const {
+  interval delay_among_voters(core_state& state, std::size_t first) const {
     const auto& in_force = state.newest().content;
-    const auto place
-        = in_force ? campaign_place(*in_force, state.self, state.lost_leader, first) : std::nullopt;
-    if (!place || state.machine_failed || state.durable.is_full())
+    const auto position = in_force
+                              ? campaign_position(*in_force, state.self, state.lost_leader, first)
+                              : std::nullopt;
+    if (!position || state.machine_failed || state.durable.is_full())
       return fallback(state);
-    return state.random.jittered(state.options.campaign_step * static_cast<std::int64_t>(*place));
+    return state.random.jittered(state.options.campaign_step
+                                 * static_cast<std::int64_t>(*position));
   }
 
   member_id leader_;      ///< the leader whose loss starts the schedule

@@ -56,11 +56,11 @@ public:
     return i == base_.index ? base_ : at(i).position();
   }
 
-  /// Returns true if `place` is the base, or the position of an entry in the log.
-  [[nodiscard]] bool matches(log_position place) const {
-    if (place.index == last_.index)
-      return place.term == last_.term;
-    return holds(place.index) ? at(place.index).term == place.term : place == base_;
+  /// Returns true if `where` is the base, or the position of an entry in the log.
+  [[nodiscard]] bool matches(log_position where) const {
+    if (where.index == last_.index)
+      return where.term == last_.term;
+    return holds(where.index) ? at(where.index).term == where.term : where == base_;
   }
 
   /// Returns the term at `i`, which may be the base; none outside the log.

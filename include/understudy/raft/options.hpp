@@ -23,7 +23,7 @@ struct core_options {
   /// Maximum of the random election timeout, which is drawn again for each wait.
   interval election_timeout_max = std::chrono::milliseconds{600};
   interval campaign_step
-      = std::chrono::milliseconds{5}; ///< time between two places of the schedule; > 0
+      = std::chrono::milliseconds{5}; ///< time between two turns of the schedule; > 0
   /// Maximum time for which proposals wait during a leadership transfer; > 0.
   interval transfer_limit = std::chrono::milliseconds{50};
   /// If proposals follow each other within this time, the leader sends a new commit index with the

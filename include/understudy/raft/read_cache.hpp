@@ -111,13 +111,13 @@ private:
   }
 
   /// Reads end in order, so the oldest slot is never in progress or too new to have been used.
-  void start(slot place, read_stored what) {
+  void start(slot empty_slot, read_stored what) {
     if (std::ranges::count(slots_, false, &slot::is_read) >= std::ptrdiff_t{reads_max})
       return;
     if (slots_.size() == 2 * reads_max)
       slots_.pop_front();
-    place.id = what.id = {++reads_};
-    slots_.push_back(std::move(place));
+    empty_slot.id = what.id = {++reads_};
+    slots_.push_back(std::move(empty_slot));
     unsent_.push_back(std::move(what));
   }
 

@@ -27,9 +27,9 @@ public:
     for (auto id : wanted) {
       if (id == state.self || find(id))
         continue;
-      const auto place = std::ranges::lower_bound(peers_, id, {}, id_of);
+      const auto lower = std::ranges::lower_bound(peers_, id, {}, id_of);
       auto& peer
-          = peers_.emplace(place, id, progress{++state.streams, state.log.last().index})->second;
+          = peers_.emplace(lower, id, progress{++state.streams, state.log.last().index})->second;
       peer.last_answer = now; // a grace period of one timeout for the first reply
     }
   }

@@ -29,9 +29,9 @@ namespace understudy {
 /// `in_force`. The `first` steps are reserved for other nodes.
 ///
 /// The roster of `in_force` gives the join order. A voter that was dropped from it comes last.
-[[nodiscard]] inline std::optional<std::size_t> campaign_place(const configuration& in_force,
-                                                               member_id self, member_id leader,
-                                                               std::size_t first = 0) {
+[[nodiscard]] inline std::optional<std::size_t> campaign_position(const configuration& in_force,
+                                                                  member_id self, member_id leader,
+                                                                  std::size_t first = 0) {
   if (!has_vote(in_force, self))
     return std::nullopt;
   std::size_t before = first;

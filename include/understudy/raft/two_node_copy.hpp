@@ -54,7 +54,7 @@ private:
     if (!ranks)
       return nullptr;
     const auto seating = seats(ranks->members, ranks->rules.max_voters);
-    for (const auto& p : seating.places) {
+    for (const auto& p : seating.members) {
       if (p.claim != claim::temporary_listener)
         continue;
       const auto* visit = pulls.find(p.id);

@@ -47,7 +47,7 @@ public:
     if (recent_.size() < recent_max)
       recent_.push_back(sum_);
     else
-      recent_[place_of(last_)] = sum_;
+      recent_[position_of(last_)] = sum_;
     if (last_.value % sparse_step != 0)
       return;
     sparse_.push_back({last_, sum_});
@@ -103,7 +103,7 @@ private:
     return random_source{value}.next();
   }
 
-  [[nodiscard]] std::size_t place_of(log_index index) const {
+  [[nodiscard]] std::size_t position_of(log_index index) const {
     return static_cast<std::size_t>((index - start_ - 1) % recent_max);
   }
 
@@ -113,7 +113,7 @@ private:
     if (index < start_ || index > last_)
       return std::nullopt;
     if (last_ - index < recent_max)
-      return recent_[place_of(index)];
+      return recent_[position_of(index)];
     const auto found = std::ranges::lower_bound(sparse_, index, {}, &digest_sum::index);
     if (found == sparse_.end() || found->index != index)
       return std::nullopt;

@@ -73,7 +73,7 @@ public:
   [[nodiscard]] const stored_reply* find(request_number number) const {
     if (number < below_ || number >= end_)
       return nullptr;
-    const auto& found = ring_[place(number)];
+    const auto& found = ring_[position_of(number)];
     return found.what == stored_reply::kind::none ? nullptr : &found;
   }
 
@@ -90,13 +90,13 @@ public:
       widen(number - below_ + 1);
     end_ = std::max(end_, number.next());
     stored_bytes_ += what.reply.size();
-    return ring_[place(number)] = std::move(what);
+    return ring_[position_of(number)] = std::move(what);
   }
 
   /// Drops every reply below `number`. `below()` never decreases.
   void forget_below(request_number number) {
     for (; below_ < number && below_ < end_; ++below_) {
-      auto& old = ring_[place(below_)];
+      auto& old = ring_[position_of(below_)];
       stored_bytes_ -= old.reply.size();
       old = stored_reply{};
     }
@@ -131,11 +131,11 @@ public:
   static void serialize_indexes(auto& archive, auto& self) {
     for (auto number = self.below_; number < self.end_; ++number)
       if (self.find(number))
-        archive(self.ring_[self.place(number)].index);
+        archive(self.ring_[self.position_of(number)].index);
   }
 
 private:
-  [[nodiscard]] std::size_t place(request_number number) const {
+  [[nodiscard]] std::size_t position_of(request_number number) const {
     return static_cast<std::size_t>(number.value) & (ring_.size() - 1);
   }
 
@@ -143,7 +143,7 @@ private:
     std::vector<stored_reply> old(std::bit_ceil(std::max<std::size_t>(width, 4)));
     old.swap(ring_);
     for (auto number = below_; number < end_; ++number)
-      ring_[place(number)] = std::move(old[number.value & (old.size() - 1)]);
+      ring_[position_of(number)] = std::move(old[number.value & (old.size() - 1)]);
   }
 
   std::vector<stored_reply> ring_; ///< its size is 0 or a power of two

@@ -53,26 +53,26 @@ inline std::ostream& operator<<(std::ostream& out, claim c) {
 }
 
 /// One member's rank and claim.
-struct place {
+struct member_claim {
   member_id id = {};
   std::size_t rank = 0; ///< from 1, in join order; 0: no rank
   enum claim claim = claim::none;
 
-  friend bool operator==(const place&, const place&) = default;
+  friend bool operator==(const member_claim&, const member_claim&) = default;
 };
 
 /// The ranks and claims of all members.
 struct seating {
-  std::vector<place> places = {}; ///< all members, in join order
-  std::size_t count = 0;          ///< number of members with a rank
-  std::size_t claims = 0;         ///< `count`, limited to `max_voters`
-  std::size_t seats = 0;          ///< number of members that may vote: odd, or 0
+  std::vector<member_claim> members = {}; ///< all members, in join order
+  std::size_t count = 0;                  ///< number of members with a rank
+  std::size_t claims = 0;                 ///< `count`, limited to `max_voters`
+  std::size_t seats = 0;                  ///< number of members that may vote: odd, or 0
 
   /// Returns the members that have a rank, in rank order.
   [[nodiscard]] std::vector<member_id> order() const {
     std::vector<member_id> line;
     line.reserve(count);
-    for (const auto& p : places)
+    for (const auto& p : members)
       if (p.rank != 0)
         line.push_back(p.id);
     return line;
@@ -92,13 +92,13 @@ struct seating {
   friend bool operator==(const seating&, const seating&) = default;
 
 private:
-  [[nodiscard]] const place* find(member_id id) const {
-    const auto found = std::ranges::find(places, id, &place::id);
-    return found == places.end() ? nullptr : &*found;
+  [[nodiscard]] const member_claim* find(member_id id) const {
+    const auto found = std::ranges::find(members, id, &member_claim::id);
+    return found == members.end() ? nullptr : &*found;
   }
 };
 
-/// Returns the places of `roster` with at most `max_voters` (T) seats.
+/// Returns the ranks and claims of `roster`, with at most `max_voters` (T) seats.
 ///
 /// An even group tolerates no more failures than a group with one voter fewer. So the last of an
 /// even number of claimants stays a temporary listener. With an even T, the T-th always does.
@@ -109,10 +109,10 @@ private:
   const bool even = result.claims > 0 && result.claims % 2 == 0;
   result.seats = result.claims - (even ? 1 : 0);
 
-  result.places.reserve(roster.size());
+  result.members.reserve(roster.size());
   std::size_t rank = 0;
   for (const auto& m : roster) {
-    place p{.id = m.id};
+    member_claim p{.id = m.id};
     if (in_line(m)) {
       p.rank = ++rank;
       p.claim = rank <= result.seats    ? claim::voter
@@ -121,12 +121,12 @@ private:
     } else if (m.status == standing::present) {
       p.claim = claim::listener;
     }
-    result.places.push_back(p);
+    result.members.push_back(p);
   }
   return result;
 }
 
-/// Returns the places for a configuration's roster and settings.
+/// Returns the ranks and claims for a configuration's roster and settings.
 [[nodiscard]] inline seating seats(const configuration& content) {
   return seats(content.members, content.rules.max_voters);
 }

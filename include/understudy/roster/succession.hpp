@@ -125,7 +125,7 @@ template <class PassedOver, class Ready>
                                              const configuration& in_force, member_id leader) {
   auto left = ranks.members;
   std::erase_if(left, [&](const member& m) { return m.id == leader; });
-  for (const auto& p : seats(left, ranks.rules.max_voters).places)
+  for (const auto& p : seats(left, ranks.rules.max_voters).members)
     if (p.claim == claim::voter && !has_vote(in_force, p.id))
       return p.id;
   return {};

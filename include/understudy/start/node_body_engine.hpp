@@ -31,7 +31,7 @@ ask_inside(const node_body& body, any_actor entry_points::* whom, failure otherw
            Question question, result_taker<Result> then = {}) {
   auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
   auto result = slot->future();
-  if (const auto now = body.newest(); !now->stage->closed)
+  if (const auto now = body.newest(); !now->shared->closed)
     post_from_outside(now->doors.*whom, node_control{question(std::move(slot))});
   return result;
 }
@@ -48,7 +48,7 @@ template <class Result, class Look>
 
 inline void refuse(const node_body& at, std::span<outside_call> calls, errc code,
                    const char* text) {
-  at.stage->board.count_refused(code, calls.size());
+  at.shared->board.count_refused(code, calls.size());
   const auto why = fail(code, text);
   for (auto& one : calls)
     if (one.slot.has_future())
@@ -62,7 +62,7 @@ inline void refuse(const node_body& at, std::span<outside_call> calls, errc code
 UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
                                      const node_actors& all, caf::actor_system& in,
                                      entry_points open, std::shared_ptr<incarnations> of_node)
-    : stage{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
+    : shared{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
       doors{std::move(open)}, lives{std::move(of_node)}, over{lives ? lives->over() : all.over()},
       system{in} {}
 
@@ -73,41 +73,41 @@ UNDERSTUDY_SEAM node_body::~node_body() {
 }
 
 UNDERSTUDY_SEAM std::shared_ptr<const node_body> node_body::newest() const {
-  auto later = lives && stage->outgoing ? lives->newest() : nullptr;
+  auto later = lives && shared->outgoing ? lives->newest() : nullptr;
   return later ? later : std::shared_ptr<const node_body>{later, this}; // owns nothing
 }
 
 UNDERSTUDY_SEAM member_id node_body::id() const {
-  return newest()->stage->self;
+  return newest()->shared->self;
 }
 
 UNDERSTUDY_SEAM contact node_body::address() const {
   const auto now = newest();
-  return {now->stage->self, now->stage->address};
+  return {now->shared->self, now->shared->address};
 }
 
 UNDERSTUDY_SEAM node_status node_body::status() const {
-  return stage->board.read();
+  return shared->board.read();
 }
 
 UNDERSTUDY_SEAM expected<node_status>
 node_body::wait_until(const std::function<bool(const node_status&)>& condition,
                       interval limit) const {
-  return stage->board.wait_until(condition, limit);
+  return shared->board.wait_until(condition, limit);
 }
 
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
   if (const auto now = newest(); now.get() != this)
     return now->call(calls, deadline);
-  if (is_between_lives(*stage))
+  if (is_between_lives(*shared))
     return detail::refuse(*this, calls, errc::removed, "this node enters again: try again later");
-  if (stage->closed) // the slots report `stopped` when they are destroyed
-    return stage->board.count_refused(errc::stopped, calls.size());
+  if (shared->closed) // the slots report `stopped` when they are destroyed
+    return shared->board.count_refused(errc::stopped, calls.size());
   const auto until
       = deadline > interval{0} ? end_of_wait(system.clock().now(), deadline) : instant{};
   for (auto& one : calls)
     one.deadline = until;
-  const auto how = stage->calls.add(calls);
+  const auto how = shared->calls.add(calls);
   if (how == call_intake::result::first)
     post_from_outside(doors.front, node_control{calls_wait{}});
   if (how == call_intake::result::full)
@@ -117,7 +117,7 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
                                      call_slot&& slot) const {
   if (!what) {
-    stage->board.count_refused(what.error().code);
+    shared->board.count_refused(what.error().code);
     return slot.answer(tl::unexpected<failure>{std::move(what.error())});
   }
   outside_call one{std::move(*what), std::move(slot)};
@@ -127,13 +127,13 @@ UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval dea
 UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservation> then) const {
   auto slot = std::make_shared<result_slot<reservation>>(
       failure{errc::stopped, "the node or client is stopped"}, std::move(then));
-  if (const auto now = newest(); !now->stage->closed)
+  if (const auto now = newest(); !now->shared->closed)
     post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
 }
 
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
   const auto now = newest();
-  if (lives && is_between_lives(*now->stage)) {
+  if (lives && is_between_lives(*now->shared)) {
     if (std::exchange(with_state, false)) // its next incarnation knows nothing yet
       post_from_outside(forget_type(who), node_event{.what = node_event::kind::current_state,
                                                      .node_name = status().name});
@@ -145,7 +145,7 @@ UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const
 UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {
   nodes_known known;
   for (const auto& n : nodes) {
-    auto news = stage->peers.add_seed(n.id, n.address);
+    auto news = shared->peers.add_seed(n.id, n.address);
     post_from_outside(supervisor, node_control{watch_peers{std::move(news.to_watch)}});
     post_from_outside(supervisor, node_control{peers_gone{std::move(news.gone)}});
     known.nodes.push_back(n.id);
@@ -157,7 +157,7 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
   if (lives)
     lives->end();
   const auto now = newest();
-  now->stage->closed = true;
+  now->shared->closed = true;
   post_from_outside(now->supervisor, node_control{stop_node{abrupt}});
 }
 
@@ -176,7 +176,7 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
 UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::give_order(order what, result_taker<log_index> then) const {
   const auto otherwise
-      = newest()->stage->closed
+      = newest()->shared->closed
             ? failure{errc::stopped, "the node is stopped"}
             : failure{errc::outcome_unknown,
                       "the node stopped before the leader replied to the admin request"};
@@ -198,9 +198,9 @@ UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
   auto slot = std::make_shared<result_slot<void>>(failure{errc::stopped, "the node is stopped"});
   auto result = slot->future();
   const auto now = newest();
-  if (is_between_lives(*now->stage))
+  if (is_between_lives(*now->shared))
     slot->answer({});
-  if (now->stage->closed || now->stage->outgoing)
+  if (now->shared->closed || now->shared->outgoing)
     return result;
   const auto count
       = [slot = std::move(slot), missing = std::make_shared<std::atomic<int>>(2)](const auto&) {
@@ -238,14 +238,14 @@ UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>> node_body::jour
 
 UNDERSTUDY_SEAM void node_body::crash() const {
   const auto now = newest();
-  now->stage->frozen = true;
+  now->shared->frozen = true;
   stop(true);
   for (const auto& actor : now->actors)
     kill(actor);
 }
 
 UNDERSTUDY_SEAM void node_body::freeze() const {
-  newest()->stage->frozen = true;
+  newest()->shared->frozen = true;
 }
 
 } // namespace understudy

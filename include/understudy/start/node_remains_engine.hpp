@@ -36,7 +36,7 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
     });
   };
-  if (const auto now = body.newest(); !now->stage->closed)
+  if (const auto now = body.newest(); !now->shared->closed)
     post_from_outside(now->doors.core, node_control{core_look_from_outside{look}});
   return result;
 }

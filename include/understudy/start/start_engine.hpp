@@ -51,9 +51,9 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
 [[nodiscard]] inline member_actors start_member_actors(caf::actor_system& system, node_actors& all,
-                                                       const std::shared_ptr<node_context>& stage,
+                                                       const std::shared_ptr<node_context>& shared,
                                                        const node_options& options,
-                                                       node_start& start, const workplaces& places,
+                                                       node_start& start, const workplaces& threads,
                                                        random_source& random,
                                                        machine_interface machine) {
   const auto id = start.self.id;
@@ -62,7 +62,7 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
   const auto start_of = [&](const node_part& own) {
     return part_start{system,
                       all,
-                      stage,
+                      shared,
                       own,
                       {start.self, random.next(), options.puller, membership, options.forwarder}};
   };
@@ -72,13 +72,13 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
     if (const auto* own = part_at(parts, place))
       return join<C>(all,
                      options.parts.spawner().spawn(start_of(*own), std::move(built_in), more...));
-    return join<C>(all, spawn_actor<Actor>(system, places.replaceable(calls_application), stage,
+    return join<C>(all, spawn_actor<Actor>(system, threads.replaceable(calls_application), shared,
                                            std::move(built_in), more...));
   };
 
   member_actors actors;
   actors[0]
-      = join<raft_core>(all, spawn_actor<core_actor>(system, places.core(), stage,
+      = join<raft_core>(all, spawn_actor<core_actor>(system, threads.core(), shared,
                                                      raft_core{id, options.core, random.next(),
                                                                std::exchange(start.found, {})}));
   actors[1] = start_replaceable(type_list<shell<puller>>{}, part_place::puller,
@@ -100,10 +100,10 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
 
 /// Starts the state machine's actor and returns it. Also starts the actors that work on its data.
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
-                                             const std::shared_ptr<node_context>& stage,
+                                             const std::shared_ptr<node_context>& shared,
                                              const node_options& options, node_start& start,
-                                             const workplaces& places, hosted_machine what) {
-  const bool detached = places.detaches_writers();
+                                             const workplaces& threads, hosted_machine what) {
+  const bool detached = threads.detaches_writers();
   const bool writes = start.store || what.machine->kind().can_freeze;
   const auto drafts = start.store ? start.store->drafts() : draft_maker{};
   auto keeper = join<replica>(
@@ -111,21 +111,21 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
       what.spawn_keeper(
           system,
           std::make_shared<keeper_task>(keeper_task{
-              stage,
+              shared,
               replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts},
-              places.detaches_replica() ? start.network.poll_limit : interval{0}}),
-          places.detaches_replica()));
+              threads.detaches_replica() ? start.network.poll_limit : interval{0}}),
+          threads.detaches_replica()));
   static_cast<void>(join<snapshot_writer>(
       all, spawn_actor<snapshot_writer_actor>(
-               system, detached && writes, stage,
+               system, detached && writes, shared,
                snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}, drafts,
                                options.core.snapshot_bytes_max})));
   if (!start.store)
     return keeper;
   static_cast<void>(join<store_reader>(
-      all, spawn_actor<store_reader_actor>(system, detached, stage, store_reader{})));
+      all, spawn_actor<store_reader_actor>(system, detached, shared, store_reader{})));
   static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
-      all, spawn_actor<log_writer_actor>(system, detached, stage,
+      all, spawn_actor<log_writer_actor>(system, detached, shared,
                                          log_writer<any_store>{std::move(*start.store)})));
   return keeper;
 }
@@ -152,29 +152,29 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.forwarder.since_of = kind.since_in;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;
-  auto stage = std::make_shared<node_context>(
+  auto shared = std::make_shared<node_context>(
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
-  stage->board.begin(self.id,
-                     {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
-  stage->exits.then([lives] { lives->ended(); });
-  node_actors all{system, stage, {.on_event = options.on_event, .log = options.log}};
+  shared->board.begin(self.id,
+                      {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
+  shared->exits.then([lives] { lives->ended(); });
+  node_actors all{system, shared, {.on_event = options.on_event, .log = options.log}};
   for (auto& who : lives->take_subscribers())
     post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 
-  stage->calls.allow(options.forwarder.calls.calls_max);
-  const workplaces places{options.placement, start->network.loop};
-  const auto actors = start_member_actors(system, all, stage, options, *start, places, random,
+  shared->calls.allow(options.forwarder.calls.calls_max);
+  const workplaces threads{options.placement, start->network.loop};
+  const auto actors = start_member_actors(system, all, shared, options, *start, threads, random,
                                           {&kind, what.handlers});
-  const auto keeper = start_keepers(system, all, stage, options, *start, places, std::move(what));
+  const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what));
 
   if (start->network.exchange) {
     all.add_exchange(start->network.exchange);
     post_from_outside(start->network.exchange,
-                      node_control{connect_receivers{stage, {actors.begin(), actors.end()}}});
+                      node_control{connect_receivers{shared, {actors.begin(), actors.end()}}});
   }
   local_links::publish(system, self.address, actors);
   all.connect_and_start(options.seeds);
-  return std::make_shared<const node_body>(stage, all, system,
+  return std::make_shared<const node_body>(shared, all, system,
                                            entry_points{actors[3], actors[2], actors[0], keeper},
                                            is_first ? lives : nullptr);
 }
@@ -273,25 +273,25 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
                                                           .log = log_to_stderr});
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
-  auto stage = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
-  node_actors all{system, stage, {}};
+  auto shared = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
+  node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)
     ids.push_back(n.id);
-  stage->calls.allow(options.calls.calls_max);
-  const workplaces places{placement::event_loop, opened->loop};
+  shared->calls.allow(options.calls.calls_max);
+  const workplaces threads{placement::event_loop, opened->loop};
   const auto front = detail::join<client>(
       all, spawn_actor<forwarder_actor<client>>(
-               system, places.replaceable(machine.kind->calls_check), stage,
+               system, threads.replaceable(machine.kind->calls_check), shared,
                client{options, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange) {
     all.add_exchange(opened->exchange);
     std::vector<any_actor> actors(actor_kind_count);
     actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
-    post_from_outside(opened->exchange, node_control{connect_receivers{stage, std::move(actors)}});
+    post_from_outside(opened->exchange, node_control{connect_receivers{shared, std::move(actors)}});
   }
   all.connect_and_start(nodes);
-  return std::make_shared<const node_body>(stage, all, system, entry_points{front});
+  return std::make_shared<const node_body>(shared, all, system, entry_points{front});
 }
 
 } // namespace understudy

@@ -37,7 +37,7 @@ inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
                                            log_index from)
-    : body_{body}, shared_{body->stage}, system_{body->system},
+    : body_{body}, shared_{body->shared}, system_{body->system},
       replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
   ++shared_->watchers;
 }
@@ -61,7 +61,7 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
       = [self = shared_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
           self->take(std::move(result), until, std::move(to));
         };
-  call_slot slot{false, [this, at = body ? body->newest()->stage : shared_,
+  call_slot slot{false, [this, at = body ? body->newest()->shared : shared_,
                          then = std::move(then)](expected<reply>&& result) mutable {
                    const auto code = result ? errc::none : result.error().code;
                    if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))

@@ -248,10 +248,10 @@ private:
       return done;
     const bool news = what.base && !(base_ && what.base->at.index <= base_->index);
     if (news && steps < 1)
-      if (auto done = place(*what.base); !done)
+      if (auto done = store_snapshot(*what.base); !done)
         return done;
     steps = std::max<std::size_t>(steps, 1);
-    if (news && placed_ == what.base->at && steps < 2)
+    if (news && stored_ahead_ == what.base->at && steps < 2)
       if (auto done = take_base(what.base->at); !done)
         return done;
     steps = std::max<std::size_t>(steps, 2);
@@ -267,7 +267,7 @@ private:
 
   /// Stores `base` under its final name, from a staged file if there is one. It is durable when
   /// this returns.
-  expected<void> place(const snapshot& base) {
+  expected<void> store_snapshot(const snapshot& base) {
     if (auto done = log_.sync(); !done)
       return done;
     const bool of_own_log = log_.holds(base.at);
@@ -285,7 +285,7 @@ private:
     if (done)
       left_out_ = {};
     if (done)
-      if (const auto before = std::exchange(placed_, base.at); before && *before != base.at)
+      if (const auto before = std::exchange(stored_ahead_, base.at); before && *before != base.at)
         return in_->remove(storage::snapshot_name(*before)); // a newer snapshot has replaced it
     return done;
   }
@@ -294,7 +294,7 @@ private:
   expected<void> take_base(log_position at) {
     if (auto done = log_.holds(at) ? log_.drop_through(at.index) : log_.restart(at); !done)
       return done;
-    placed_.reset();
+    stored_ahead_.reset();
     const auto before = std::exchange(base_, at);
     return before ? in_->remove(storage::snapshot_name(*before)) : expected<void>{};
   }
@@ -315,7 +315,7 @@ private:
   storage::segmented_log log_;
   std::optional<log_position> base_;
   log_index left_out_;
-  std::optional<log_position> placed_; ///< a stored snapshot that is not the base yet
+  std::optional<log_position> stored_ahead_; ///< a stored snapshot that is not the base yet
   recovered_state recovered_;
   std::shared_ptr<storage::snapshot_staging> staging_;
   bool streams_;

@@ -21,10 +21,10 @@
 
 namespace understudy::storage {
 
-/// The places of an image's pieces in a snapshot file.
+/// The extents of an image's pieces in a snapshot file.
 class piece_table {
 public:
-  struct place {
+  struct extent {
     chain_end in_file = {};
     std::uint64_t in_image = 0;
     std::size_t size = 0;
@@ -35,13 +35,13 @@ public:
 
   /// Adds the next piece, whose record begins at `start`.
   void add(chain_end start, std::size_t size) {
-    places_.push_back({start, image_bytes_, size});
+    extents_.push_back({start, image_bytes_, size});
     image_bytes_ += size;
   }
 
   /// Returns the piece that has `offset`, which must be less than `image_bytes()`.
-  [[nodiscard]] const place& find(std::uint64_t offset) const {
-    return std::ranges::upper_bound(places_, offset, {}, &place::in_image)[-1];
+  [[nodiscard]] const extent& find(std::uint64_t offset) const {
+    return std::ranges::upper_bound(extents_, offset, {}, &extent::in_image)[-1];
   }
 
   [[nodiscard]] std::uint64_t salt() const { return salt_; }
@@ -50,7 +50,7 @@ public:
 private:
   std::uint64_t salt_;
   std::uint64_t image_bytes_ = 0;
-  std::vector<place> places_;
+  std::vector<extent> extents_;
 };
 
 /// An open snapshot file. Verifies each piece that it reads.

@@ -161,7 +161,7 @@ public:
   }
 
 private:
-  struct place {
+  struct listed_segment {
     segment_name name;
     log_position begins;
   };
@@ -297,7 +297,7 @@ private:
   synced_mark mark_;
   random_source random_;
   run_index runs_;
-  std::vector<place> segments_; ///< oldest first; the last one is `current_`
+  std::vector<listed_segment> segments_; ///< oldest first; the last one is `current_`
   open_segment current_;
   std::uint64_t current_bytes_ = 0;
   record_boundary synced_; ///< in `current_`; later records wait in `batch_` or in the file

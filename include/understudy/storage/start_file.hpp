@@ -4,9 +4,9 @@
 /// \file
 /// Stores the list of a node's starts in `aside-0/starts`.
 ///
-/// The file has a place for each of the newest starts, and a new start overwrites the oldest one.
+/// The file has a slot for each of the newest starts, and a new start overwrites the oldest one.
 /// So a torn write damages no start that other nodes may know, and a full disk prevents no restart.
-/// Each place is a file header. Its first two numbers are the start's position in the list and its
+/// Each slot is a file header. Its first two numbers are the start's position in the list and its
 /// number. The next three are the term, the vote and the last index of that term.
 
 #include <understudy/core/errors.hpp>
@@ -36,18 +36,18 @@ namespace detail {
 /// Each start has a sector of its own.
 inline constexpr std::uint64_t start_spacing = 4096;
 
-[[nodiscard]] inline std::uint64_t offset_of_start(std::uint64_t place) {
-  return place % start_list::listed_max * start_spacing;
+[[nodiscard]] inline std::uint64_t offset_of_start(std::uint64_t ordinal) {
+  return ordinal % start_list::listed_max * start_spacing;
 }
 
 /// A start and its position in the list.
-struct placed_start {
-  std::uint64_t place = 0;
+struct listed_start {
+  std::uint64_t ordinal = 0;
   process_start what = {};
 };
 
-/// Returns the start of the node `who` in one place of the file; none if there is no valid one.
-[[nodiscard]] inline expected<std::optional<placed_start>>
+/// Returns the start of the node `who` in one slot of the file; none if there is no valid one.
+[[nodiscard]] inline expected<std::optional<listed_start>>
 start_at(file& in, const node_identity& who, std::uint64_t offset) {
   file_header::image image{};
   const auto got = in.read(offset, image);
@@ -59,7 +59,7 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
   if (!found || found->owner.node != who.id || found->owner.start != who.start)
     return std::nullopt;
   const auto& n = found->numbers;
-  return placed_start{n[0], {.number = n[1], .found = {.vote = {{n[2]}, {n[3]}}, .last = {n[4]}}}};
+  return listed_start{n[0], {.number = n[1], .found = {.vote = {{n[2]}, {n[3]}}, .last = {n[4]}}}};
 }
 
 /// Opens the file. Creates it only if it is missing.
@@ -82,19 +82,19 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
     return tl::unexpected<failure>{opened.error()};
   if (!*opened)
     return start_list{};
-  std::vector<detail::placed_start> found;
-  for (std::uint64_t place = 0; place < start_list::listed_max; ++place) {
-    const auto read = detail::start_at(**opened, who, detail::offset_of_start(place));
+  std::vector<detail::listed_start> found;
+  for (std::uint64_t ordinal = 0; ordinal < start_list::listed_max; ++ordinal) {
+    const auto read = detail::start_at(**opened, who, detail::offset_of_start(ordinal));
     if (!read)
       return tl::unexpected<failure>{read.error()};
     if (const auto& one = *read)
       found.push_back(*one);
   }
-  std::ranges::sort(found, {}, &detail::placed_start::place);
+  std::ranges::sort(found, {}, &detail::listed_start::ordinal);
   start_list all;
   for (const auto& one : found) {
-    if (one.place != all.count()) // a start in between is damaged, so only the newer ones count
-      all = {.forgotten = one.place};
+    if (one.ordinal != all.count()) // a start in between is damaged, so only the newer ones count
+      all = {.forgotten = one.ordinal};
     all.listed.push_back(one.what);
   }
   return all;
@@ -106,13 +106,13 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
   auto opened = detail::open_starts(in);
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
-  const auto place = all.count() - 1;
+  const auto ordinal = all.count() - 1;
   const auto& [number, found] = all.listed.back();
   const file_header header{
       .kind = file_kind::start,
       .owner = {.node = who.id, .start = who.start},
-      .numbers = {place, number, found.vote.term.value, found.vote.vote.value, found.last.value}};
-  auto done = (*opened)->write(detail::offset_of_start(place), to_bytes(header));
+      .numbers = {ordinal, number, found.vote.term.value, found.vote.vote.value, found.last.value}};
+  auto done = (*opened)->write(detail::offset_of_start(ordinal), to_bytes(header));
   return done ? (*opened)->sync() : done;
 }
 

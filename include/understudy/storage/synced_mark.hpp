@@ -37,7 +37,7 @@ struct synced_position {
   friend bool operator==(const synced_position&, const synced_position&) = default;
 };
 
-/// The mark's file, open for writing. Writes alternate between two places, so a torn write leaves
+/// The mark's file, open for writing. Writes alternate between two copies, so a torn write leaves
 /// the previous mark intact.
 class synced_mark {
 public:
@@ -59,7 +59,7 @@ public:
     if (!opened)
       return tl::unexpected<failure>{opened.error()};
     // Reserves the space now, so that recording works on a full disk.
-    if (auto done = (*opened)->allocate(places.back() + file_header::size_bytes); !done)
+    if (auto done = (*opened)->allocate(offsets.back() + file_header::size_bytes); !done)
       return tl::unexpected<failure>{done.error()};
     const auto last = newest(**opened, owner);
     if (!last)
@@ -68,9 +68,9 @@ public:
   }
 
   [[nodiscard]] expected<void> record(const synced_position& at, const file_owner& owner) {
-    last_ = {at, (last_.place + 1) % places.size()};
+    last_ = {at, (last_.copy + 1) % offsets.size()};
     return file_->write(
-        places[last_.place],
+        offsets[last_.copy],
         to_bytes({.kind = file_kind::synced_mark,
                   .owner = owner,
                   .numbers = {at.segment, at.end.offset, at.end.chain, at.last.value,
@@ -93,11 +93,11 @@ public:
 
 private:
   /// Offsets of the two marks, each in its own sector.
-  static constexpr std::array<std::uint64_t, 2> places{0, 4096};
+  static constexpr std::array<std::uint64_t, 2> offsets{0, 4096};
 
   struct recorded {
     std::optional<synced_position> at = {};
-    std::size_t place = 0;
+    std::size_t copy = 0;
   };
 
   synced_mark(std::unique_ptr<file> opened, const recorded& last)
@@ -105,9 +105,9 @@ private:
 
   static expected<recorded> newest(file& from, const file_owner& owner) {
     recorded best;
-    for (std::size_t i = 0; i < places.size(); ++i) {
+    for (std::size_t i = 0; i < offsets.size(); ++i) {
       file_header::image image{};
-      const auto got = from.read(places[i], image);
+      const auto got = from.read(offsets[i], image);
       if (!got)
         return tl::unexpected<failure>{got.error()};
       const auto found = *got == image.size() ? position_in(image, owner) : std::nullopt;

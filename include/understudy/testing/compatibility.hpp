@@ -72,11 +72,11 @@ template <template <class...> class List, class... Rs>
 void add_layouts(List<Rs...>, const std::string& kind, wire::field_versions versions,
                  release_lines& to) {
   const layout_archive layout{versions};
-  std::size_t place = 0;
+  std::size_t position = 0;
   [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
-    ++place;
+    ++position;
     if (since_of<R> <= versions.used)
-      to.push_back({kind + " " + std::to_string(place),
+      to.push_back({kind + " " + std::to_string(position),
                     short_name(typeid(R)) + " " + layout.describe(request) + " -> "
                         + layout.describe(typename R::reply{})});
   };

@@ -52,10 +52,10 @@ public:
                  search_cost& cost)
       : model_{model}, all_{all}, limits_{limits}, cost_{cost} {}
 
-  void add(std::size_t place) {
-    places_.push_back(place);
-    if (all_[place].ended == operation_end::succeeded)
-      returns_.push_back(all_[place].returned);
+  void add(std::size_t position) {
+    positions_.push_back(position);
+    if (all_[position].ended == operation_end::succeeded)
+      returns_.push_back(all_[position].returned);
   }
 
   /// Must be called after the last `add`.
@@ -75,8 +75,8 @@ public:
     const auto end = returns_[count - 1];
     auto rules = model_.start();
     std::vector<typed_span> spans;
-    for (const auto place : places_) {
-      const auto& one = all_[place];
+    for (const auto position : positions_) {
+      const auto& one = all_[position];
       if (one.ended == operation_end::failed || one.called > end)
         continue;
       const bool known = one.ended == operation_end::succeeded && one.returned <= end;
@@ -131,7 +131,7 @@ private:
   const history_of<Model>& all_;
   const search_limits& limits_;
   search_cost& cost_;
-  std::vector<std::size_t> places_;
+  std::vector<std::size_t> positions_;
   std::vector<std::uint64_t> returns_;
   // From the last failed search: numbers of returns with which an order exists, and does not.
   std::size_t explained_ = 0;

@@ -168,13 +168,13 @@ private:
         return; // a remark
       throw unreadable_text{e.at, who(e) + " ends an operation that it has not invoked"};
     }
-    const auto place = open->second;
+    const auto position = open->second;
     open_.erase(open);
-    auto& asked = all_.history[place];
-    all_.completions[place] = e.at;
+    auto& asked = all_.history[position];
+    all_.completions[position] = e.at;
     if (e.what == written_event::kind::info)
       return;
-    const auto& function = all_.invocations[place].function;
+    const auto& function = all_.invocations[position].function;
     if (e.function.text != function.text)
       throw unreadable_text{e.at, who(e) + " ends " + e.function.written() + ", but has invoked "
                                       + function.written()};

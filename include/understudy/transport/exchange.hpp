@@ -55,7 +55,7 @@ namespace understudy {
 
 /// The components and options of an exchange.
 struct exchange_parts {
-  protocol::switchboard board;
+  protocol::switchboard switchboard;
   caf::io::doorman_ptr doorman = nullptr; ///< none: this process accepts no connections
   interval dial_limit{0};
   interval stall_max{0};      ///< see `connection_options`
@@ -113,7 +113,7 @@ private:
       table_ = std::move(siblings->table);
     } else if (what.as<finish_work>()) {
       flush();
-      records_.finish(parts_.board.records().save());
+      records_.finish(parts_.switchboard.records().save());
       detail::begin_lingering(*self_, sockets_.take_unsent());
       self_->quit();
     }
@@ -121,7 +121,7 @@ private:
 
   /// Starts to accept connections, once the node's actors can receive messages.
   void open(connect_receivers& to) {
-    shared_ = std::move(to.stage);
+    shared_ = std::move(to.shared);
     shared_->exits.enter();
     receivers_ = std::move(to.receivers);
     if (parts_.poll_limit > interval{0})
@@ -132,7 +132,7 @@ private:
       });
     if (parts_.doorman)
       self_->add_doorman(std::exchange(parts_.doorman, nullptr));
-    use([&](auto& board, outbox&) { board.begin(parts_.voters, now()); });
+    use([&](auto& switchboard, outbox&) { switchboard.begin(parts_.voters, now()); });
   }
 
   // -- incoming events ----------------------------------------------------------------------------
@@ -145,30 +145,31 @@ private:
       poller_->worked();
     outbox out;
     const auto [confirmed, led_from] = shared_->board.confirmed();
-    parts_.board.records().confirm_own(confirmed, led_from);
-    step(parts_.board, out);
+    parts_.switchboard.records().confirm_own(confirmed, led_from);
+    step(parts_.switchboard, out);
     for (bool has_written = true; has_written; out = {}) { // a write makes space for the next
-      parts_.board.settle(now(), out);
+      parts_.switchboard.settle(now(), out);
       carry_out(out);
       has_written = !out.write.empty();
     }
-    if (auto unsaved = parts_.board.records().take_unsaved(now()))
+    if (auto unsaved = parts_.switchboard.records().take_unsaved(now()))
       records_.begin(*self_, std::move(*unsaved));
     if (shared_)
-      shared_->board.update([&](auto& notes) { notes.connections = parts_.board.counters(); });
+      shared_->board.update(
+          [&](auto& notes) { notes.connections = parts_.switchboard.counters(); });
   }
 
   /// Sends a frame, but drops it if it is addressed to a seed's name. The sender then receives the
   /// addresses of that name, and sends to them.
   void take(outgoing_frame& m) {
-    const bool is_served = parts_.knows_by_seed && parts_.board.is_connected(m.to);
+    const bool is_served = parts_.knows_by_seed && parts_.switchboard.is_connected(m.to);
     if (!is_served) // a connected client needs no other addresses
       for (const auto& name : book_.use(m.to, now()))
         detail::begin_looking_up(*self_, name, shared_);
     if (protocol::is_name(m.to) || is_deaf())
       return;
     const bool is_large = m.what.body.size() > small_frame_max;
-    parts_.board.send(m.to, std::move(m.what), now());
+    parts_.switchboard.send(m.to, std::move(m.what), now());
     if (is_large || !has_mail(*self_))
       flush();
     else if (!std::exchange(in_batch_, true))
@@ -185,7 +186,7 @@ private:
     if (is_deaf())
       return;
     const auto found = book_.found(m.name, m.hosts, now(), [this](const protocol::endpoint& place) {
-      return parts_.board.is_connected(place);
+      return parts_.switchboard.is_connected(place);
     });
     if (!found)
       return;
@@ -204,20 +205,20 @@ private:
   void accepted(caf::io::connection_handle at) {
     learn_cluster();
     const auto id = sockets_.add(at, parts_.stall_max);
-    use([&](auto& board, outbox& out) { board.accepted(id, now(), out); });
+    use([&](auto& switchboard, outbox& out) { switchboard.accepted(id, now(), out); });
   }
 
   void take(const dial_ended& m) {
     learn_cluster();
     auto& result = *m.result;
     if (!result.socket)
-      return use([&](auto& board, outbox& out) {
-        board.unreachable(m.where, result.refused, now(), out);
+      return use([&](auto& switchboard, outbox& out) {
+        switchboard.unreachable(m.where, result.refused, now(), out);
       });
     const auto connection = detail::loop_of(*self_).new_scribe(result.socket.release());
     self_->add_scribe(connection);
     const auto id = sockets_.add(connection->hdl(), parts_.stall_max);
-    use([&](auto& board, outbox& out) { board.dialed(m.where, id, now(), out); });
+    use([&](auto& switchboard, outbox& out) { switchboard.dialed(m.where, id, now(), out); });
   }
 
   /// Passes data to the switchboard, but drops it once the node stops. Another process may soon use
@@ -226,14 +227,16 @@ private:
     self_->configure_read(at, read_after(data.size()));
     const auto id = sockets_.line_of(at);
     if (id != 0 && !(shared_ && shared_->closed))
-      use([&](auto& board, outbox& out) {
-        board.received(id, std::as_bytes(std::span{data}), now(), out);
+      use([&](auto& switchboard, outbox& out) {
+        switchboard.received(id, std::as_bytes(std::span{data}), now(), out);
       });
   }
 
   void written(const caf::io::data_transferred_msg& m) {
     if (const auto id = sockets_.line_of(m.handle))
-      use([&](auto& board, outbox&) { board.written(id, sockets_.written(id, m.written), now()); });
+      use([&](auto& switchboard, outbox&) {
+        switchboard.written(id, sockets_.written(id, m.written), now());
+      });
   }
 
   void closed(caf::io::connection_handle at) {
@@ -242,7 +245,7 @@ private:
     if (id == 0)
       return;
     learn_cluster();
-    use([&](auto& board, outbox& out) { board.closed(id, now(), out); });
+    use([&](auto& switchboard, outbox& out) { switchboard.closed(id, now(), out); });
   }
 
   void take(const exchange_alarm& m) {
@@ -250,7 +253,7 @@ private:
       return; // an earlier alarm has replaced this alarm
     alarm_.reset();
     learn_cluster();
-    use([&](auto& board, outbox& out) { board.wake(now(), out); });
+    use([&](auto& switchboard, outbox& out) { switchboard.wake(now(), out); });
   }
 
   /// Passes the node's current cluster, members and leader to the switchboard.
@@ -262,7 +265,7 @@ private:
     for (const auto& m : now.members)
       members.emplace(m.id, protocol::known_member{m.name, protocol::endpoint_of(m.address),
                                                    m.protocol_version});
-    parts_.board.learn(now.cluster, std::move(members), now.leader);
+    parts_.switchboard.learn(now.cluster, std::move(members), now.leader);
   }
 
   // -- requests of the switchboard ----------------------------------------------------------------
@@ -288,7 +291,7 @@ private:
       detail::begin_dialing(*self_, call, parts_.dial_limit, shared_);
     for (auto& w : out.write)
       if (sockets_.write(w))
-        parts_.board.written(w.to, 0, now());
+        parts_.switchboard.written(w.to, 0, now());
     for (const auto& a : out.listen)
       sockets_.change(a.to, a.on ? socket_change::read : socket_change::halt);
     for (const auto id : out.close)
@@ -326,8 +329,8 @@ private:
   /// the roster. The node may keep the link indefinitely, and use it for later connections.
   void add_guest(member_id who) {
     if (guests_.size() >= directory::guests_max)
-      std::erase_if(guests_,
-                    [this](const auto& one) { return !parts_.board.is_connected(one.first); });
+      std::erase_if(
+          guests_, [this](const auto& one) { return !parts_.switchboard.is_connected(one.first); });
     auto& guest = guests_[who];
     if (!guest)
       guest = spawn_link(detail::loop_of(*self_), any_actor{self_->ctrl()}, {.who = who});

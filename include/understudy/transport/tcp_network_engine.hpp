@@ -71,18 +71,19 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   }
   places->advertise.who = wish.id;
   const protocol::start_report own{wish.starts, protocol::to_address(places->advertise)};
-  auto parts = std::make_shared<exchange_parts>(exchange_parts{
-      .board = {hello_of(o, wish), std::move(limits), random_source{wish.seed}, own, wish.records},
-      .doorman = std::move(doorman),
-      .dial_limit = o.connect_limit,
-      .stall_max = stall_max,
-      .poll_limit = o.poll_limit,
-      .knows_by_seed = wish.is_client,
-      .log = wish.log,
-      .store_records = std::move(wish.store_records),
-      .voters = std::move(wish.voters),
-      .certificates = o.certificates});
-  parts->board.was_at(wish.former_address);
+  auto parts = std::make_shared<exchange_parts>(
+      exchange_parts{.switchboard = {hello_of(o, wish), std::move(limits), random_source{wish.seed},
+                                     own, wish.records},
+                     .doorman = std::move(doorman),
+                     .dial_limit = o.connect_limit,
+                     .stall_max = stall_max,
+                     .poll_limit = o.poll_limit,
+                     .knows_by_seed = wish.is_client,
+                     .log = wish.log,
+                     .store_records = std::move(wish.store_records),
+                     .voters = std::move(wish.voters),
+                     .certificates = o.certificates});
+  parts->switchboard.was_at(wish.former_address);
   const auto exchange = loop_broker::start(
       loop, [parts](caf::io::broker* self) { return run_exchange(self, parts); });
   return opened_network{.address

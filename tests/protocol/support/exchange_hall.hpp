@@ -26,7 +26,7 @@ class exchange_hall {
 public:
   /// A node, listening at the port that is its id.
   struct office {
-    protocol::switchboard board;
+    protocol::switchboard switchboard;
     bool listens = true;
     bool lives = true;
     std::optional<understudy::instant> wake_at = {};
@@ -76,7 +76,7 @@ public:
 
   /// `number` tells messages apart.
   void send(std::uint64_t from, const protocol::endpoint& to, std::uint64_t number = 1) {
-    at(from).board.send(
+    at(from).switchboard.send(
         to, protocol::encode(understudy::timeout_now{.term = understudy::term_number{number}}),
         now_);
     settle(from);
@@ -144,7 +144,7 @@ private:
 
   void accept(wire& w) {
     protocol::switchboard_outbox out;
-    at(w.ends[1].owner).board.accepted(w.ends[1].line, now_, out);
+    at(w.ends[1].owner).switchboard.accepted(w.ends[1].line, now_, out);
     absorb(w.ends[1].owner, out);
     settle(w.ends[1].owner);
   }
@@ -154,7 +154,7 @@ private:
     for (const auto& end : w.ends)
       if (end.owner != 0 && at(end.owner).lives) {
         protocol::switchboard_outbox out;
-        at(end.owner).board.closed(end.line, now_, out);
+        at(end.owner).switchboard.closed(end.line, now_, out);
         absorb(end.owner, out);
         settle(end.owner);
       }
@@ -162,7 +162,7 @@ private:
 
   void settle(std::uint64_t id) {
     protocol::switchboard_outbox out;
-    at(id).board.settle(now_, out);
+    at(id).switchboard.settle(now_, out);
     at(id).wake_at = out.wake_at;
     absorb(id, out);
   }
@@ -193,7 +193,7 @@ private:
           auto data = protocol_samples::on_the_wire(what.what);
           data.insert(data.end(), what.sealed.begin(), what.sealed.end());
           w.towards[1 - i].push_back(std::move(data));
-          at(id).board.written(what.to, 0, now_);
+          at(id).switchboard.written(what.to, 0, now_);
           return settle(id);
         }
   }
@@ -229,11 +229,11 @@ private:
     const auto found = offices_.find(next.what.at.port);
     protocol::switchboard_outbox out;
     if (found == offices_.end() || !found->second.listens) {
-      at(next.from).board.unreachable(next.what.to, true, now_, out);
+      at(next.from).switchboard.unreachable(next.what.to, true, now_, out);
     } else {
       wires_.push_back(
           wire{.ends = {plug{next.from, ++lines_}, plug{next.what.at.port, ++lines_}}});
-      at(next.from).board.dialed(next.what.to, wires_.back().ends[0].line, now_, out);
+      at(next.from).switchboard.dialed(next.what.to, wires_.back().ends[0].line, now_, out);
       accept(wires_.back());
     }
     absorb(next.from, out);
@@ -248,7 +248,7 @@ private:
     if (deaf || to.owner == 0 || !at(to.owner).lives)
       return;
     protocol::switchboard_outbox out;
-    at(to.owner).board.received(to.line, data, now_, out);
+    at(to.owner).switchboard.received(to.line, data, now_, out);
     absorb(to.owner, out);
     settle(to.owner);
   }
@@ -270,7 +270,7 @@ private:
       return false;
     now_ = std::max(now_, *at(*first).wake_at);
     protocol::switchboard_outbox out;
-    at(*first).board.wake(now_, out);
+    at(*first).switchboard.wake(now_, out);
     absorb(*first, out);
     settle(*first);
     return true;

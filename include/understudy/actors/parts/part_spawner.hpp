@@ -23,7 +23,7 @@ class puller;
 struct part_start {
   caf::actor_system& system;
   node_actors& all;
-  std::shared_ptr<node_context> stage;
+  std::shared_ptr<node_context> shared;
   const node_part& recipe;
   part_context context;
 };

@@ -89,14 +89,14 @@ public:
 
   [[nodiscard]] running_part instance() const {
     return {start_.recipe, start_.context,
-            [stage = start_.stage](errc why) { stage->board.count_refused(why); }};
+            [shared = start_.shared](errc why) { shared->board.count_refused(why); }};
   }
 
   template <class Actor, class... Args> [[nodiscard]] any_actor spawn(Args&&... args) {
     auto actor = spawn_actor<bounded_mailbox<Actor>>(
         start_.system, true,
         mailbox_limit{start_.recipe.name, start_.recipe.backlog_max, start_.all.supervisor_actor()},
-        start_.stage, std::forward<Args>(args)...);
+        start_.shared, std::forward<Args>(args)...);
     actor_->reset(actor.get());
     return actor;
   }

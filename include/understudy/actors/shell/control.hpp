@@ -136,7 +136,7 @@ struct survey_from_outside {
 
 /// To the actor with a node's connections: pass incoming messages to these actors.
 struct connect_receivers {
-  std::shared_ptr<node_context> stage = nullptr;
+  std::shared_ptr<node_context> shared = nullptr;
   std::vector<any_actor> receivers = {}; ///< indexed by `actor_kind`
 };
 

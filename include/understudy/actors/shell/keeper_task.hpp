@@ -11,7 +11,7 @@ namespace understudy {
 
 /// The shared state of a node and its replica, for a new `keeper_actor`.
 struct keeper_task {
-  std::shared_ptr<node_context> stage = nullptr;
+  std::shared_ptr<node_context> shared = nullptr;
   replica state;
   interval poll_limit{0}; ///< see core/polling_rule.hpp; only for an actor with its own thread
 };

@@ -31,9 +31,9 @@ inline void post_notice(const origin& from, const actor_table& table, sibling_me
 }
 
 /// Sends a letter to another node. Drops it if the directory has no actor for the receiver.
-inline void post_letter(const origin& from, node_context& stage, letter&& what) {
-  post(from, stage.peers.find(what.to, info_of(what.what).receiver),
-       from_peer{stage.self, std::move(what.what)});
+inline void post_letter(const origin& from, node_context& shared, letter&& what) {
+  post(from, shared.peers.find(what.to, info_of(what.what).receiver),
+       from_peer{shared.self, std::move(what.what)});
 }
 
 /// Has the supervisor write a line to `log`, because that may take long.

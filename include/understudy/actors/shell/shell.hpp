@@ -40,8 +40,9 @@ namespace understudy {
 /// `Derived` may hide any of the hooks at the end of the protected part.
 template <class Derived, component... Components> class shell_work {
 public:
-  shell_work(caf::event_based_actor& self, std::shared_ptr<node_context> stage, Components... parts)
-      : self_{self}, shared_{std::move(stage)}, parts_{std::in_place, std::move(parts)...} {
+  shell_work(caf::event_based_actor& self, std::shared_ptr<node_context> shared,
+             Components... parts)
+      : self_{self}, shared_{std::move(shared)}, parts_{std::in_place, std::move(parts)...} {
     shared_->exits.enter();
     on_unexpected(self_, [this] { report_unexpected(); });
   }
@@ -325,8 +326,8 @@ class basic_shell : public caf::event_based_actor, public shell_work<Derived, Co
 public:
   using work = shell_work<Derived, Components...>; ///< has to be a friend of `Derived`
 
-  basic_shell(caf::actor_config& config, std::shared_ptr<node_context> stage, Components... parts)
-      : caf::event_based_actor(config), work{*this, std::move(stage), std::move(parts)...} {}
+  basic_shell(caf::actor_config& config, std::shared_ptr<node_context> shared, Components... parts)
+      : caf::event_based_actor(config), work{*this, std::move(shared), std::move(parts)...} {}
 
   caf::behavior make_behavior() override { return work::handlers(); }
 

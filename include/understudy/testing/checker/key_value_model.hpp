@@ -99,13 +99,13 @@ public:
     const auto& known = types_[t];
     if (known.what == call::kind::put)
       return known.leaves;
-    return s == unseen ? s : number(texts_.extended(place(s), known.text));
+    return s == unseen ? s : number(texts_.extended(prefix(s), known.text));
   }
 
   [[nodiscard]] bool holds(model_state s, operation_type t) const { return s == types_[t].leaves; }
 
   [[nodiscard]] bool leads(model_state s, operation_type t) const {
-    return s != unseen && texts_.begins(place(s), types_[t].number);
+    return s != unseen && texts_.begins(prefix(s), types_[t].number);
   }
 
   [[nodiscard]] std::span<const operation_type> restarts(operation_type t) const {
@@ -149,13 +149,13 @@ private:
     return number(texts_.beginning(get.number, whole));
   }
 
-  static model_state number(observed_texts::place at) {
+  static model_state number(observed_texts::prefix at) {
     return model_state{at.text} << 32 | at.length;
   }
-  static model_state number(const std::optional<observed_texts::place>& at) {
+  static model_state number(const std::optional<observed_texts::prefix>& at) {
     return at ? number(*at) : unseen;
   }
-  static observed_texts::place place(model_state s) {
+  static observed_texts::prefix prefix(model_state s) {
     return {static_cast<std::uint32_t>(s >> 32), static_cast<std::uint32_t>(s)};
   }
 

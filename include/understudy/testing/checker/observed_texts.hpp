@@ -24,10 +24,10 @@ namespace understudy::testing {
 class observed_texts {
 public:
   /// A prefix: the first text that starts with it, and its length.
-  struct place {
+  struct prefix {
     std::uint32_t text = 0;
     std::uint32_t length = 0;
-    friend bool operator==(const place&, const place&) = default;
+    friend bool operator==(const prefix&, const prefix&) = default;
   };
 
   observed_texts() = default;
@@ -56,7 +56,7 @@ public:
   }
 
   /// Returns the prefix made of the first `length` bytes of a text.
-  [[nodiscard]] place beginning(std::uint32_t text, std::uint32_t length) const {
+  [[nodiscard]] prefix beginning(std::uint32_t text, std::uint32_t length) const {
     std::uint32_t first = 0;
     for (std::uint32_t last = text; first < last;) {
       const auto middle = first + (last - first) / 2;
@@ -69,13 +69,13 @@ public:
   }
 
   /// Returns true if the text starts with the prefix `at`.
-  [[nodiscard]] bool begins(place at, std::uint32_t text) const {
+  [[nodiscard]] bool begins(prefix at, std::uint32_t text) const {
     return text >= at.text && texts_[text].size() >= at.length
            && in_common(at.text, text) >= at.length;
   }
 
   /// Returns the prefix `at` followed by `more`, if any text starts with that.
-  [[nodiscard]] std::optional<place> extended(place at, std::string_view more) const {
+  [[nodiscard]] std::optional<prefix> extended(prefix at, std::string_view more) const {
     if (texts_.empty() || more.size() > texts_.back().max_size() - at.length)
       return std::nullopt;
     const auto goes_on = [&](std::uint32_t text) {
@@ -93,7 +93,7 @@ public:
     }
     if (first == texts_.size() || !begins(at, first) || goes_on(first) != more)
       return std::nullopt;
-    return place{first, at.length + static_cast<std::uint32_t>(more.size())};
+    return prefix{first, at.length + static_cast<std::uint32_t>(more.size())};
   }
 
 private:

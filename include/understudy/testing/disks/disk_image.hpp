@@ -37,7 +37,7 @@ public:
     const auto there
         = static_cast<std::size_t>(std::min<std::uint64_t>(into.size(), size_ - offset));
     for (std::size_t done = 0; done < there;) {
-      const auto at = place_of(offset + done);
+      const auto at = position_of(offset + done);
       const auto n = std::min(there - done, block_bytes - at.within);
       if (const auto& block = (*blocks_)[at.block])
         std::memcpy(into.data() + done, block->data() + at.within, n);
@@ -54,7 +54,7 @@ public:
       return;
     resize(std::max(size_, offset + data.size()));
     for (std::size_t done = 0; done < data.size();) {
-      const auto at = place_of(offset + done);
+      const auto at = position_of(offset + done);
       const auto n = std::min(data.size() - done, block_bytes - at.within);
       std::memcpy(own(at.block).data() + at.within, data.data() + done, n);
       done += n;
@@ -63,7 +63,7 @@ public:
 
   /// Truncates the file, or extends it with zeros.
   void resize(std::uint64_t size) {
-    const auto end = place_of(size);
+    const auto end = position_of(size);
     if (size < size_ && end.within != 0 && (*blocks_)[end.block])
       std::ranges::fill(std::span{own(end.block)}.subspan(end.within), std::byte{});
     const auto count = end.block + (end.within == 0 ? 0 : 1);
@@ -83,12 +83,12 @@ private:
   using block_data = std::array<std::byte, block_bytes>;
   using block_list = std::vector<std::shared_ptr<block_data>>;
 
-  struct place {
+  struct position {
     std::size_t block;
     std::size_t within;
   };
 
-  static place place_of(std::uint64_t offset) {
+  static position position_of(std::uint64_t offset) {
     return {static_cast<std::size_t>(offset / block_bytes),
             static_cast<std::size_t>(offset % block_bytes)};
   }

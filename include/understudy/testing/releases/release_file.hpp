@@ -54,13 +54,14 @@ using release_lines = std::vector<release_line>;
     const auto line = single_spaced(take_line(rest));
     if (line.empty() || line.starts_with('#'))
       continue;
-    const auto place = path + ":" + std::to_string(number) + ": ";
+    const auto location = path + ":" + std::to_string(number) + ": ";
     const auto equals = line.find('=');
     if (equals == std::string::npos)
-      return fail(errc::undecodable, place + "expected `key = value`, found " + line.substr(0, 40));
+      return fail(errc::undecodable,
+                  location + "expected `key = value`, found " + line.substr(0, 40));
     auto key = single_spaced(line.substr(0, equals));
     if (find_line(lines, key))
-      return fail(errc::undecodable, place + "`" + key + "` occurs twice");
+      return fail(errc::undecodable, location + "`" + key + "` occurs twice");
     lines.push_back({std::move(key), single_spaced(line.substr(equals + 1)), number});
   }
   return lines;

@@ -8,7 +8,7 @@
 #include <understudy/testing/scripts/script.hpp>
 #include <understudy/testing/scripts/script_commands.hpp>
 #include <understudy/testing/scripts/script_shows.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
 
@@ -54,7 +54,7 @@ inline void check_commands(const script& what) {
 }
 
 /// Plays one line. If a `show` differs, the play continues and `result` keeps the first difference.
-inline void play_line(script& what, std::size_t at, script_stage& on, played& result) {
+inline void play_line(script& what, std::size_t at, script_state& on, played& result) {
   const auto& line = what.lines()[at];
   if (line.words.empty())
     return;
@@ -71,7 +71,7 @@ inline void play_line(script& what, std::size_t at, script_stage& on, played& re
 }
 
 /// Plays all lines and keeps the current line number in `line`. Throws if the play ends early.
-inline void play_lines(script& what, script_stage& on, std::size_t& line, played& result) {
+inline void play_lines(script& what, script_state& on, std::size_t& line, played& result) {
   check_commands(what);
   for (std::size_t at = 0; at < what.lines().size(); ++at) {
     line = what.lines()[at].number;
@@ -96,7 +96,7 @@ inline void play_lines(script& what, script_stage& on, std::size_t& line, played
 UNDERSTUDY_SEAM played play(std::string_view text, std::uint64_t segment_bytes) {
   played result;
   std::size_t line = 0;
-  script_stage on;
+  script_state on;
   on.setup().options.segment_bytes = segment_bytes;
   try {
     auto what = script::parse(text);

@@ -56,7 +56,7 @@
 #include <understudy/testing/scripts/script_network.hpp>
 #include <understudy/testing/scripts/script_numbers.hpp>
 #include <understudy/testing/scripts/script_options.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/workload.hpp>
@@ -86,7 +86,7 @@ inline constexpr interval script_patience = std::chrono::minutes{1};
 
 // -- nodes and clients ----------------------------------------------------------------------------
 
-inline void set_options(script_words& words, script_stage& on) {
+inline void set_options(script_words& words, script_state& on) {
   auto& setup = on.setup();
   do {
     const auto [name, value] = words.take_setting();
@@ -96,12 +96,12 @@ inline void set_options(script_words& words, script_stage& on) {
 }
 
 /// Runs until `done`. Throws `expectation_failed` with `what` on timeout.
-template <class Done> void until(script_stage& on, Done done, const std::string& what) {
+template <class Done> void until(script_state& on, Done done, const std::string& what) {
   if (!on.run().run_until(done, script_patience))
     throw expectation_failed{what};
 }
 
-inline void start_nodes(script_words& words, script_stage& on) {
+inline void start_nodes(script_words& words, script_state& on) {
   constexpr std::uint64_t letters = 26;
   const auto count = words.take_count("number of nodes");
   if (count > letters)
@@ -114,24 +114,24 @@ inline void start_nodes(script_words& words, script_stage& on) {
   }
 }
 
-inline std::vector<member_id> take_seeds(script_words& words, script_stage& on) {
+inline std::vector<member_id> take_seeds(script_words& words, script_state& on) {
   return words.accept("seeds") ? on.find_all(words.take_list("a seed")) : std::vector<member_id>{};
 }
 
-inline void check_new(const script_stage& on, const std::string& name) {
+inline void check_new(const script_state& on, const std::string& name) {
   if (on.knows(name))
     throw bad_script{name + " already exists; use restart to start it again"};
   if (name.find_first_of(".,>|*=\"") != std::string::npos)
     throw bad_script{name + " is not a valid name"};
 }
 
-inline void found(script_words& words, script_stage& on) {
+inline void found(script_words& words, script_state& on) {
   const auto name = words.take("a name");
   check_new(on, name);
   on.add(on.run().found(name, take_seeds(words, on)));
 }
 
-inline void enter(script_words& words, script_stage& on) {
+inline void enter(script_words& words, script_state& on) {
   const auto names = words.take_list("a name");
   const auto seeds = take_seeds(words, on);
   for (const auto& name : names) {
@@ -142,7 +142,7 @@ inline void enter(script_words& words, script_stage& on) {
   }
 }
 
-inline void add_clients(script_words& words, script_stage& on) {
+inline void add_clients(script_words& words, script_state& on) {
   for (const auto& name : words.take_list("a name")) {
     check_new(on, name);
     on.add_client(on.run().add_client(name));
@@ -150,17 +150,17 @@ inline void add_clients(script_words& words, script_stage& on) {
 }
 
 /// Calls `f` for each node that a command names.
-template <class F> void each_node(script_words& words, script_stage& on, F&& f) {
+template <class F> void each_node(script_words& words, script_state& on, F&& f) {
   for (const auto& name : words.take_list("a node"))
     f(on.node(name));
 }
 
 /// Calls the simulation's member function `Step` for each node that a command names.
-template <auto Step> void each(script_words& words, script_stage& on) {
+template <auto Step> void each(script_words& words, script_state& on) {
   each_node(words, on, [&](member_id id) { (on.run().*Step)(id); });
 }
 
-inline void restart(script_words& words, script_stage& on) {
+inline void restart(script_words& words, script_state& on) {
   for (const auto& name : words.take_list("a node")) {
     const auto id = on.find_node(name);
     if (!on.run().sleeps(id) && !on.run().knows_others(id)
@@ -170,7 +170,7 @@ inline void restart(script_words& words, script_stage& on) {
   }
 }
 
-inline void wipe(script_words& words, script_stage& on) {
+inline void wipe(script_words& words, script_state& on) {
   for (const auto& name : words.take_list("a node")) {
     const auto id = on.find_node(name);
     if (on.run().runs(id))
@@ -179,36 +179,36 @@ inline void wipe(script_words& words, script_stage& on) {
   }
 }
 
-inline void hang(script_words& words, script_stage& on) {
+inline void hang(script_words& words, script_state& on) {
   const auto id = on.node(words.take("a node"));
   on.run().stall(id, place_of::writer, words.take_time());
 }
 
-template <bool Full> void fill(script_words& words, script_stage& on) {
+template <bool Full> void fill(script_words& words, script_state& on) {
   for (const auto& name : words.take_list("a node"))
     on.run().fill_disk(on.find_node(name), Full);
 }
 
-inline void leave(script_words& words, script_stage& on) {
+inline void leave(script_words& words, script_state& on) {
   const auto names = words.take_list("a node");
   const auto limit = words.accept("within") ? words.take_time() : interval{};
   for (const auto& name : names)
     on.run().leave(on.node(name), limit);
 }
 
-inline void stop(script_words& words, script_stage& on) {
+inline void stop(script_words& words, script_state& on) {
   each_node(words, on, [&](member_id id) { on.run().shut_down(id); });
 }
 
 // -- calls and admin requests ---------------------------------------------------------------------
 
-inline void name_call(script_words& words, script_stage& on, ticket id) {
+inline void name_call(script_words& words, script_state& on, ticket id) {
   const auto name = words.take("a name for the call");
   if (on.knows(name) || !on.calls.emplace(name, id).second)
     throw bad_script{"the name " + name + " is already in use"};
 }
 
-inline void submit(script_words& words, script_stage& on) {
+inline void submit(script_words& words, script_state& on) {
   auto& run = on.run();
   const auto at = on.running(words.take("a node"));
   if (words.accept("as"))
@@ -218,13 +218,13 @@ inline void submit(script_words& words, script_stage& on) {
     run.submit(at, tally::bump{.who = 1});
 }
 
-inline void ask(script_words& words, script_stage& on) {
+inline void ask(script_words& words, script_state& on) {
   const auto at = on.running(words.take("a node"));
   words.require("as");
   name_call(words, on, on.run().ask(at, tally::count{.who = 1}));
 }
 
-inline void write(script_words& words, script_stage& on) {
+inline void write(script_words& words, script_state& on) {
   auto& run = on.run();
   const auto at = on.running(words.take("a node"));
   const auto times = words.accept("times") ? words.take_count("number of times") : 1;
@@ -236,27 +236,27 @@ inline void write(script_words& words, script_stage& on) {
   }
 }
 
-inline void give_order(script_words& words, script_stage& on, order what) {
+inline void give_order(script_words& words, script_state& on, order what) {
   words.require("at");
   on.run().give_order(on.node(words.take("a node")), std::move(what));
 }
 
-inline void evict(script_words& words, script_stage& on) {
+inline void evict(script_words& words, script_state& on) {
   const auto who = on.find(words.take("a node"));
   give_order(words, on, mark_member{.who = who, .status = standing::evicted});
 }
 
-template <bool Pinned> void pin(script_words& words, script_stage& on) {
+template <bool Pinned> void pin(script_words& words, script_state& on) {
   const auto who = on.find(words.take("a node"));
   give_order(words, on, pin_member{.who = who, .pinned = Pinned});
 }
 
-inline void transfer(script_words& words, script_stage& on) {
+inline void transfer(script_words& words, script_state& on) {
   const auto to = on.find(words.take("a node"));
   give_order(words, on, transfer_leadership{.to = to});
 }
 
-inline void change_settings(script_words& words, script_stage& on) {
+inline void change_settings(script_words& words, script_state& on) {
   auto changed = words;
   while (!words.done() && words.peek() != "at")
     static_cast<void>(words.take_setting());
@@ -274,7 +274,7 @@ inline void change_settings(script_words& words, script_stage& on) {
   on.run().give_order(at, set_rules{.rules = rules});
 }
 
-inline void change_voters_at(script_words& words, script_stage& on) {
+inline void change_voters_at(script_words& words, script_state& on) {
   words.require("voters");
   auto voters = on.find_all(words.take_list("a node"));
   words.require("at");
@@ -287,13 +287,13 @@ inline void change_voters_at(script_words& words, script_stage& on) {
 
 // -- time and expectations ------------------------------------------------------------------------
 
-inline void remember(script_words& words, script_stage& on) {
+inline void remember(script_words& words, script_state& on) {
   const auto name = read_number_name(words);
   words.require("=");
   on.remembered[name] = read_number(words, on)();
 }
 
-inline void run(script_words& words, script_stage& on) {
+inline void run(script_words& words, script_state& on) {
   const auto time = words.take_time();
   if (!words.accept("while"))
     return on.run().run_for(time);
@@ -305,7 +305,7 @@ inline void run(script_words& words, script_stage& on) {
   on.run().run_for(end - on.run().now());
 }
 
-inline void wait(script_words& words, script_stage& on) {
+inline void wait(script_words& words, script_state& on) {
   const auto done = read_condition(words, on);
   const auto limit = words.accept("within") ? words.take_time() : script_patience;
   words.end();
@@ -313,20 +313,20 @@ inline void wait(script_words& words, script_stage& on) {
     throw expectation_failed{"the condition did not become true: " + done.complaint()};
 }
 
-inline void expect(script_words& words, script_stage& on) {
+inline void expect(script_words& words, script_state& on) {
   const auto holds = read_condition(words, on);
   words.end();
   if (!holds())
     throw expectation_failed{"the condition is false: " + holds.complaint()};
 }
 
-inline void check(script_words&, script_stage& on) {
+inline void check(script_words&, script_state& on) {
   on.run().check_all();
 }
 
 struct command_row {
   std::string_view name;
-  void (*carry_out)(script_words&, script_stage&);
+  void (*carry_out)(script_words&, script_state&);
 };
 
 inline constexpr command_row command_rows[]{
@@ -387,7 +387,7 @@ inline const command_row* command_named(std::string_view name) {
 
 /// Executes a command for which `is_command` holds. Throws `bad_script` if the command is invalid,
 /// and `expectation_failed` if its check fails.
-inline void carry_out(std::string_view name, script_words& words, script_stage& on) {
+inline void carry_out(std::string_view name, script_words& words, script_state& on) {
   detail::command_named(name)->carry_out(words, on);
   words.end();
 }

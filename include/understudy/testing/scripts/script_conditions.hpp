@@ -9,7 +9,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/testing/scripts/script_numbers.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/observation.hpp>
 #include <understudy/testing/simulator/rest.hpp>
@@ -127,7 +127,7 @@ inline bool is_list(std::string_view name) {
 
 /// Reads a condition such as `voters a b c`. It tests the leader's committed configuration, or the
 /// newest configuration of the node `at`.
-inline script_fact read_list(script_words& words, script_stage& on, std::optional<member_id> at) {
+inline script_fact read_list(script_words& words, script_state& on, std::optional<member_id> at) {
   const auto name = words.take("voters, outgoing or roster");
   auto ids = on.find_all(words.take_list("a node"));
   if (name != "roster")
@@ -143,7 +143,7 @@ inline script_fact read_list(script_words& words, script_stage& on, std::optiona
 }
 
 /// Reads the words after `NODE sees`: a list, `joint`, or a member's status.
-inline script_fact read_sight(script_words& words, script_stage& on, member_id at) {
+inline script_fact read_sight(script_words& words, script_state& on, member_id at) {
   auto& run = on.run();
   if (is_list(words.peek()))
     return read_list(words, on, at);
@@ -178,7 +178,7 @@ inline errc read_error(script_words& words) {
 }
 
 /// Returns true if a seat decision in the node's journal contains `text`.
-inline bool has_decided(script_stage& on, member_id id, const std::string& text) {
+inline bool has_decided(script_state& on, member_id id, const std::string& text) {
   auto& run = on.run();
   const auto has = [&](const journal_line& line) {
     const auto all = std::string{to_string(line.what)} + ": " + on.with_names(line.text);
@@ -188,7 +188,7 @@ inline bool has_decided(script_stage& on, member_id id, const std::string& text)
 }
 
 /// Reads a condition on a node.
-inline script_fact read_node(script_words& words, script_stage& on) {
+inline script_fact read_node(script_words& words, script_state& on) {
   auto& run = on.run();
   const auto id = on.find_node(words.take("a node"));
   const auto verb = words.take("a condition");
@@ -216,7 +216,7 @@ inline script_fact read_node(script_words& words, script_stage& on) {
 }
 
 /// Reads a condition on the result of a call.
-inline script_fact read_call(script_words& words, script_stage& on) {
+inline script_fact read_call(script_words& words, script_state& on) {
   auto& run = on.run();
   const auto id = on.calls.at(words.take("a call"));
   const auto verb = words.take("a condition");
@@ -238,7 +238,7 @@ inline script_fact read_call(script_words& words, script_stage& on) {
 }
 
 /// Reads the condition that some nodes have equal logs, commit indexes and states.
-inline script_fact read_same(script_words& words, script_stage& on) {
+inline script_fact read_same(script_words& words, script_state& on) {
   std::vector<member_id> ids;
   for (const auto& name : words.take_list("a node"))
     ids.push_back(on.node(name));
@@ -270,7 +270,7 @@ struct condition_part {
   }
 };
 
-inline condition_part read_comparison_of(script_words& words, script_stage& on) {
+inline condition_part read_comparison_of(script_words& words, script_state& on) {
   condition_part part;
   part.left = read_number(words, on);
   const auto holds = read_comparison(words);
@@ -285,7 +285,7 @@ inline bool compares(std::string_view sign) {
                 != std::end(comparison_rows);
 }
 
-inline script_fact read_one(script_words& words, script_stage& on) {
+inline script_fact read_one(script_words& words, script_state& on) {
   auto& run = on.run();
   if (words.accept("not"))
     return [inner = read_one(words, on)] { return !inner(); };
@@ -344,7 +344,7 @@ private:
 };
 
 /// Reads a condition, or several with `and` between them.
-inline script_condition read_condition(script_words& words, script_stage& on) {
+inline script_condition read_condition(script_words& words, script_state& on) {
   std::vector<detail::condition_part> parts;
   do {
     const auto since = words.read();

@@ -8,7 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/testing/scripts/script_rules.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/message_text.hpp>
 #include <understudy/testing/simulator/network.hpp>
@@ -23,7 +23,7 @@
 
 namespace understudy::testing::detail {
 
-inline void partition(script_words& words, script_stage& on) {
+inline void partition(script_words& words, script_state& on) {
   std::vector<std::vector<member_id>> sides(1);
   for (const auto& name : words.take_list("a node")) {
     if (name == "|")
@@ -37,7 +37,7 @@ inline void partition(script_words& words, script_stage& on) {
 }
 
 /// Calls `f` for every link from a node of the first side to a node of the second.
-template <class F> void each_link(script_words& words, script_stage& on, F&& f) {
+template <class F> void each_link(script_words& words, script_state& on, F&& f) {
   auto& run = on.run();
   do {
     const auto [from, to] = read_link(words.take("a link"), on);
@@ -48,20 +48,20 @@ template <class F> void each_link(script_words& words, script_stage& on, F&& f) 
   } while (!words.done());
 }
 
-inline void cut(script_words& words, script_stage& on) {
+inline void cut(script_words& words, script_state& on) {
   each_link(words, on, [&](member_id a, member_id b) { on.run().net().cut(a, b); });
 }
 
-inline void mend(script_words& words, script_stage& on) {
+inline void mend(script_words& words, script_state& on) {
   each_link(words, on, [&](member_id a, member_id b) { on.run().net().mend(a, b); });
 }
 
-inline void heal(script_words&, script_stage& on) {
+inline void heal(script_words&, script_state& on) {
   on.run().heal();
 }
 
 template <network::rule_id (network::*Add)(network::predicate)>
-void add_rule(script_words& words, script_stage& on) {
+void add_rule(script_words& words, script_state& on) {
   auto about = read_messages(words, on);
   const auto name = words.accept("as") ? words.take("a name for the rule") : std::string{};
   if (on.rules.contains(name))
@@ -71,7 +71,7 @@ void add_rule(script_words& words, script_stage& on) {
     on.rules.emplace(name, rule);
 }
 
-inline void lift(script_words& words, script_stage& on) {
+inline void lift(script_words& words, script_state& on) {
   const auto name = words.take("the name of a rule");
   const auto known = on.rules.find(name);
   if (known == on.rules.end())
@@ -80,12 +80,12 @@ inline void lift(script_words& words, script_stage& on) {
   on.rules.erase(known);
 }
 
-inline void release(script_words& words, script_stage& on) {
+inline void release(script_words& words, script_state& on) {
   on.run().release(read_messages(words, on));
 }
 
 /// Observes messages and lets them pass, through a drop rule that never matches.
-template <class See> void look_on(script_stage& on, network::predicate about, See see) {
+template <class See> void look_on(script_state& on, network::predicate about, See see) {
   on.run().net().drop([about = std::move(about), see = std::move(see)](member_id from, member_id to,
                                                                        const peer_message& what) {
     if (about(from, to, what))
@@ -94,7 +94,7 @@ template <class See> void look_on(script_stage& on, network::predicate about, Se
   });
 }
 
-inline void watch(script_words& words, script_stage& on) {
+inline void watch(script_words& words, script_state& on) {
   look_on(on, read_messages(words, on),
           [&on](member_id from, member_id to, const peer_message& what) {
             const auto seen = summary_of(what);
@@ -106,7 +106,7 @@ inline void watch(script_words& words, script_stage& on) {
           });
 }
 
-inline void count(script_words& words, script_stage& on) {
+inline void count(script_words& words, script_state& on) {
   auto about = read_messages(words, on);
   words.require("as");
   const auto name = read_number_name(words);
@@ -116,7 +116,7 @@ inline void count(script_words& words, script_stage& on) {
 }
 
 /// Forges a `timeout_now` in the sender's term, or an `append_entries` in the receiver's term.
-inline void forge(script_words& words, script_stage& on) {
+inline void forge(script_words& words, script_state& on) {
   const auto kind = words.take("a kind of message");
   if (kind != "timeout_now" && kind != "append_entries")
     throw bad_script{kind + " cannot be forged; use timeout_now or append_entries"};

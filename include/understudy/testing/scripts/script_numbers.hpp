@@ -7,7 +7,7 @@
 #include <understudy/listener/puller.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/raft/core.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/node_counters.hpp>
 #include <understudy/testing/simulator/seen_counters.hpp>
@@ -29,7 +29,7 @@ using script_number = std::function<std::int64_t()>;
 
 namespace detail {
 
-using cluster = script_stage::cluster;
+using cluster = script_state::cluster;
 
 /// A named counter of the whole run.
 struct counter_row {
@@ -118,7 +118,7 @@ inline std::string read_number_name(script_words& words) {
   return name;
 }
 
-inline script_number read_operand(script_words& words, script_stage& on) {
+inline script_number read_operand(script_words& words, script_state& on) {
   const auto word = words.take("a number");
   if (const auto value = number_of<std::int64_t>(word))
     return [value = *value] { return value; };
@@ -146,7 +146,7 @@ inline script_number read_operand(script_words& words, script_stage& on) {
 } // namespace detail
 
 /// Reads a number or a sum, such as `a.term + 1`.
-inline script_number read_number(script_words& words, script_stage& on) {
+inline script_number read_number(script_words& words, script_state& on) {
   auto sum = detail::read_operand(words, on);
   while (words.peek() == "+" || words.peek() == "-") {
     const std::int64_t sign = words.take("a sign") == "+" ? 1 : -1;

@@ -8,7 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/testing/scripts/script_numbers.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/message_text.hpp>
@@ -57,7 +57,7 @@ using link_side = std::optional<std::vector<member_id>>;
 
 /// Parses a link such as `a,b>*` into senders and receivers.
 [[nodiscard]] inline std::pair<link_side, link_side> read_link(const std::string& word,
-                                                               script_stage& on) {
+                                                               script_state& on) {
   const auto sides = split(word, '>');
   if (sides.size() != 2)
     throw bad_script{word + " is not a link, such as a>b or *>a,b"};
@@ -127,7 +127,7 @@ inline std::vector<std::string> read_kinds(const std::string& word) {
   return kinds;
 }
 
-inline message_number read_message_number(script_words& words, script_stage& on,
+inline message_number read_message_number(script_words& words, script_state& on,
                                           const std::vector<std::string>& kinds) {
   const auto label = words.take("the name of a field");
   bool known_to_any = false;
@@ -146,7 +146,7 @@ inline message_number read_message_number(script_words& words, script_stage& on,
 } // namespace detail
 
 /// Reads a message filter: the kinds, then optionally a link, a `with` and a `where` clause.
-inline network::predicate read_messages(script_words& words, script_stage& on) {
+inline network::predicate read_messages(script_words& words, script_state& on) {
   detail::message_filter filter{.kinds = detail::read_kinds(words.take("a kind of message"))};
   if (words.peek().find('>') != std::string_view::npos)
     std::tie(filter.from, filter.to) = detail::read_link(words.take("a link"), on);

@@ -8,7 +8,7 @@
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/roster/seats.hpp>
-#include <understudy/testing/scripts/script_stage.hpp>
+#include <understudy/testing/scripts/script_state.hpp>
 #include <understudy/testing/scripts/script_words.hpp>
 #include <understudy/testing/simulator/observation.hpp>
 #include <understudy/testing/simulator/workload.hpp>
@@ -27,13 +27,13 @@ namespace detail {
 
 using shown = std::vector<std::string>;
 
-inline shown show_status(script_words&, script_stage& on) {
+inline shown show_status(script_words&, script_state& on) {
   return on.run().status();
 }
 
 /// Shows the term of each entry of each log, as the Raft paper draws them. `|` follows the last
 /// committed entry.
-inline shown show_logs(script_words&, script_stage& on) {
+inline shown show_logs(script_words&, script_state& on) {
   auto& run = on.run();
   shown rows;
   for (const auto id : run.nodes()) {
@@ -50,19 +50,19 @@ inline shown show_logs(script_words&, script_stage& on) {
 }
 
 /// Shows the members in join order: rank, name, claim and mark.
-inline shown show_roster(script_words& words, script_stage& on) {
+inline shown show_roster(script_words& words, script_state& on) {
   auto& run = on.run();
   const auto at = words.accept("at") ? on.node(words.take("a node")) : on.find("leader");
   const auto in = run.look(at).newest.content;
   shown rows;
   if (!in)
     return rows;
-  const auto places = seats(*in);
+  const auto seated = seats(*in);
   for (std::size_t i = 0; i < in->members.size(); ++i) {
     const auto& m = in->members[i];
-    const auto& place = places.places[i];
-    auto row = place.rank == 0 ? std::string{"-"} : std::to_string(place.rank);
-    row += " " + run.name_of(m.id) + " " + std::string{to_string(place.claim)};
+    const auto& claimed = seated.members[i];
+    auto row = claimed.rank == 0 ? std::string{"-"} : std::to_string(claimed.rank);
+    row += " " + run.name_of(m.id) + " " + std::string{to_string(claimed.claim)};
     row += m.status == standing::leaving   ? ", leaving"
            : m.status == standing::evicted ? ", evicted"
            : m.pinned                      ? ", pinned"
@@ -73,7 +73,7 @@ inline shown show_roster(script_words& words, script_stage& on) {
 }
 
 /// Shows the voters after each committed change.
-inline shown show_voters(script_words&, script_stage& on) {
+inline shown show_voters(script_words&, script_state& on) {
   auto& run = on.run();
   const auto name = [&](member_id id) { return run.name_of(id); };
   shown rows;
@@ -88,7 +88,7 @@ inline shown show_voters(script_words&, script_stage& on) {
 }
 
 /// Shows a node's decisions about seats.
-inline shown show_journal(script_words& words, script_stage& on) {
+inline shown show_journal(script_words& words, script_state& on) {
   auto& run = on.run();
   shown rows;
   for (const auto& line : run.part<monitor>(on.node(words.take("a node"))).journal().lines())
@@ -98,12 +98,12 @@ inline shown show_journal(script_words& words, script_stage& on) {
 }
 
 /// Shows the messages watched since the last `show messages`.
-inline shown show_messages(script_words&, script_stage& on) {
+inline shown show_messages(script_words&, script_state& on) {
   return std::exchange(on.watched, {});
 }
 
 /// Shows the results of the named calls.
-inline shown show_answers(script_words&, script_stage& on) {
+inline shown show_answers(script_words&, script_state& on) {
   auto& run = on.run();
   shown rows;
   for (const auto& [name, id] : on.calls) {
@@ -120,7 +120,7 @@ inline shown show_answers(script_words&, script_stage& on) {
 
 struct show_row {
   std::string_view name;
-  shown (*lines)(script_words&, script_stage&);
+  shown (*lines)(script_words&, script_state&);
 };
 
 inline constexpr show_row show_rows[]{
@@ -132,7 +132,7 @@ inline constexpr show_row show_rows[]{
 } // namespace detail
 
 /// Reads the arguments of `show`, and returns the resulting lines.
-inline std::vector<std::string> show(script_words& words, script_stage& on) {
+inline std::vector<std::string> show(script_words& words, script_state& on) {
   const auto what = words.take("what to show");
   const auto* row = std::ranges::find(detail::show_rows, what, &detail::show_row::name);
   if (row == std::end(detail::show_rows))

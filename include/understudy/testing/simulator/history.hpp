@@ -171,8 +171,8 @@ public:
   /// configuration that all logs have dropped may still arrive in a late message and take effect.
   [[nodiscard]] std::vector<configuration_ptr> pending_configurations() const {
     std::vector<configuration_ptr> pending;
-    for (auto place = committed_.size() + 1; place < written_.size(); ++place)
-      for (const auto& e : written_[place])
+    for (auto position = committed_.size() + 1; position < written_.size(); ++position)
+      for (const auto& e : written_[position])
         if (const auto* members = std::get_if<configuration_ptr>(e.what.get()))
           pending.push_back(*members);
     return pending;
@@ -217,10 +217,10 @@ public:
 
 private:
   static std::uint64_t chained(const entry& e, std::uint64_t before) {
-    const auto place = mixed(mixed(before, e.index.value), e.term.value);
+    const auto position = mixed(mixed(before, e.index.value), e.term.value);
     const auto stamp = static_cast<std::uint64_t>(e.stamp.since_founding.count());
     const auto content = e.what ? std::visit(detail::payload_digest{}, *e.what) : 0;
-    return mixed(mixed(place, stamp), content);
+    return mixed(mixed(position, stamp), content);
   }
 
   std::vector<written_entry>& written_at(log_index i) {

@@ -208,9 +208,9 @@ inline std::uint64_t check_lease(const node_state& before, const observation& o,
 
 /// I11: a source sends only committed data.
 inline void check_pulled(const observation& o, const history& past, const pull_reply& m) {
-  const auto committed = [&](log_position place) {
-    return place.index <= past.committed_through()
-           && (place.index.value == 0 || past.committed(place.index).term == place.term);
+  const auto committed = [&](log_position where) {
+    return where.index <= past.committed_through()
+           && (where.index.value == 0 || past.committed(where.index).term == where.term);
   };
   for (const auto& e : m.entries)
     if (!committed(e.position()))

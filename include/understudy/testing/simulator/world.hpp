@@ -86,7 +86,7 @@ public:
     p->mailboxes.resize(Host::size);
     p->parts = std::make_unique<Host>(std::move(what));
     UNDERSTUDY_ASSERT(!find(id) || !find(id)->alive, "one process for each id");
-    places_[id] = parties_.size();
+    positions_[id] = parties_.size();
     parties_.push_back(std::move(p));
     auto& added = *parties_.back();
     trace_.add({now(), step::fault, id, {}, {.name = "starts"}});
@@ -95,8 +95,8 @@ public:
   }
 
   [[nodiscard]] party* find(member_id id) {
-    const auto at = places_.find(id);
-    return at == places_.end() ? nullptr : parties_[at->second].get();
+    const auto at = positions_.find(id);
+    return at == positions_.end() ? nullptr : parties_[at->second].get();
   }
 
   /// Ends a process and destroys its state. Notifies each other party independently, with the
@@ -388,7 +388,7 @@ private:
   network network_;
   timeline<event> timeline_;
   std::vector<std::unique_ptr<party>> parties_;
-  std::unordered_map<member_id, std::size_t> places_;
+  std::unordered_map<member_id, std::size_t> positions_;
   std::unordered_map<member_id, member_id> addresses_; ///< the party at each address
   std::vector<letter> sent_;
 };

@@ -325,8 +325,8 @@ private:
   /// fault phase.
   bool stall_part_of(member_id node) {
     const bool has_added = part_at(plan_.options.parts, part_place::added) != nullptr;
-    const auto places = static_cast<std::size_t>(place_of::added_parts) + (has_added ? 1 : 0);
-    const auto part = static_cast<place_of>(dice_.random().below(places));
+    const auto part_count = static_cast<std::size_t>(place_of::added_parts) + (has_added ? 1 : 0);
+    const auto part = static_cast<place_of>(dice_.random().below(part_count));
     const auto how_long = std::min(dice_.some_time(), trouble_left());
     if (how_long > interval{0})
       run_.stall(node, part, how_long);

@@ -106,9 +106,9 @@ public:
       judged_ += calls.size();
     if (judged.found != linearity::not_linearizable)
       return {};
-    const auto place = judged.culprit.value_or(0);
-    return "what caller " + std::to_string(calls.at(place).process)
-           + " was told of the counter that all share, by operation " + std::to_string(place)
+    const auto position = judged.culprit.value_or(0);
+    return "what caller " + std::to_string(calls.at(position).process)
+           + " was told of the counter that all share, by operation " + std::to_string(position)
            + ", fits nothing that may have happened";
   }
 

@@ -57,29 +57,29 @@ public:
           const start_order& how, random_stream random)
       : data{std::move(in)}, net_{net}, rules_{rules}, random_{random},
         node_{make_node(options, data.life, how, make_port(tally{}), random_)},
-        board_{{.protocol_max = self().protocol_version,
-                .id = self().id,
-                .start = self().start,
-                .name = self().name},
-               {},
-               random_source{random_.next()},
-               {data.starts, self().address},
-               data.records} {
+        switchboard_{{.protocol_max = self().protocol_version,
+                      .id = self().id,
+                      .start = self().start,
+                      .name = self().name},
+                     {},
+                     random_source{random_.next()},
+                     {data.starts, self().address},
+                     data.records} {
     port = protocol::endpoint_of(self().address)->port;
     for (const auto seed : how.contacts)
       links_[seed] = {"host", static_cast<port_number>(seed.value)};
     net_.listen(*this);
     if (how.returning)
-      board_.was_at(how.returning->self.address);
+      switchboard_.was_at(how.returning->self.address);
     step([&](auto&) {
-      board_.begin(how.voters, now());
+      switchboard_.begin(how.voters, now());
       node_.start(now(), *this);
     });
   }
 
   [[nodiscard]] const member& self() const { return data.life.self; }
   [[nodiscard]] const raft_core& core() const { return node_.get<raft_core>(); }
-  [[nodiscard]] bool is_connected(member_id who) const { return board_.is_connected(who); }
+  [[nodiscard]] bool is_connected(member_id who) const { return switchboard_.is_connected(who); }
 
   void call(ticket id, request_body what) {
     step([&](auto&) { tell(local_call{id, std::move(what), now() + 1s}); });
@@ -95,20 +95,20 @@ public:
   // -- called by the network ----------------------------------------------------------------------
 
   void accepted(line_id id) override {
-    step([&](auto& out) { board_.accepted(id, now(), out); });
+    step([&](auto& out) { switchboard_.accepted(id, now(), out); });
   }
   void dialed(const endpoint& where, line_id id) override {
-    step([&](auto& out) { board_.dialed(where, id, now(), out); });
+    step([&](auto& out) { switchboard_.dialed(where, id, now(), out); });
   }
   void unreachable(const endpoint& where, bool refused) override {
-    step([&](auto& out) { board_.unreachable(where, refused, now(), out); });
+    step([&](auto& out) { switchboard_.unreachable(where, refused, now(), out); });
   }
   void closed(line_id id) override {
-    step([&](auto& out) { board_.closed(id, now(), out); });
+    step([&](auto& out) { switchboard_.closed(id, now(), out); });
   }
   void received(line_id id, const std::vector<std::byte>& what) override {
     step([&](auto& out) {
-      board_.received(id, what, now(), out);
+      switchboard_.received(id, what, now(), out);
       for (const auto& m : out.messages)
         rules_.taken(*this, id, m.what);
     });
@@ -150,26 +150,26 @@ public:
   data_directory data;
 
 private:
-  using board_outbox = protocol::switchboard_outbox;
+  using line_outbox = protocol::switchboard_outbox;
 
   [[nodiscard]] instant now() const { return net_.now(); }
   void tell(sibling_message what) { node_.tell(std::move(what), now(), *this); }
 
   /// Handles one event, and everything that follows from it within the process.
-  void step(const std::function<void(board_outbox&)>& event) {
+  void step(const std::function<void(line_outbox&)>& event) {
     if (!runs)
       return;
-    board_outbox out;
+    line_outbox out;
     event(out);
     for (bool again = true; again; out = {}) {
       node_.settle(now(), *this);
       post_letters();
-      board_.settle(now(), out);
+      switchboard_.settle(now(), out);
       notify(out);
       use_sockets(out);
       again = !node_.settled() || !out.write.empty();
     }
-    if (auto unsaved = board_.records().take_unsaved(now()))
+    if (auto unsaved = switchboard_.records().take_unsaved(now()))
       data.records = std::move(*unsaved);
     rules_.stepped(*this);
     set_alarm(node_alarm_, node_.next_wake(), [this](auto&) { node_.wake(now(), *this); });
@@ -181,11 +181,11 @@ private:
       const auto to = known != links_.end() ? known->second : endpoint{.who = one.to};
       auto what = protocol::encode(one.what);
       rules_.sent(*this, to.who, what);
-      board_.send(to, std::move(what), now());
+      switchboard_.send(to, std::move(what), now());
     }
   }
 
-  void notify(board_outbox& out) {
+  void notify(line_outbox& out) {
     for (const auto& [where, who] : out.met) {
       links_.try_emplace(who, endpoint{where.host, where.port, who});
       tell(seed_met{{where.port}, who});
@@ -220,20 +220,21 @@ private:
     return stream;
   }
 
-  void use_sockets(const board_outbox& out) {
+  void use_sockets(const line_outbox& out) {
     for (const auto& call : out.dial)
       net_.dial(*this, call);
     for (const auto& w : out.write) {
       net_.write(w.to, stream_of(w.what));
-      board_.written(w.to, 0, now());
+      switchboard_.written(w.to, 0, now());
     }
     for (const auto id : out.close)
       net_.close(id);
-    set_alarm(board_alarm_, out.wake_at, [this](auto& next) { board_.wake(now(), next); });
+    set_alarm(switchboard_alarm_, out.wake_at,
+              [this](auto& next) { switchboard_.wake(now(), next); });
   }
 
   void set_alarm(std::optional<instant>& alarm, std::optional<instant> when,
-                 const std::function<void(board_outbox&)>& event) {
+                 const std::function<void(line_outbox&)>& event) {
     if (!when || (alarm && *alarm <= *when))
       return;
     alarm = when;
@@ -252,7 +253,7 @@ private:
   }
 
   void learn(const core_view& view) {
-    board_.records().confirm_own(view.confirmed, view.led_from);
+    switchboard_.records().confirm_own(view.confirmed, view.led_from);
     if (std::exchange(newest_, view.newest.content) != view.newest.content)
       link(newest_);
     const std::pair known{view.committed.content, view.leader};
@@ -261,7 +262,7 @@ private:
     std::map<member_id, protocol::known_member> members;
     for (const auto& m : known.first->members)
       members[m.id] = {m.name, protocol::endpoint_of(m.address), m.protocol_version};
-    board_.learn(known.first->cluster, std::move(members), view.leader);
+    switchboard_.learn(known.first->cluster, std::move(members), view.leader);
   }
 
   /// Keeps the first address of each member, as `directory` does.
@@ -279,13 +280,13 @@ private:
   observer& rules_;
   random_stream random_;
   node_host node_;
-  protocol::switchboard board_;
+  protocol::switchboard switchboard_;
   std::map<member_id, endpoint> links_;
   std::vector<letter> letters_;
   configuration_ptr newest_;
   std::pair<configuration_ptr, member_id> known_; ///< the committed roster, and the leader
   std::optional<instant> node_alarm_;
-  std::optional<instant> board_alarm_;
+  std::optional<instant> switchboard_alarm_;
   instant disk_free_ = {};
 };
 

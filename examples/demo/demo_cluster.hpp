@@ -50,7 +50,7 @@ struct names_by_role {
 };
 
 /// The options of a cluster.
-struct stage_options {
+struct cluster_options {
   understudy::settings rules = {};
   understudy::client_options client = {};
   std::size_t clients_per_node = 2;
@@ -58,9 +58,10 @@ struct stage_options {
   std::filesystem::path directory = {}; ///< parent of the nodes' data directories; empty: in memory
 };
 
-class stage {
+class demo_cluster {
 public:
-  stage(caf::actor_system& system, std::shared_ptr<load_control> control, stage_options options)
+  demo_cluster(caf::actor_system& system, std::shared_ptr<load_control> control,
+               cluster_options options)
       : system_{system}, control_{std::move(control)}, options_{std::move(options)},
         seeds_{options_.seed} {}
 
@@ -304,7 +305,7 @@ private:
 
   caf::actor_system& system_;
   std::shared_ptr<load_control> control_;
-  stage_options options_;
+  cluster_options options_;
   understudy::random_source seeds_;
   std::shared_ptr<std::atomic<std::uint64_t>> won_from_outside_
       = std::make_shared<std::atomic<std::uint64_t>>(0);

@@ -25,7 +25,7 @@
 namespace understudy::testing {
 
 /// The state of a play. Names are resolved at the moment of the lookup.
-class script_stage {
+class script_state {
 public:
   using cluster = typed_cluster<tally>;
 
