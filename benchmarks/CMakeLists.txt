@@ -9,7 +9,7 @@ set(benchmarks_of_processes large_data_bench processes_bench)
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench step_in_bench ${benchmarks_of_processes})
+  durable_bench embedded_bench in_process_bench step_in_bench view_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)

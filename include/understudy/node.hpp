@@ -28,7 +28,9 @@
 #include <understudy/status/node_metrics.hpp>
 #include <understudy/status/status.hpp>
 #include <understudy/typed_machine.hpp>
+#include <understudy/view.hpp>
 
+#include <chrono>
 #include <concepts>
 #include <future>
 #include <string>
@@ -52,10 +54,10 @@ private:
 
 /// The handle of a running node, for calls (`caller`), admin requests (`admin_calls`) and status.
 ///
-/// Only `wait_until` blocks, so an actor must not call it. An actor sends to `actor()` instead, and
-/// receives events through `subscribe`. Functions return their failures and never throw. `leave()`
-/// notifies the cluster, whereas after `stop()` the cluster has to detect the loss. A handle must
-/// not outlive its actor system.
+/// Only `wait_until` and `reader` block, so an actor must not call them. An actor sends to
+/// `actor()` instead, and receives events through `subscribe`. Functions return their failures and
+/// never throw. `leave()` notifies the cluster, whereas after `stop()` the cluster has to detect
+/// the loss. A handle must not outlive its actor system.
 template <state_machine M> class node : public caller<M>, public admin_calls<node<M>> {
   /// `std::future<expected<T>>`. It depends on `M`, so that only its callers instantiate it.
   template <class T> using future_of = std::conditional_t<true, std::future<expected<T>>, M>;
@@ -76,6 +78,16 @@ public:
   /// own keeper handles: see `basic_machine_keeper`. A node that enters again has a new one.
   [[nodiscard]] caf::actor keeper() const {
     return caf::actor_cast<caf::actor>(this->body().newest()->doors.keeper);
+  }
+
+  /// Returns a reader of this node's data, for reads without a message. Keep it, and give copies to
+  /// actors and threads. The first reader waits for the state machine to finish its current work.
+  /// Fails with `timed_out` after `limit`, and with `stopped`.
+  [[nodiscard]] expected<data_reader<M>> reader(interval limit = std::chrono::seconds{30}) const
+    requires viewable<M>
+  {
+    const auto& shared = this->body();
+    return data_reader<M>::open(shared.views(), [&] { shared.wake_replica(); }, limit);
   }
 
   /// Sends `who` each `node_event` from now on, until it ends.

@@ -6,6 +6,7 @@ understudy_tests(test_threads
   core/error_counts_test.cpp
   observe/stderr_lines_test.cpp
   raft/entry_blocks_test.cpp
+  replica/view_shelf_test.cpp
   security/credentials_test.cpp
   storage/snapshot_staging_test.cpp
   transport/blocking_call_test.cpp)

@@ -35,6 +35,10 @@ struct node_context;
 class incarnations;
 class node_actors;
 
+namespace detail {
+class view_shelf;
+}
+
 /// The actors that handles send to. A client has only `front`.
 struct entry_points {
   any_actor front = nullptr;  ///< takes calls
@@ -68,6 +72,9 @@ struct node_body {
   /// Begins one call, or passes the error to `slot`.
   void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
   void reserve(std::size_t count, result_taker<reservation> then) const;
+
+  [[nodiscard]] std::shared_ptr<detail::view_shelf> views() const;
+  void wake_replica() const;
 
   void subscribe(caf::actor who, bool with_state = false) const;
   void update_nodes(const std::vector<contact>& nodes) const;

@@ -17,6 +17,7 @@
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/load_progress.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -81,6 +82,10 @@ struct node_options {
   /// If the cluster evicts this node while it runs, it enters again under a new id, behind the same
   /// handles. A node that was evicted while it was stopped always does so.
   bool rejoin = false;
+
+  /// Maximum time for which the views of `node::reader` trail the state machine, from 1 ms to 1
+  /// minute. Only a busy node needs it. With much data, a shorter time slows the writes.
+  interval view_lag = std::chrono::milliseconds{100};
 };
 
 } // namespace understudy

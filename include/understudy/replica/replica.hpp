@@ -24,6 +24,7 @@
 #include <understudy/replica/session_table.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
+#include <understudy/replica/view_publisher.hpp>
 #include <understudy/replica/waiting_queries.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/wire/codec.hpp>
@@ -62,14 +63,16 @@ public:
   /// `drafts`, snapshots are written to memory.
   explicit replica(std::unique_ptr<machine_port> machine, applied_hook on_applied = {},
                    std::optional<std::uint32_t> knows = {},
-                   std::size_t watch_bytes = watch_bytes_default, draft_maker drafts = {})
+                   std::size_t watch_bytes = watch_bytes_default, draft_maker drafts = {},
+                   detail::view_publisher views = {})
       : blank_{machine->copy()}, machine_{std::move(machine)}, on_applied_{std::move(on_applied)},
         knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes},
-        drafts_{std::move(drafts)} {}
+        drafts_{std::move(drafts)}, views_{std::move(views)} {}
 
-  void on(apply_entries& m, instant, outbox& out) {
+  void on(apply_entries& m, instant now, outbox& out) {
     if (failed_)
       return;
+    views_.begin_work(now);
     if (m.copies != copies_)
       tell_outcomes(out);
     copies_ = m.copies;
@@ -180,8 +183,9 @@ public:
   }
 
   /// Reports the entries that were applied since the last call.
-  void settle(instant, outbox& out) {
+  void settle(instant now, outbox& out) {
     tell_outcomes(out);
+    views_.settle(sound() ? machine_.get() : nullptr, {at_.index, stamp_}, now, out);
     feed_.settle(at_.index, out);
     if (told_ == at_.index)
       return;
@@ -427,6 +431,7 @@ private:
                              .why = "before entry " + std::to_string(before.value) + ": " + why,
                              .torn = torn};
     out.tell(*failed_);
+    views_.refuse(before, {errc::machine_stopped, failed_->why});
     feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
     waiting_.take_after(at_.index, [&](const ask_replica& query) {
       refuse(query.id, {errc::machine_stopped, failed_->why}, out);
@@ -556,6 +561,7 @@ private:
   change_feed feed_;
   draft_maker drafts_;
   applied_digests digests_;
+  detail::view_publisher views_;
 };
 
 } // namespace understudy

@@ -131,6 +131,14 @@ UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservat
     post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
 }
 
+UNDERSTUDY_SEAM std::shared_ptr<detail::view_shelf> node_body::views() const {
+  return shared->views;
+}
+
+UNDERSTUDY_SEAM void node_body::wake_replica() const {
+  post_from_outside(newest()->doors.keeper, node_control{begin_work{}});
+}
+
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
   const auto now = newest();
   if (lives && is_between_lives(*now->shared)) {

@@ -28,6 +28,7 @@
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/replica/view_publisher.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/start/start_notes.hpp>
 #include <understudy/storage/any_store.hpp>
@@ -75,6 +76,8 @@ namespace understudy::detail {
   add("parts: ", complaints(o.parts.all()));
   if (std::max(o.pages.open.size(), o.pages.admin.size()) > page_urls::bytes_max)
     add("pages: ", {"a URL must have at most " + std::to_string(page_urls::bytes_max) + " bytes"});
+  if (o.view_lag < view_publisher::pause_min || o.view_lag > std::chrono::minutes{1})
+    add("", {"view_lag must be from 1 ms to 1 minute"});
   if (!o.directory.empty() && o.store)
     add("", {"directory and store are both set: use only one of them"});
   if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))

@@ -106,15 +106,16 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
   const bool detached = threads.detaches_writers();
   const bool writes = start.store || what.machine->kind().can_freeze;
   const auto drafts = start.store ? start.store->drafts() : draft_maker{};
+  const view_publisher views{shared->views, options.view_lag};
+  replica state{
+      std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts, views};
   auto keeper = join<replica>(
       all,
-      what.spawn_keeper(
-          system,
-          std::make_shared<keeper_task>(keeper_task{
-              shared,
-              replica{std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts},
-              threads.detaches_replica() ? start.network.poll_limit : interval{0}}),
-          threads.detaches_replica()));
+      what.spawn_keeper(system,
+                        std::make_shared<keeper_task>(keeper_task{
+                            shared, std::move(state),
+                            threads.detaches_replica() ? start.network.poll_limit : interval{0}}),
+                        threads.detaches_replica()));
   static_cast<void>(join<snapshot_writer>(
       all, spawn_actor<snapshot_writer_actor>(
                system, detached && writes, shared,
@@ -154,6 +155,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
     options.forwarder.check = kind.check;
   auto shared = std::make_shared<node_context>(
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
+  shared->views = lives->views();
   shared->board.begin(self.id,
                       {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
   shared->exits.then([lives] { lives->ended(); });

@@ -5,8 +5,8 @@
 /// Replaces the actors behind a node's handles when the node enters its cluster again.
 ///
 /// Each incarnation has its own id, actors, store and connections. The next one starts when the
-/// previous one has released all of them. Only the status board and the subscribers stay.
-/// membership/reentry.hpp makes the decision.
+/// previous one has released all of them. Only the status board, the views and the subscribers
+/// stay. membership/reentry.hpp makes the decision.
 
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
@@ -14,6 +14,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/observe/events.hpp>
+#include <understudy/replica/view_shelf.hpp>
 #include <understudy/status/status_board.hpp>
 
 #include <chrono>
@@ -43,6 +44,7 @@ public:
       : system_{system}, update_{update}, start_{std::move(start)}, log_{std::move(log)} {}
 
   [[nodiscard]] const std::shared_ptr<status_board>& board() const { return board_; }
+  [[nodiscard]] const std::shared_ptr<detail::view_shelf>& views() const { return views_; }
 
   /// Completes when the last incarnation has ended.
   [[nodiscard]] const std::shared_future<void>& over() const { return over_; }
@@ -139,12 +141,14 @@ private:
     log = nullptr;
     subscribers.clear();
     board_->update([](status_notes& notes) { notes.stopped = true; });
+    views_->refuse({}, {errc::stopped, "the node is stopped"});
     done_.set_value();
   }
 
   caf::actor_system& system_;
   updater update_;
   const std::shared_ptr<status_board> board_ = std::make_shared<status_board>(member_id{});
+  const std::shared_ptr<detail::view_shelf> views_ = std::make_shared<detail::view_shelf>();
   std::promise<void> done_;
   const std::shared_future<void> over_{done_.get_future()};
 

@@ -6,6 +6,7 @@
 #include <understudy/actors/shell/exit_latch.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/replica/view_shelf.hpp>
 #include <understudy/status/status_board.hpp>
 
 #include <atomic>
@@ -33,7 +34,8 @@ struct node_context {
   const std::string address; ///< this node's address in the roster
   directory peers;
   status_board& board;
-  const std::weak_ptr<incarnations> lives; ///< empty for a client
+  const std::weak_ptr<incarnations> lives;   ///< empty for a client
+  std::shared_ptr<detail::view_shelf> views; ///< null for a client; set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles

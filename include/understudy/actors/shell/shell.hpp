@@ -257,6 +257,8 @@ private:
       post_changes(from, supervisor(),
                    shared_->peers.learn(view->committed.content, view->newest.content));
       shared_->board.update([&](status_notes& notes) { notes.core = *view; });
+      if (shared_->views)
+        shared_->views->note(*view);
     } else if (const auto* entered = notice.as<entered_cluster>();
                entered && entered->roster.content) {
       post_changes(from, supervisor(), shared_->peers.learn_from_afar(*entered->roster.content));
