@@ -98,6 +98,13 @@ public:
     this->body().subscribe(who.actor(), true);
   }
 
+  /// Lets `who` finish its work while the node still serves calls. `leave` and `shut_down` first
+  /// send it `node_leaves` as a request. They continue when it replies or ends, or after `limit`,
+  /// which is at most an hour. If they have a limit too, `who` gets at most half of that.
+  void before_leave(const receiver_of<node_leaves>& who, interval limit) const {
+    this->body().before_leave(who.actor(), limit);
+  }
+
   [[nodiscard]] node_status status() const { return this->body().status(); }
 
   /// Completes when the raft core and the membership monitor have both replied: for a watchdog.

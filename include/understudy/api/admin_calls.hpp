@@ -25,7 +25,8 @@ public:
   /// Leaves the cluster, and stops. The node serves until its successor has the seat, though
   /// `node::ready` is false. Then it refuses new calls with `stopped`, completes open calls, and
   /// leaves the roster. After `limit` (default: `monitor.leave_limit`) it stops anyway and reports
-  /// the unfinished step. A second call during the leave gets the same result.
+  /// the unfinished step. A second call during the leave gets the same result. The actors of
+  /// `node::before_leave` finish first, here and in `shut_down`.
   auto leave(interval limit = {}) const { return end(limit, false); }
 
   /// Stops the node and keeps its seat, for a durable node that restarts later. The node transfers

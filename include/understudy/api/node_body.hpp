@@ -77,6 +77,7 @@ struct node_body {
   void wake_replica() const;
 
   void subscribe(caf::actor who, bool with_state = false) const;
+  void before_leave(const caf::actor& who, interval limit) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
   /// Begins to stop. `over` completes when all actors have ended.

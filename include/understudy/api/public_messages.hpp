@@ -26,6 +26,9 @@ struct actor_task {
   std::function<void()> run = {};
 };
 
+/// A request to the actors of `node::before_leave`: the node leaves or shuts down after the reply.
+struct node_leaves {};
+
 namespace detail {
 
 /// The library's type ids lie above those that an application assigns by hand, and below
@@ -39,4 +42,4 @@ inline constexpr std::uint16_t public_message_ids = 19'000;
 UNDERSTUDY_MESSAGES_FROM(understudy_public, ::understudy::detail::public_message_ids,
                          understudy::errc, understudy::node_event, understudy::subscribe,
                          understudy::read_options, understudy::call_from_outside,
-                         understudy::actor_task)
+                         understudy::actor_task, understudy::node_leaves)

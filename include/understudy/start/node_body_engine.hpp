@@ -13,6 +13,7 @@
 #include <understudy/membership/monitor.hpp>
 #include <understudy/raft/core.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <future>
@@ -150,6 +151,10 @@ UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const
   post_from_outside(now->supervisor, understudy::subscribe{std::move(who), with_state});
 }
 
+UNDERSTUDY_SEAM void node_body::before_leave(const caf::actor& who, interval limit) const {
+  lives->hooks().add(forget_type(who), limit);
+}
+
 UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {
   nodes_known known;
   for (const auto& n : nodes) {
@@ -173,12 +178,21 @@ UNDERSTUDY_SEAM std::future<expected<leave_result>>
 node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then) const {
   const char* const broken = keep_seat ? "the node stopped before its calls were answered"
                                        : "the node stopped before it left the cluster";
-  if (lives)
-    lives->end();
-  return detail::ask_inside<leave_result>(
-      *this, &entry_points::back, {errc::stopped, broken},
-      [&](auto slot) { return leave_from_outside{limit, keep_seat, std::move(slot)}; },
-      std::move(then));
+  auto slot = std::make_shared<result_slot<leave_result>>(failure{errc::stopped, broken},
+                                                          std::move(then));
+  auto result = slot->future();
+  lives->end();
+  const auto now = newest();
+  if (now->shared->closed)
+    return result;
+  const bool has_limit = limit > interval{0};
+  auto begin = [=, back = now->doors.back, &clock = system.clock(), asked = system.clock().now()] {
+    const auto rest
+        = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 2) : limit;
+    post_from_outside(back, node_control{leave_from_outside{rest, keep_seat, slot}});
+  };
+  lives->hooks().run(system, has_limit ? limit / 2 : interval::max(), std::move(begin));
+  return result;
 }
 
 UNDERSTUDY_SEAM std::future<expected<log_index>>

@@ -5,9 +5,10 @@
 /// Replaces the actors behind a node's handles when the node enters its cluster again.
 ///
 /// Each incarnation has its own id, actors, store and connections. The next one starts when the
-/// previous one has released all of them. Only the status board, the views and the subscribers
-/// stay. membership/reentry.hpp makes the decision.
+/// previous one has released all of them. The status board, views, hooks and subscribers stay.
+/// membership/reentry.hpp makes the decision.
 
+#include <understudy/actors/shell/leave_hooks.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/member_name.hpp>
@@ -45,6 +46,7 @@ public:
 
   [[nodiscard]] const std::shared_ptr<status_board>& board() const { return board_; }
   [[nodiscard]] const std::shared_ptr<detail::view_shelf>& views() const { return views_; }
+  [[nodiscard]] detail::leave_hooks& hooks() const { return *hooks_; }
 
   /// Completes when the last incarnation has ended.
   [[nodiscard]] const std::shared_future<void>& over() const { return over_; }
@@ -149,6 +151,7 @@ private:
   updater update_;
   const std::shared_ptr<status_board> board_ = std::make_shared<status_board>(member_id{});
   const std::shared_ptr<detail::view_shelf> views_ = std::make_shared<detail::view_shelf>();
+  const std::shared_ptr<detail::leave_hooks> hooks_ = std::make_shared<detail::leave_hooks>();
   std::promise<void> done_;
   const std::shared_future<void> over_{done_.get_future()};
 

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Delays the leave of a node until actors of the application have finished their work.
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/public_messages.hpp>
+#include <understudy/core/time.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// The actors of `node::before_leave`. Each receives `node_leaves` once. Thread-safe.
+class leave_hooks : public std::enable_shared_from_this<leave_hooks> {
+public:
+  /// An actor that is added during the leave receives its message at once, and delays nothing.
+  void add(const any_actor& who, interval limit) {
+    std::unique_lock lock{mutex_};
+    if (has_begun_) {
+      lock.unlock();
+      return post_from_outside(who, node_leaves{});
+    }
+    std::erase_if(hooks_, [](const hook& one) { return !one.who.lock(); });
+    hooks_.push_back({caf::actor_cast<caf::weak_actor_ptr>(who), limit});
+  }
+
+  /// Calls `then` when each actor has replied, has ended, or has used its time. `limit` shortens
+  /// the times, if this is the first call.
+  void run(caf::actor_system& system, interval limit, std::function<void()> then) {
+    std::unique_lock lock{mutex_};
+    has_begun_ = true;
+    auto asked = std::exchange(hooks_, {});
+    open_ += asked.size();
+    if (open_ == 0) {
+      lock.unlock();
+      return then();
+    }
+    waiting_.push_back(std::move(then));
+    lock.unlock();
+    for (const auto& one : asked)
+      notify(system, one.who.lock(), std::min(one.limit, limit));
+  }
+
+private:
+  static constexpr interval limit_min = std::chrono::milliseconds{1};
+  static constexpr interval limit_max = std::chrono::hours{1};
+
+  struct hook {
+    caf::weak_actor_ptr who;
+    interval limit;
+  };
+
+  void notify(caf::actor_system& system, any_actor who, interval limit) {
+    if (!who)
+      return count_reply();
+    system.spawn([all = shared_from_this(), to = caf::actor_cast<caf::actor>(std::move(who)),
+                  limit](caf::event_based_actor* self) {
+      ask(self, to, std::clamp(limit, limit_min, limit_max), node_leaves{})
+          .then([all] { all->count_reply(); }, [all](const caf::error&) { all->count_reply(); });
+    });
+  }
+
+  void count_reply() {
+    std::unique_lock lock{mutex_};
+    if (--open_ > 0)
+      return;
+    const auto ready = std::exchange(waiting_, {});
+    lock.unlock();
+    for (const auto& then : ready)
+      then();
+  }
+
+  std::mutex mutex_;
+  std::vector<hook> hooks_;
+  std::vector<std::function<void()>> waiting_;
+  std::size_t open_ = 0; ///< number of actors whose reply is missing
+  bool has_begun_ = false;
+};
+
+} // namespace understudy::detail
