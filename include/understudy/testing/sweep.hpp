@@ -36,6 +36,7 @@ struct sweep_options {
   /// Called after each run that kept the rules, one at a time.
   std::function<void(const run_plan&, random_run&, const run_summary&)> done = {};
   std::vector<node_part> parts = {}; ///< the parts of every node: see docs/parts.md
+  guest_maker guest = {};            ///< see testing/sweeps/run_guest.hpp
 };
 
 /// A run that broke a rule.

@@ -36,6 +36,8 @@ public:
   using then = std::function<void(const expected<reply>&)>;
 
   simulated_run(simulation_options options, std::uint64_t seed, machine_maker make_machine);
+  /// Refers to a cluster that outlives this object.
+  explicit simulated_run(simulated_cluster& existing);
   simulated_run(const simulated_run&) = delete;
   simulated_run& operator=(const simulated_run&) = delete;
   ~simulated_run();
@@ -125,6 +127,9 @@ public:
   [[nodiscard]] errc obstacle(member_id node) const;
   [[nodiscard]] std::string name_of(member_id id) const;
 
+  /// Throws `run_failed` for a broken `rule`, with `seen` and the last events in its report.
+  [[noreturn]] void fail_run(const std::string& rule, const std::string& seen);
+
   /// Returns the trace of the events so far: see testing/simulator/trace.hpp.
   [[nodiscard]] const class trace& trace() const;
 
@@ -135,7 +140,8 @@ protected:
   [[nodiscard]] const machine_port& port_of(member_id node);
 
 private:
-  std::unique_ptr<simulated_cluster> all_;
+  std::unique_ptr<simulated_cluster> owned_; ///< null for an existing cluster
+  simulated_cluster* all_;
 };
 
 } // namespace understudy::testing

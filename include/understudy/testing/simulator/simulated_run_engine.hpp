@@ -19,8 +19,11 @@ namespace understudy::testing {
 
 UNDERSTUDY_SEAM simulated_run::simulated_run(simulation_options options, std::uint64_t seed,
                                              machine_maker make_machine)
-    : all_{std::make_unique<simulated_cluster>(std::move(options), seed, std::move(make_machine))} {
-}
+    : owned_{std::make_unique<simulated_cluster>(std::move(options), seed,
+                                                 std::move(make_machine))},
+      all_{owned_.get()} {}
+
+UNDERSTUDY_SEAM simulated_run::simulated_run(simulated_cluster& existing) : all_{&existing} {}
 
 UNDERSTUDY_SEAM simulated_run::~simulated_run() = default;
 
@@ -186,6 +189,10 @@ UNDERSTUDY_SEAM errc simulated_run::obstacle(member_id node) const {
 
 UNDERSTUDY_SEAM std::string simulated_run::name_of(member_id id) const {
   return all_->name_of(id);
+}
+
+UNDERSTUDY_SEAM void simulated_run::fail_run(const std::string& rule, const std::string& seen) {
+  all_->fail_run(rule, seen);
 }
 
 UNDERSTUDY_SEAM const class trace& simulated_run::trace() const {

@@ -80,6 +80,8 @@ public:
     require(origin_.last().index > highest, "a recovered cluster uses an index again");
     check_state(from);
     run_.changes().begin_after(origin_.last().index);
+    if (run_.guest())
+      run_.guest()->begin_after(origin_.last().index);
     run_.refound(plan.founder, *first);
     if (!old.empty() && random_.chance(0.5))
       restart_beside(random_.pick(old), plan.founder.id);
@@ -200,8 +202,7 @@ private:
     require(run_.tally_in(state.machine()).counts == from.expected,
             "the recovered state differs from that of the old log");
     require(state.sessions().open_count() == 1, "a session of the lost cluster is still open");
-    require(!state.machine().kind().follows_sessions
-                || random_cluster::locks_in(state.machine()).locks.empty(),
+    require(!run_.has_locks() || random_cluster::locks_in(state.machine()).locks.empty(),
             "a lock of the lost cluster is still held");
   }
 

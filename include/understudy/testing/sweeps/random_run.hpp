@@ -9,6 +9,7 @@
 #include <understudy/membership/alone.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/rest.hpp>
+#include <understudy/testing/simulator/simulated_run.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/operator_trials.hpp>
 #include <understudy/testing/sweeps/random_cluster.hpp>
@@ -53,6 +54,8 @@ public:
       locks_.begin();
       watchers_.begin();
     }
+    if (run_.guest())
+      run_.guest()->begin(plan_, for_guest_);
     if (plan_.disasters > 0)
       run_.schedule(random_.between(interval{0}, instant{plan_.trouble} - run_.now()),
                     [this] { recovery_.back_up(); });
@@ -64,6 +67,7 @@ public:
     finish_update();
     serve();
     release_locks();
+    wait_for_guest();
     converge();
     stay();
     stand_trials();
@@ -77,11 +81,17 @@ public:
   [[nodiscard]] random_cluster& run() { return run_; }
 
 private:
-  /// Parts may know only the commands of a `tally`, and expect one cluster.
+  /// Parts may know only the commands of a `tally`, and expect one cluster. A guest has one build,
+  /// and an update with a recovery needs several.
   [[nodiscard]] static run_plan fitted(run_plan plan) {
     if (!plan.options.parts.empty()) {
       plan.locks = plan.copies = false;
       plan.disasters = 0;
+    }
+    if (plan.guest) {
+      plan.locks = plan.copies = false;
+      if (plan.disasters > 0)
+        plan.faults[fault::update] = 0;
     }
     return plan;
   }
@@ -133,6 +143,8 @@ private:
     load_.stop();
     locks_.stop();
     watchers_.stop();
+    if (run_.guest())
+      run_.guest()->stop();
     faults_.stop();
     const auto limit = patience() * 10 + lone_voter::patience;
     if (!wait_for([this] { return ended() || is_led(run_); }, limit))
@@ -226,6 +238,19 @@ private:
       run_.fail_run("L8", "log time stands still");
   }
 
+  /// Checks that the state machine of a guest keeps nothing overdue (L8).
+  void wait_for_guest() {
+    if (ended() || !run_.guest())
+      return;
+    const auto overdue = [this]() -> std::string {
+      if (!run_.leader())
+        return "there is no leader";
+      return run_.guest()->overdue(run_.part<replica>(run_.leader()).machine());
+    };
+    if (!wait_for([&] { return overdue().empty(); }, std::chrono::minutes{1}))
+      run_.fail_run("L8", overdue());
+  }
+
   /// Runs the trials that the plan selects. Most take a part of the cluster away (L3, L4).
   void stand_trials() {
     if (!ended() && plan_.thins_out)
@@ -294,6 +319,8 @@ private:
   void check_end() {
     run_.check_all();
     check_calls();
+    if (run_.guest())
+      run_.guest()->check_end();
     if (ended())
       return;
     for (const auto id : run_.nodes())
@@ -363,6 +390,7 @@ private:
   run_plan plan_;
   random_stream random_;
   random_cluster run_;
+  simulated_run for_guest_{run_};
   random_faults faults_;
   random_load load_;
   random_trials trials_;

@@ -12,6 +12,7 @@
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
+#include <understudy/testing/sweeps/run_guest.hpp>
 
 #include <algorithm>
 #include <array>
@@ -47,6 +48,7 @@ struct run_plan {
   double drop = 0;              ///< probability that a message is lost during `bad_weather`
   double duplicate = 0;
   double straggle = 0;
+  guest_maker guest = {}; ///< if set, provides the state machine and further callers
 
   /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {

@@ -44,6 +44,7 @@ public:
       auto plan = how_.cuts.applied_to(draw_plan(seed));
       plan.options.events_kept = how_.events_kept;
       plan.options.parts = how_.parts;
+      plan.guest = how_.guest;
       try {
         random_run run{plan};
         const auto one = run.execute();
