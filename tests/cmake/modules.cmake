@@ -29,6 +29,7 @@ foreach(row IN LISTS understudy_rooms)
   endif()
 endforeach()
 target_link_libraries(test_testing PRIVATE understudy::compiled_testing)
+target_link_libraries(test_structures PRIVATE understudy::compiled_testing)
 
 set(optimized storage testing) # they have long random tests
 if(UNDERSTUDY_SANITIZE)

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides the checks of sizes and durations that all structures share.
+///
+/// Their results decide what a stored command does. So neither they nor their constants ever
+/// change.
+
+#include <understudy/core/refusal.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/wire/codec.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace understudy::structures {
+
+/// Maximum of each duration in a command. It keeps deadlines from overflowing.
+inline constexpr interval duration_max = std::chrono::days{3'650};
+
+namespace detail {
+
+/// The reason to refuse a command, if there is one.
+using complaint = std::optional<std::string>;
+
+inline void refuse_if(const complaint& why) {
+  if (why)
+    refuse(*why);
+}
+
+/// Complains unless the field `name` is from `least` to `duration_max`.
+[[nodiscard]] inline complaint check_duration(std::string_view name, interval value,
+                                              interval least = {}) {
+  if (value >= least && value <= duration_max)
+    return std::nullopt;
+  return std::string{name} + " is " + std::to_string(value.count()) + " ns, but must be from "
+         + std::to_string(least.count()) + " ns to 3650 days";
+}
+
+/// Complains if a command would raise `what` from `before` to `after`, beyond the limit `name`.
+/// So a structure can shrink while it is above a limit that was lowered.
+[[nodiscard]] inline complaint check_growth(std::string_view what, std::uint64_t before,
+                                            std::uint64_t after, std::string_view name,
+                                            std::uint64_t limit) {
+  if (after <= before || after <= limit)
+    return std::nullopt;
+  return "the command would raise the number of " + std::string{what} + " to "
+         + std::to_string(after) + ", but " + std::string{name} + " is " + std::to_string(limit)
+         + ": raise it with set_limits";
+}
+
+/// Returns the size of the encoded values. It omits their `added_in` fields, because old and new
+/// builds must count alike.
+template <class... Ts> [[nodiscard]] std::uint64_t counted_bytes(const Ts&... values) {
+  wire::output_archive archive;
+  archive.select({.used = 1});
+  archive(values...);
+  return archive.size();
+}
+
+} // namespace detail
+
+} // namespace understudy::structures
