@@ -52,7 +52,8 @@ template <class M, class... Cs> auto change_kinds(commands<Cs...>) {
 
 } // namespace detail
 
-/// The effect of one log entry on the state machine.
+/// The effect of one log entry on the state machine. structures/combined/change.hpp has the
+/// specialization for combined machines.
 template <state_machine M> struct change {
   log_index index = {};
   log_time stamp = {};
@@ -68,7 +69,11 @@ template <state_machine M> struct change {
 };
 
 /// Fails with `undecodable` or `version_not_in_use` if this build does not know the change.
-template <state_machine M>
+template <combined_machine M>
+[[nodiscard]] expected<change<M>> decode_change(const applied_command& from) {
+  return change<M>::decode(from);
+}
+template <single_machine M>
 [[nodiscard]] expected<change<M>> decode_change(const applied_command& from) {
   change<M> to{.index = from.index, .stamp = from.stamp, .session = from.session};
   const auto finish = [&]<class Reply>(Reply& reply) {

@@ -47,6 +47,7 @@
 ///   machine's type, unless that declares a name: see core/service_name.hpp.
 /// - A state machine can have deadlines, and follow sessions: see core/machine_time.hpp.
 /// - Old and new builds can run in one cluster: see core/machine_version.hpp for the rules.
+/// - Several state machines can share one log: see structures/combined.hpp.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -54,6 +55,7 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/service_name.hpp>
+#include <understudy/core/type_list.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/request.hpp>
@@ -190,7 +192,14 @@ template <class M> using commands_traits = list_traits<typename M::commands>;
 template <class M> using queries_traits = list_traits<typename queries_of<M>::type>;
 
 /// A tag takes one byte or two.
-inline constexpr std::size_t tags_max = wire::versioned_tag;
+inline constexpr std::size_t tags_max = wire::addressed_tag;
+
+/// Routes the requests of a combined machine to its members: see structures/combined.hpp.
+template <class M> struct combination;
+
+/// True if `R` is a command or a query that `to_member` has addressed to a member of `M`.
+template <class R, class M> inline constexpr bool is_member_command = false;
+template <class R, class M> inline constexpr bool is_member_query = false;
 
 } // namespace detail
 
@@ -227,11 +236,23 @@ concept counts_versions
 template <class M>
 concept writes_snapshots = std::copyable<M> && wire::codable<M>;
 
-/// An application that a cluster can replicate.
+/// A type that derives from `combined`, which checks its requirements: see structures/combined.hpp.
 template <class M>
-concept state_machine
+concept combined_machine = requires { typename M::combined_tags; };
+
+/// A state machine that has no members. It can be a member of a combined machine.
+template <class M>
+concept single_machine
     = lists_commands<M> && applies_commands<M> && checks_commands<M> && counts_versions<M>
       && lists_queries<M> && answers_queries<M> && writes_snapshots<M> && names_service<M>;
+
+/// An application that a cluster can replicate.
+template <class M>
+concept state_machine = combined_machine<M> || single_machine<M>;
+
+/// `Tag` names a member of the combined machine `M`.
+template <class Tag, class M>
+concept member_tag_of = is_listed<Tag, typename M::combined_tags>;
 
 /// A state machine with a cheap `freeze() const`. The result encodes to the same bytes as the state
 /// machine at that moment, regardless of later changes. Another thread then writes the snapshot
@@ -244,11 +265,13 @@ concept freezable = state_machine<M> && requires(const M& m) {
 
 /// `C` is a command of the state machine `M`.
 template <class C, class M>
-concept command_of = detail::commands_traits<M>::template count<C> == 1;
+concept command_of
+    = detail::commands_traits<M>::template count<C> == 1 || detail::is_member_command<C, M>;
 
 /// `Q` is a query of the state machine `M`.
 template <class Q, class M>
-concept query_of = detail::queries_traits<M>::template count<Q> == 1;
+concept query_of
+    = detail::queries_traits<M>::template count<Q> == 1 || detail::is_member_query<Q, M>;
 
 // -- encoding ------------------------------------------------------------------------------------
 
@@ -256,13 +279,19 @@ concept query_of = detail::queries_traits<M>::template count<Q> == 1;
 template <state_machine M, command_of<M> C>
 [[nodiscard]] bytes encode_command(const C& what, bytes_pool* pool = nullptr) {
   constexpr std::size_t tag = detail::commands_traits<M>::template place<C>;
-  return wire::encode_request(tag, what, version_of<M>, pool);
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::encode(what);
+  else
+    return wire::encode_request(tag, what, version_of<M>, pool);
 }
 
 /// Encodes a query, as its position in the list and its bytes.
 template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const Q& what) {
   constexpr std::size_t tag = detail::queries_traits<M>::template place<Q>;
-  return wire::encode_request(tag, what, version_of<M>);
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::encode(what);
+  else
+    return wire::encode_request(tag, what, version_of<M>);
 }
 
 /// Decodes a reply. All commands and queries with this type of reply share the function.
@@ -319,29 +348,18 @@ template <class M, class C>
 
 template <class M, class Q>
 [[nodiscard]] typename Q::reply ask_of(const M& machine, const Q& what, const read_at& at) {
-  if constexpr (answers_with_time<M, Q>)
+  if constexpr (is_member_query<Q, M>)
+    return ask_of(machine.template member<typename Q::tag>(), what.request, at);
+  else if constexpr (answers_with_time<M, Q>)
     return machine.query(what, at);
   else
     return machine.query(what);
 }
 
-} // namespace detail
+// The next four functions take a request from the lists of `M` itself, and not of its members.
 
-/// A `std::variant` of the commands of `M`.
-template <state_machine M> using any_command = decltype(detail::one_of(typename M::commands{}));
-
-/// Returns the command that `encode_command` has encoded.
-template <state_machine M>
-[[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
-  return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
-                                          version_of<M>,
-                                          [](const auto& what) { return any_command<M>{what}; });
-}
-
-/// Returns the version that an encoded command and its fields need. The result is beyond all
-/// versions if this build does not know the command.
-template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& encoded) {
-  constexpr auto all = detail::commands_traits<M>::versions();
+template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encoded) {
+  constexpr auto all = commands_traits<M>::versions();
   const auto parts = wire::split_request(encoded.view());
   if (!parts)
     return 1; // not a command
@@ -349,11 +367,8 @@ template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& enc
                                  : std::numeric_limits<std::uint32_t>::max();
 }
 
-/// Succeeds if this build can decode the command and the state machine's `check` accepts it. Nodes
-/// call this before they propose a command, because an undecodable entry would stop every state
-/// machine. Fails with `version_not_in_use` for a command that only newer builds know.
-template <state_machine M> [[nodiscard]] expected<void> check_command(const bytes& encoded) {
-  if (since_in<M>(encoded) > version_of<M>)
+template <class M> [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
+  if (since_in_list<M>(encoded) > version_of<M>)
     return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
   const auto check = []<class C>(const C& what) -> expected<bool> {
     if constexpr (requires { M::check(what); }) {
@@ -369,22 +384,75 @@ template <state_machine M> [[nodiscard]] expected<void> check_command(const byte
     return true;
   };
   const typename M::commands list{};
-  if (auto checked = detail::dispatch<bool>(list, encoded.view(), "command", version_of<M>, check);
+  if (auto checked = dispatch<bool>(list, encoded.view(), "command", version_of<M>, check);
       !checked)
     return tl::unexpected<failure>{std::move(checked.error())};
   return {};
 }
 
+template <class M> [[nodiscard]] std::string name_in_list(const bytes& encoded) {
+  const auto parts = wire::split_request(encoded.view());
+  return commands_traits<M>::name_at(parts ? parts->tag : tags_max);
+}
+
+template <class M>
+[[nodiscard]] expected<bytes> answer_in_list(const M& machine, const bytes& encoded,
+                                             const read_at& at, std::uint32_t version) {
+  const auto answer = [&](const auto& what) -> expected<bytes> {
+    try {
+      return wire::encode_layered(ask_of(machine, what, at), {version, version_of<M>});
+    } catch (const refusal& refused) {
+      return fail(errc::rejected, refused.what());
+    }
+  };
+  const typename queries_of<M>::type list{};
+  return dispatch<bytes>(list, encoded.view(), "query", version, answer);
+}
+
+} // namespace detail
+
+/// A `std::variant` of the commands of `M`.
+template <single_machine M> using any_command = decltype(detail::one_of(typename M::commands{}));
+
+/// Returns the command that `encode_command` has encoded.
+template <single_machine M>
+[[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
+  return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
+                                          version_of<M>,
+                                          [](const auto& what) { return any_command<M>{what}; });
+}
+
+/// Returns the version that an encoded command and its fields need. The result is beyond all
+/// versions if this build does not know the command.
+template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& encoded) {
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::since_in(encoded);
+  else
+    return detail::since_in_list<M>(encoded);
+}
+
+/// Succeeds if this build can decode the command and the state machine's `check` accepts it. Nodes
+/// call this before they propose a command, because an undecodable entry would stop every state
+/// machine. Fails with `version_not_in_use` for a command that only newer builds know.
+template <state_machine M> [[nodiscard]] expected<void> check_command(const bytes& encoded) {
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::check(encoded);
+  else
+    return detail::check_in_list<M>(encoded);
+}
+
 /// Returns the human-readable name of an encoded command's type.
 template <state_machine M> [[nodiscard]] std::string command_name(const bytes& encoded) {
-  const auto parts = wire::split_request(encoded.view());
-  return detail::commands_traits<M>::name_at(parts ? parts->tag : detail::tags_max);
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::name_of(encoded);
+  else
+    return detail::name_in_list<M>(encoded);
 }
 
 /// Applies an encoded command and returns its encoded reply, or `rejected` if the state machine
 /// refuses it. Other exceptions propagate. An undecodable command leaves the state unchanged.
 /// Sessions store the reply, so it has only the fields of `version`, which the cluster uses.
-template <state_machine M>
+template <single_machine M>
 [[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded, const applied_at& at,
                                             std::uint32_t version = version_of<M>,
                                             bytes_pool* pool = nullptr) {
@@ -406,15 +474,10 @@ template <state_machine M>
 [[nodiscard]] expected<bytes> answer_query(const M& machine, const bytes& encoded,
                                            const read_at& at = {},
                                            std::uint32_t version = version_of<M>) {
-  const auto answer = [&](const auto& what) -> expected<bytes> {
-    try {
-      return wire::encode_layered(detail::ask_of(machine, what, at), {version, version_of<M>});
-    } catch (const refusal& refused) {
-      return fail(errc::rejected, refused.what());
-    }
-  };
-  const typename detail::queries_of<M>::type list{};
-  return detail::dispatch<bytes>(list, encoded.view(), "query", version, answer);
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::answer(machine, encoded, at, version);
+  else
+    return detail::answer_in_list(machine, encoded, at, version);
 }
 
 } // namespace understudy

@@ -87,31 +87,95 @@ template <class More, class Step>
   return wire::encode_layered(all, versions);
 }
 
+// The next five functions implement those of `machine_port`, for a whole state machine or a member.
+
+template <class M> [[nodiscard]] std::optional<log_time> due_in([[maybe_unused]] const M& machine) {
+  static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
+  if constexpr (has_deadlines<M>)
+    return machine.due();
+  else
+    return std::nullopt;
+}
+
+template <class M>
+[[nodiscard]] std::optional<bytes> expire_in([[maybe_unused]] M& machine,
+                                             [[maybe_unused]] const applied_at& at,
+                                             [[maybe_unused]] wire::field_versions versions) {
+  if constexpr (has_deadlines<M>) {
+    const auto more = [&](std::size_t done) {
+      const auto next = due_in(machine);
+      return next && *next <= at.stamp && done < expiries_per_entry;
+    };
+    if (more(0))
+      return collect_results(versions, more, [&](std::size_t) { return machine.expire(at); });
+  }
+  return std::nullopt;
+}
+
+template <class M>
+[[nodiscard]] std::optional<bytes>
+end_sessions_in([[maybe_unused]] M& machine, [[maybe_unused]] std::span<const session_id> ended,
+                [[maybe_unused]] const applied_at& at,
+                [[maybe_unused]] wire::field_versions versions) {
+  if constexpr (follows_sessions<M>)
+    return collect_results(
+        versions, [&](std::size_t i) { return i < ended.size(); },
+        [&](std::size_t i) { return machine.end_session(ended[i], at); });
+  else
+    return std::nullopt;
+}
+
+template <class M>
+void use_version_in([[maybe_unused]] M& machine, [[maybe_unused]] std::uint32_t version) {
+  if constexpr (requires { machine.use_version(version); })
+    machine.use_version(version);
+}
+
+template <class M>
+[[nodiscard]] std::function<void(wire::output_archive&)>
+freeze_in([[maybe_unused]] const M& machine, [[maybe_unused]] wire::field_versions versions) {
+  static_assert(
+      freezable<M> || !requires { machine.freeze(); },
+      "the type that freeze() returns cannot be serialized");
+  if constexpr (freezable<M>) {
+    using frozen = std::remove_cvref_t<decltype(machine.freeze())>;
+    return [versions,
+            state = std::make_shared<const frozen>(machine.freeze())](wire::output_archive& to) {
+      to.select(versions);
+      to(*state);
+    };
+  } else {
+    return {};
+  }
+}
+
+template <class M> [[nodiscard]] machine_kind describe_kind() {
+  if constexpr (combined_machine<M>)
+    return combination<M>::describe_kind();
+  else
+    return {.service = service_name_of<M>(),
+            .version = version_of<M>,
+            .accepts_offline = allows_offline<M>,
+            .can_freeze = freezable<M>,
+            .calls_check = has_any_check<M>(typename M::commands{}),
+            .reads_time = reads_time<M>,
+            .follows_sessions = follows_sessions<M>,
+            .time_step = time_step_of<M>(),
+            .since_in = since_in<M>,
+            .check = check_command<M>,
+            .name_of = command_name<M>,
+            .sessions_since = sessions_since_of<M>(typename M::commands{})};
+}
+
 } // namespace detail
 
 template <state_machine M> [[nodiscard]] const machine_kind& kind_of() {
-  static const machine_kind kind{.service = service_name_of<M>(),
-                                 .version = version_of<M>,
-                                 .accepts_offline = allows_offline<M>,
-                                 .can_freeze = freezable<M>,
-                                 .calls_check = detail::has_any_check<M>(typename M::commands{}),
-                                 .reads_time = detail::reads_time<M>,
-                                 .follows_sessions = follows_sessions<M>,
-                                 .time_step = detail::time_step_of<M>(),
-                                 .since_in = since_in<M>,
-                                 .check = check_command<M>,
-                                 .name_of = command_name<M>,
-                                 .sessions_since
-                                 = detail::sessions_since_of<M>(typename M::commands{})};
+  static const machine_kind kind = detail::describe_kind<M>();
   return kind;
 }
 
+/// structures/combined/port.hpp has the specialization for combined machines.
 template <state_machine M> class typed_machine final : public machine_port {
-  static_assert(
-      freezable<M> || !requires(const M& m) { m.freeze(); },
-      "the type that freeze() returns cannot be serialized");
-  static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
-
 public:
   explicit typed_machine(M machine) : machine_{std::move(machine)} {}
 
@@ -134,41 +198,20 @@ public:
     return answer_query(machine_, query, at, versions_.used);
   }
 
-  [[nodiscard]] std::optional<log_time> due() const override {
-    if constexpr (has_deadlines<M>)
-      return machine_.due();
-    else
-      return std::nullopt;
+  [[nodiscard]] std::optional<log_time> due() const override { return detail::due_in(machine_); }
+
+  [[nodiscard]] std::optional<bytes> expire(const applied_at& at) override {
+    return detail::expire_in(machine_, at, versions_);
   }
 
-  [[nodiscard]] std::optional<bytes> expire([[maybe_unused]] const applied_at& at) override {
-    if constexpr (has_deadlines<M>) {
-      const auto more = [&](std::size_t done) {
-        const auto next = due();
-        return next && *next <= at.stamp && done < expiries_per_entry;
-      };
-      if (more(0))
-        return detail::collect_results(versions_, more,
-                                       [&](std::size_t) { return machine_.expire(at); });
-    }
-    return std::nullopt;
-  }
-
-  [[nodiscard]] std::optional<bytes>
-  end_sessions([[maybe_unused]] std::span<const session_id> ended,
-               [[maybe_unused]] const applied_at& at) override {
-    if constexpr (follows_sessions<M>)
-      return detail::collect_results(
-          versions_, [&](std::size_t i) { return i < ended.size(); },
-          [&](std::size_t i) { return machine_.end_session(ended[i], at); });
-    else
-      return std::nullopt;
+  [[nodiscard]] std::optional<bytes> end_sessions(std::span<const session_id> ended,
+                                                  const applied_at& at) override {
+    return detail::end_sessions_in(machine_, ended, at, versions_);
   }
 
   void use_version(std::uint32_t version) override {
     versions_.used = version;
-    if constexpr (requires { machine_.use_version(version); })
-      machine_.use_version(version);
+    detail::use_version_in(machine_, version);
   }
 
   void save(wire::output_archive& to) const override {
@@ -181,16 +224,7 @@ public:
   }
 
   [[nodiscard]] std::function<void(wire::output_archive&)> freeze() const override {
-    if constexpr (freezable<M>) {
-      using frozen = std::remove_cvref_t<decltype(machine_.freeze())>;
-      return [versions = versions_,
-              state = std::make_shared<const frozen>(machine_.freeze())](wire::output_archive& to) {
-        to.select(versions);
-        to(*state);
-      };
-    } else {
-      return {};
-    }
+    return detail::freeze_in(machine_, versions_);
   }
 
 private:

@@ -4,6 +4,7 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/api/machine_messages.hpp>
+#include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/reply_slots.hpp>
 #include <understudy/api/result_slot.hpp>
@@ -35,9 +36,9 @@ namespace understudy {
 /// the node or client stops. A call may outlive this object.
 template <state_machine M> class async_calls {
 public:
-  async_calls(std::shared_ptr<const node_body> body, executor on)
-      : body_{std::move(body)},
-        on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr} {}
+  async_calls(std::shared_ptr<const node_body> body, executor on, detail::member_route route = {})
+      : body_{std::move(body)}, on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr},
+        route_{route} {}
 
   /// See `caller::submit`.
   template <command_of<M> C> auto submit(const C& what, interval deadline = {}) const {
@@ -53,7 +54,7 @@ public:
   auto submit_all(const Commands& what, interval deadline = {}) const {
     using value = typename detail::item_of<Commands>::reply;
     using results = std::vector<expected<value>>;
-    return defer<results>([requests = detail::command_requests<M>(what),
+    return defer<results>([requests = detail::routed(route_, detail::command_requests<M>(what)),
                            deadline](const node_body& body, auto then) mutable {
       auto calls = detail::calls_for<value>(body, std::move(requests), std::move(then));
       body.call(calls, deadline);
@@ -112,6 +113,8 @@ private:
 
   template <class Reply, class Result = Reply>
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
+    if (route_)
+      detail::address_to(*route_, what);
     return defer<expected<Result>>(
         [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
           body.call(std::move(what), deadline,
@@ -121,6 +124,7 @@ private:
 
   std::shared_ptr<const node_body> body_;
   std::shared_ptr<const executor> on_;
+  detail::member_route route_;
 };
 
 } // namespace understudy

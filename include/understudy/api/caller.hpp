@@ -8,6 +8,7 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/change_sender.hpp>
 #include <understudy/api/machine_messages.hpp>
+#include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/receiver.hpp>
 #include <understudy/api/reply_slots.hpp>
@@ -29,13 +30,24 @@ namespace understudy {
 /// deadline or when the node or client stops. The default deadline comes from the options.
 template <state_machine M> class caller {
 public:
-  explicit caller(std::shared_ptr<const node_body> body) : body_{std::move(body)} {}
+  explicit caller(std::shared_ptr<const node_body> body, detail::member_route route = {})
+      : body_{std::move(body)}, route_{route} {}
+
+  /// Returns a handle of the same node or client, whose calls and watchers address one member of a
+  /// combined machine. See docs/combining.md.
+  template <member_tag_of<M> Tag> [[nodiscard]] caller<typename Tag::machine> member() const {
+    return caller<typename Tag::machine>{body_, Tag::number};
+  }
 
   [[nodiscard]] member_id id() const { return body_->id(); }
 
   /// Returns the actor that takes the commands and queries of `M` as requests, and `subscribe`.
+  /// The handle of a member makes a new actor for each call, so keep the result.
   [[nodiscard]] machine_actor<M> actor() const {
-    return caf::actor_cast<machine_actor<M>>(body_->newest()->doors.front);
+    auto front = body_->newest()->doors.front;
+    if (route_)
+      front = detail::spawn_member_front(body_->system, front, *route_, detail::read_request<M>);
+    return caf::actor_cast<machine_actor<M>>(std::move(front));
   }
 
   /// Replicates `what` and returns the state machine's reply. The command is applied at most once.
@@ -62,14 +74,15 @@ public:
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
     using value = typename detail::item_of<Commands>::reply;
     std::future<std::vector<expected<value>>> results;
-    auto calls = detail::calls_for<value>(*body_, detail::command_requests<M>(what),
+    auto calls = detail::calls_for<value>(*body_,
+                                          detail::routed(route_, detail::command_requests<M>(what)),
                                           detail::fulfiller_of(results));
     body_->call(calls, deadline);
     return results;
   }
 
   /// Returns the calls for callbacks and coroutines, which run on `on`.
-  [[nodiscard]] async_calls<M> async(executor on) const { return {body_, std::move(on)}; }
+  [[nodiscard]] async_calls<M> async(executor on) const { return {body_, std::move(on), route_}; }
 
   /// Queries the state machine with the consistency in `how`. The default is linearizable.
   template <query_of<M> Q>
@@ -88,14 +101,14 @@ public:
 
   /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
   /// `receipt.index.next()`.
-  [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from}; }
+  [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from, route_}; }
 
   /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the
   /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or
   /// with an exit message to the returned actor.
   caf::actor subscribe_to_changes(log_index from, const receiver_of<change_batch<M>>& who) const {
     return body_->system.template spawn<detail::change_sender<M>>(
-        std::make_shared<watch_cursor>(body_, from), who.actor());
+        std::make_shared<watch_cursor>(body_, from, route_), who.actor());
   }
 
   /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
@@ -117,12 +130,15 @@ protected:
                                                    interval deadline) const {
     future_slot<Reply, Result> slot{changes_data};
     auto result = slot.future();
+    if (route_)
+      detail::address_to(*route_, what);
     body_->call(std::move(what), deadline, std::move(slot));
     return result;
   }
 
 private:
   std::shared_ptr<const node_body> body_;
+  detail::member_route route_;
 };
 
 } // namespace understudy

@@ -24,8 +24,7 @@ namespace understudy {
 /// Receives the requests that the handlers of commands and queries make.
 class request_taker {
 public:
-  /// Decodes a reply and sends it to the caller.
-  using deliverer = void (*)(caf::response_promise& to, expected<reply>&& answer);
+  using deliverer = detail::reply_deliverer;
 
   virtual caf::response_promise take_request(expected<request_body>&& what, bool changes_data,
                                              deliverer deliver)
@@ -113,6 +112,9 @@ template <class M, class... Qs>
           }...));
 }
 
+/// Returns the handler for a `member_request`.
+[[nodiscard]] UNDERSTUDY_SEAM caf::message_handler member_handler(request_taker& to);
+
 template <class... Signatures> struct signatures {
   using actor = caf::typed_actor<Signatures...>;
 };
@@ -138,8 +140,12 @@ using machine_actor = typename decltype(detail::machine_signatures(
 
 /// Returns handlers for the commands and queries of `M`, which hand them to `to`.
 template <state_machine M> [[nodiscard]] caf::message_handler machine_handlers(request_taker& to) {
-  return detail::command_handlers<M>(to, typename M::commands{})
-      .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
+  auto own = detail::command_handlers<M>(to, typename M::commands{})
+                 .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
+  if constexpr (combined_machine<M>)
+    return detail::member_handler(to).or_else(own);
+  else
+    return own;
 }
 
 /// Checks and CAF handlers for the commands and queries of one state machine type.

@@ -39,4 +39,10 @@ UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how, reque
                .age_max = how.age_max};
 }
 
+UNDERSTUDY_SEAM caf::message_handler member_handler(request_taker& to) {
+  return {[&to](member_request& one) {
+    return to.take_request(std::move(one.what), one.changes_data, one.deliver);
+  }};
+}
+
 } // namespace understudy::detail

@@ -31,6 +31,16 @@ struct node_leaves {};
 
 namespace detail {
 
+/// Decodes a reply and sends it to the caller.
+using reply_deliverer = void (*)(caf::response_promise& to, expected<reply>&& answer);
+
+/// An actor's command or query for a member of a combined machine, on its way to `node.actor()`.
+struct member_request {
+  expected<request_body> what = {};
+  bool changes_data = false;
+  reply_deliverer deliver = nullptr;
+};
+
 /// The library's type ids lie above those that an application assigns by hand, and below
 /// `first_message_id`.
 inline constexpr std::uint16_t public_message_ids = 19'000;
@@ -42,4 +52,5 @@ inline constexpr std::uint16_t public_message_ids = 19'000;
 UNDERSTUDY_MESSAGES_FROM(understudy_public, ::understudy::detail::public_message_ids,
                          understudy::errc, understudy::node_event, understudy::subscribe,
                          understudy::read_options, understudy::call_from_outside,
-                         understudy::actor_task, understudy::node_leaves)
+                         understudy::actor_task, understudy::node_leaves,
+                         understudy::detail::member_request)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/applied_command.hpp>
@@ -26,7 +27,9 @@ public:
     result_taker<void> done = {};
   };
 
-  watch_cursor(const std::shared_ptr<const node_body>& body, log_index from);
+  /// With `route`, the reader receives only the changes of that member.
+  watch_cursor(const std::shared_ptr<const node_body>& body, log_index from,
+               detail::member_route route = {});
   watch_cursor(const watch_cursor&) = delete;
   watch_cursor& operator=(const watch_cursor&) = delete;
   ~watch_cursor();
@@ -46,10 +49,13 @@ private:
   void take(expected<reply>&& result, instant until, reader to);
   /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
   [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
+  /// Passes the changes of one entry to `to`. Returns their number.
+  [[nodiscard]] expected<std::size_t> pass_on(const applied_command& entry, const reader& to) const;
 
   const std::weak_ptr<const node_body> body_; ///< an open request must not keep the node running
   const std::shared_ptr<node_context> shared_;
   caf::actor_system& system_;
+  const detail::member_route route_;
   const std::unique_ptr<wire::watch_reader> replies_;
   std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads
   std::atomic<bool> busy_ = false;

@@ -20,7 +20,10 @@ namespace detail {
 template <class M, class Then> void read_changes(watch_cursor& cursor, interval wait, Then then) {
   const auto all = std::make_shared<std::vector<change<M>>>();
   const auto add = [all](const applied_command& encoded) {
-    return decode_change<M>(encoded).map([&](change<M>&& one) { all->push_back(std::move(one)); });
+    auto one = decode_change<M>(encoded);
+    while (!one && !all->empty() && all->back().index == encoded.index)
+      all->pop_back(); // a batch has all changes of an entry, or none
+    return std::move(one).map([&](change<M>&& read) { all->push_back(std::move(read)); });
   };
   const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
     (*to)(std::move(good).map([&] { return std::move(*all); }));
@@ -40,8 +43,8 @@ public:
 
   static constexpr interval wait_default = std::chrono::seconds{10};
 
-  watcher(std::shared_ptr<const node_body> body, log_index from)
-      : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from)} {}
+  watcher(std::shared_ptr<const node_body> body, log_index from, detail::member_route route = {})
+      : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from, route)} {}
 
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
   /// skips no change. docs/watching.md lists the failures. The call continues if the watcher is

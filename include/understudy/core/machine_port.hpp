@@ -78,6 +78,9 @@ public:
   [[nodiscard]] virtual expected<bytes> apply(const bytes& command, const applied_at& at,
                                               bytes_pool* pool)
       = 0;
+  /// Returns the bytes that watchers receive in place of the reply of the last `apply`. They are
+  /// empty if watchers receive the reply itself.
+  [[nodiscard]] virtual bytes take_report() { return {}; }
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
 
   /// Returns the earliest deadline, if there is one.

@@ -23,6 +23,8 @@ namespace understudy {
 ///
 /// A watcher receives the commands of all callers. So the gate refuses watchers, unless `check`
 /// also takes a `wire::watch_request`.
+///
+/// In a combined machine, `T` is `addressed<Tag, R>` for the request `R` of a member.
 template <state_machine M, class Check> class call_gate : public basic_part {
 public:
   using peer_messages = type_list<requests>;
@@ -83,7 +85,12 @@ private:
     expected<void> result;
     const auto use
         = [&](const auto& what) { return (result = this->check(what, now)).has_value(); };
-    const auto decoded = detail::dispatch<bool>(list, body.view(), kind, version_of<M>, use);
+    const auto decoded = [&] {
+      if constexpr (combined_machine<M>)
+        return detail::combination<M>::visit(list, body, kind, use);
+      else
+        return detail::dispatch<bool>(list, body.view(), kind, version_of<M>, use);
+    }();
     return decoded.and_then([&](bool) { return result; });
   }
 

@@ -284,7 +284,12 @@ private:
       return reply;
     }
     applied_command change{e.index, e.stamp, c.session, c.number, {}, std::move(*reply)};
-    publish(change, c.body);
+    if (auto report = machine_->take_report(); report.empty()) {
+      publish(change, c.body);
+    } else {
+      applied_command reported{e.index, e.stamp, c.session, c.number, {}, std::move(report)};
+      publish(reported, c.body);
+    }
     const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply), e.index);
     return answers_ ? stored.result() : bytes{};
   }

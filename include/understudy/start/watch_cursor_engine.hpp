@@ -7,6 +7,7 @@
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/watch_cursor.hpp>
+#include <understudy/wire/members.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
@@ -36,8 +37,8 @@ inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
 } // namespace detail
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
-                                           log_index from)
-    : body_{body}, shared_{body->shared}, system_{body->system},
+                                           log_index from, detail::member_route route)
+    : body_{body}, shared_{body->shared}, system_{body->system}, route_{route},
       replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
   ++shared_->watchers;
 }
@@ -103,13 +104,32 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
     return tl::unexpected{batch.error()};
   std::size_t count = 0;
   for (const auto& one : *batch) {
-    if (const auto added = to.add(one); !added) {
+    const auto added = pass_on(one, to);
+    if (!added) {
       *replies_ = wire::watch_reader{one.index};
       if (count > 0)
         return count;
       return fail(added.error().code,
                   "index " + std::to_string(one.index.value) + ": " + added.error().detail);
     }
+    count += *added;
+  }
+  return count;
+}
+
+UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::pass_on(const applied_command& entry,
+                                                            const reader& to) const {
+  if (!route_)
+    return to.add(entry).map([] { return std::size_t{1}; });
+  const auto all = wire::split_change(entry);
+  if (!all)
+    return tl::unexpected{all.error()};
+  std::size_t count = 0;
+  for (const auto& part : *all) {
+    if (part.member != *route_)
+      continue;
+    if (auto added = to.add(wire::change_of(part, entry)); !added)
+      return tl::unexpected{std::move(added.error())};
     ++count;
   }
   return count;

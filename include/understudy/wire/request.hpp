@@ -19,8 +19,12 @@
 
 namespace understudy::wire {
 
-/// The largest tag of two bytes. The tags of types are smaller.
+/// The largest tag of two bytes.
 inline constexpr std::size_t versioned_tag = (1 << 14) - 1;
+
+/// Begins a request for a member of a combined machine: see members.hpp. The tags of types are
+/// smaller.
+inline constexpr std::size_t addressed_tag = versioned_tag - 1;
 
 struct request_parts {
   std::size_t tag = 0;

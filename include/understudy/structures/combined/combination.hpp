@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Routes the encoded commands and queries of a combined machine to its members.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/type_list.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/structures/combined/member_tag.hpp>
+#include <understudy/structures/combined/requirements.hpp>
+#include <understudy/structures/combined/transaction.hpp>
+#include <understudy/structures/combined/version_table.hpp>
+#include <understudy/typed_machine.hpp>
+#include <understudy/wire/members.hpp>
+
+#include <algorithm>
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::detail {
+
+/// Implements the functions of machine.hpp for the combined machine `M`. A parameter `version` is
+/// the version of the cluster.
+template <class M> struct combination {
+  using tags = typename M::combined_tags;
+  template <class Tag> using versions = member_versions<M, Tag>;
+
+  static_assert(explain_combined<M>(tags{}, typename M::commands{}));
+
+  /// Calls `use(Tag{})` for each member that exists in `version`, in the order of their numbers.
+  template <class Use> static void for_each_in(std::uint32_t version, Use use) {
+    [&]<class... Tags>(type_list<Tags...>) {
+      ((versions<Tags>::in(version) > 0 ? use(Tags{}) : void()), ...);
+    }(tags{});
+  }
+
+  /// Returns `use(Tag{})` for the member with this number, or none if this build lacks the member.
+  template <class Result, class Use>
+  [[nodiscard]] static std::optional<Result> with_member(std::uint16_t number, Use use) {
+    std::optional<Result> result;
+    [&]<class... Tags>(type_list<Tags...>) {
+      static_cast<void>(((Tags::number == number && (result.emplace(use(Tags{})), true)) || ...));
+    }(tags{});
+    return result;
+  }
+
+  /// Returns `use(Tag{})` for the member with this number, or fails with `code`.
+  template <class Result, class Use>
+  [[nodiscard]] static expected<Result> route(std::uint16_t number, errc code, Use use) {
+    if (auto result = with_member<expected<Result>>(number, use))
+      return std::move(*result);
+    if (number == wire::adopted_member)
+      return fail(errc::undecodable, "the request names no member of the combined machine");
+    return fail(code, "this build has no member with the number " + std::to_string(number));
+  }
+
+  template <class Tag, class R> [[nodiscard]] static bytes encode(const addressed<Tag, R>& what) {
+    using machine = typename Tag::machine;
+    if constexpr (command_of<R, machine>)
+      return wire::address_request(Tag::number, encode_command<machine>(what.request));
+    else
+      return wire::address_request(Tag::number, encode_query<machine>(what.request));
+  }
+
+  template <class R> [[nodiscard]] static bytes encode(const R& what) {
+    constexpr auto tag = command_of<R, M> ? commands_traits<M>::template place<R>
+                                          : queries_traits<M>::template place<R>;
+    return wire::address_request(wire::whole_machine,
+                                 wire::encode_request(tag, what, version_of<M>));
+  }
+
+  [[nodiscard]] static std::uint32_t since_in(const bytes& command) {
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine)
+      return since_in_list<M>(part.body);
+    const auto since = [&]<class Tag>(Tag) {
+      return versions<Tag>::first_with(since_in_list<typename Tag::machine>(part.body));
+    };
+    return with_member<std::uint32_t>(part.member, since).value_or(no_version);
+  }
+
+  [[nodiscard]] static expected<void> check(const bytes& command) {
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine)
+      return check_in_list<M>(part.body);
+    return route<void>(part.member, errc::version_not_in_use, [&]<class Tag>(Tag) {
+      using machine = typename Tag::machine;
+      return check_in_list<machine>(part.body).and_then(
+          [&] { return require<Tag>(since_in_list<machine>(part.body), version_of<M>); });
+    });
+  }
+
+  [[nodiscard]] static std::string name_of(const bytes& command) {
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine)
+      return name_in_list<M>(part.body);
+    const auto name = [&]<class Tag>(Tag) {
+      return name_in_list<typename Tag::machine>(part.body) + " of " + member_text<Tag>();
+    };
+    return with_member<std::string>(part.member, name).value_or("a command of an unknown member");
+  }
+
+  /// Sets `report` after a command of `M` itself: see `machine_port::take_report`.
+  [[nodiscard]] static expected<bytes> apply(M& machine, const bytes& command, const applied_at& at,
+                                             std::uint32_t version, bytes_pool* pool,
+                                             bytes& report) {
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine) {
+      transaction<M> all{machine, at, version};
+      return dispatch<bytes>(
+          typename M::commands{}, part.body.view(), "command", version,
+          [&](const auto& what) { return transact(all, what, part.body, report); });
+    }
+    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      return require<Tag>(1, version).and_then([&] {
+        return apply_command(machine.template member<Tag>(), part.body, at,
+                             versions<Tag>::in(version), pool);
+      });
+    });
+  }
+
+  [[nodiscard]] static expected<bytes> answer(const M& machine, const bytes& query,
+                                              const read_at& at, std::uint32_t version) {
+    const auto part = wire::split_address(query);
+    if (part.member == wire::whole_machine)
+      return answer_in_list(machine, part.body, at, version);
+    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      return require<Tag>(1, version).and_then([&] {
+        return answer_in_list(machine.template member<Tag>(), part.body, at,
+                              versions<Tag>::in(version));
+      });
+    });
+  }
+
+  /// Decodes a request, and returns `use(request)`. The request of a member is `addressed`. `own`
+  /// is the list of the commands or of the queries of `M`.
+  template <class List, class Use>
+  [[nodiscard]] static expected<bool> visit(List own, const bytes& request, std::string_view kind,
+                                            Use use) {
+    const auto part = wire::split_address(request);
+    if (part.member == wire::whole_machine)
+      return dispatch<bool>(own, part.body.view(), kind, version_of<M>, use);
+    return route<bool>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      using machine = typename Tag::machine;
+      using list
+          = std::conditional_t<std::same_as<List, typename M::commands>, typename machine::commands,
+                               typename queries_of<machine>::type>;
+      return dispatch<bool>(list{}, part.body.view(), kind, version_of<machine>,
+                            [&](const auto& what) { return use(to_member<Tag>(what)); });
+    });
+  }
+
+  [[nodiscard]] static machine_kind describe_kind() {
+    machine_kind all{.service = service_name_of<M>(),
+                     .version = version_of<M>,
+                     .accepts_offline = commands_traits<M>::size == 0 || allows_offline<M>,
+                     .can_freeze = true,
+                     .calls_check = has_any_check<M>(typename M::commands{}),
+                     .reads_time = reads_time<M>,
+                     .time_step = time_step_of<M>(),
+                     .since_in = since_in,
+                     .check = check,
+                     .name_of = name_of};
+    for_each_in(version_of<M>, [&]<class Tag>(Tag) {
+      const machine_kind& one = kind_of<typename Tag::machine>();
+      if (Tag::number == wire::adopted_member)
+        all.service = one.service;
+      add_member(all, one);
+    });
+    return all;
+  }
+
+private:
+  /// Fails unless the member has its version `needed` in the cluster's `version`.
+  template <class Tag>
+  [[nodiscard]] static expected<void> require(std::uint32_t needed, std::uint32_t version) {
+    if (needed > versions<Tag>::in(version))
+      return fail(errc::version_not_in_use, versions<Tag>::lack_of(needed, version));
+    return {};
+  }
+
+  /// Applies `what`, a command of `M` itself whose bytes are `body`.
+  template <class C>
+  [[nodiscard]] static expected<bytes> transact(transaction<M>& all, const C& what,
+                                                const bytes& body, bytes& report) {
+    try {
+      const typename C::reply result = M::apply(what, all);
+      auto reply = wire::encode_layered(result, {all.version(), version_of<M>});
+      all.steps_.push_back({wire::whole_machine, body, reply});
+      report = wire::encode_report(all.steps_);
+      return reply;
+    } catch (const refusal& refused) {
+      all.undo(refused);
+      return fail(errc::rejected, refused.what());
+    }
+  }
+
+  static void add_member(machine_kind& all, const machine_kind& one) {
+    all.accepts_offline = all.accepts_offline && one.accepts_offline;
+    all.can_freeze = all.can_freeze && one.can_freeze;
+    all.calls_check = all.calls_check || one.calls_check;
+    all.reads_time = all.reads_time || one.reads_time;
+    all.follows_sessions = all.follows_sessions || one.follows_sessions;
+    if (one.time_step != interval{0})
+      all.time_step
+          = all.time_step == interval{0} ? one.time_step : std::min(all.time_step, one.time_step);
+  }
+};
+
+} // namespace understudy::detail

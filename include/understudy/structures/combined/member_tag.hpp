@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Names the members of a combined machine, and addresses requests to them.
+
+#include <understudy/core/service_name.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/wire/members.hpp>
+
+#include <concepts>
+#include <cstdint>
+#include <string>
+#include <typeinfo>
+#include <utility>
+
+namespace understudy {
+
+/// The base of a tag, which names a member: `struct shop : as_member<1, inventory> {};`
+///
+/// Logs and snapshots contain `Number`, so it never changes. The tag itself may be renamed.
+template <std::uint16_t Number, class Machine> struct as_member {
+  static_assert(Number >= 1 && Number <= 9'999, "the number of a member must be from 1 to 9,999");
+
+  using machine = Machine;
+  static constexpr std::uint16_t number = Number;
+};
+
+/// The base of the tag for a state machine that was released by itself, up to version `Released`.
+///
+/// The combined machine continues that state machine's service: it has the same name, the same
+/// commands, and the same snapshots until a version adds a member. `Released` never changes.
+template <class Machine, std::uint32_t Released> struct adopted {
+  static_assert(Released >= 1 && Released <= version_of<Machine>,
+                "the released version must be from 1 to the adopted machine's `machine_version`");
+
+  using machine = Machine;
+  static constexpr std::uint16_t number = wire::adopted_member;
+  static constexpr std::uint32_t released = Released;
+};
+
+/// A command or query `R` of the member `Tag`, as a request of the combined machine.
+template <class Tag, class R> struct addressed {
+  using tag = Tag;
+  using reply = typename R::reply;
+
+  R request = {};
+
+  template <class Archive> void serialize(Archive& archive) { archive(request); }
+};
+
+/// Addresses a request to a member, for functions that take the requests of a combined machine.
+template <class Tag, class R>
+  requires command_of<R, typename Tag::machine> || query_of<R, typename Tag::machine>
+[[nodiscard]] addressed<Tag, R> to_member(R request) {
+  return {std::move(request)};
+}
+
+namespace detail {
+
+template <class Tag, class R, class M>
+inline constexpr bool is_member_command<addressed<Tag, R>, M>
+    = member_tag_of<Tag, M> && command_of<R, typename Tag::machine>;
+
+template <class Tag, class R, class M>
+inline constexpr bool is_member_query<addressed<Tag, R>, M>
+    = member_tag_of<Tag, M> && query_of<R, typename Tag::machine>;
+
+template <class Tag, class... Tags>
+concept one_of_tags = (std::same_as<Tag, Tags> || ...);
+
+/// The last version of the adopted member as a state machine by itself. 0 for other members.
+template <class Tag>
+inline constexpr std::uint32_t adopted_through = [] {
+  if constexpr (Tag::number == wire::adopted_member)
+    return Tag::released;
+  else
+    return std::uint32_t{0};
+}();
+
+/// A state machine declares that its copies are cheap with `M freeze() const`.
+template <class M>
+concept copied_cheaply = requires(const M& machine) {
+  { machine.freeze() } -> std::same_as<M>;
+};
+
+/// Returns the human-readable name of a member.
+template <class Tag> [[nodiscard]] std::string member_text() {
+  return "member " + readable_name(typeid(Tag));
+}
+
+} // namespace detail
+
+} // namespace understudy

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Adapts a combined machine to `machine_port`.
+///
+/// Each function reaches only the members that exist in the cluster's version. Any other member
+/// keeps its initial state, so builds with and without it make the same state of a log.
+///
+/// A snapshot has the members in the order of their numbers. Each begins with its number, except
+/// the adopted member.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/structures/combined/combination.hpp>
+#include <understudy/typed_machine.hpp>
+#include <understudy/wire/archive.hpp>
+#include <understudy/wire/members.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+template <state_machine M>
+  requires combined_machine<M>
+class typed_machine<M> final : public machine_port {
+  using members = detail::combination<M>;
+  template <class Tag> using versions = detail::member_versions<M, Tag>;
+
+public:
+  explicit typed_machine(M machine) : machine_{std::move(machine)} {}
+
+  [[nodiscard]] const M& get() const { return machine_; }
+
+  [[nodiscard]] const machine_kind& kind() const override { return kind_of<M>(); }
+
+  [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
+    auto twin = std::make_unique<typed_machine>(machine_);
+    twin->version_ = version_;
+    return twin;
+  }
+
+  [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
+                                      bytes_pool* pool) override {
+    report_ = {};
+    return members::apply(machine_, command, at, version_, pool, report_);
+  }
+
+  [[nodiscard]] bytes take_report() override { return std::exchange(report_, {}); }
+
+  [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
+    return members::answer(machine_, query, at, version_);
+  }
+
+  [[nodiscard]] std::optional<log_time> due() const override {
+    std::optional<log_time> earliest;
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      const auto next = detail::due_in(machine_.template member<Tag>());
+      if (next && (!earliest || *next < *earliest))
+        earliest = next;
+    });
+    return earliest;
+  }
+
+  /// `expiries_per_entry` counts for each member. So many deadlines in one member do not delay the
+  /// deadlines of another.
+  [[nodiscard]] std::optional<bytes> expire(const applied_at& at) override {
+    return results_of([&]<class Tag>(Tag) {
+      return detail::expire_in(machine_.template member<Tag>(), at, fields<Tag>());
+    });
+  }
+
+  [[nodiscard]] std::optional<bytes> end_sessions(std::span<const session_id> ended,
+                                                  const applied_at& at) override {
+    return results_of([&]<class Tag>(Tag) {
+      const auto used = fields<Tag>();
+      auto results = detail::end_sessions_in(machine_.template member<Tag>(), ended, at, used);
+      if (used.used < kind_of<typename Tag::machine>().sessions_since)
+        results.reset(); // builds without the member's `end_session` have no results
+      return results;
+    });
+  }
+
+  void use_version(std::uint32_t version) override {
+    const auto before = std::exchange(version_, version);
+    members::for_each_in(version, [&]<class Tag>(Tag) {
+      if (const auto own = versions<Tag>::in(version); own > 1 && own != versions<Tag>::in(before))
+        detail::use_version_in(machine_.template member<Tag>(), own);
+    });
+  }
+
+  void save(wire::output_archive& to) const override {
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      write_number(to, Tag::number);
+      to.select(fields<Tag>());
+      to(machine_.template member<Tag>());
+    });
+  }
+
+  void load(wire::input_archive& from) override {
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      std::uint16_t number = wire::adopted_member;
+      if (Tag::number != wire::adopted_member && from.left() > 0)
+        from(number);
+      if (number != Tag::number)
+        throw wire::malformed{detail::member_text<Tag>()
+                              + " is missing: a new member needs adds_member in `versions`"};
+      from.select(fields<Tag>());
+      from(machine_.template member<Tag>());
+    });
+  }
+
+  [[nodiscard]] std::function<void(wire::output_archive&)> freeze() const override {
+    if (!kind().can_freeze)
+      return {};
+    std::vector<std::pair<std::uint16_t, std::function<void(wire::output_archive&)>>> frozen;
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      frozen.emplace_back(Tag::number,
+                          detail::freeze_in(machine_.template member<Tag>(), fields<Tag>()));
+    });
+    return [frozen = std::move(frozen)](wire::output_archive& to) {
+      for (const auto& [number, write] : frozen) {
+        write_number(to, number);
+        write(to);
+      }
+    };
+  }
+
+private:
+  template <class Tag> [[nodiscard]] wire::field_versions fields() const {
+    return versions<Tag>::fields_in(version_);
+  }
+
+  static void write_number(wire::output_archive& to, std::uint16_t number) {
+    if (number != wire::adopted_member)
+      to(number);
+  }
+
+  /// Returns the results of `step(Tag{})` for all members. If only the adopted member has results,
+  /// they keep their bytes, because its old builds compare them and its old watchers read them.
+  template <class Step> [[nodiscard]] std::optional<bytes> results_of(Step step) {
+    std::vector<wire::member_part> parts;
+    members::for_each_in(version_, [&]<class Tag>(Tag tag) {
+      if (auto results = step(tag))
+        parts.push_back({.member = Tag::number, .reply = std::move(*results)});
+    });
+    if (parts.empty())
+      return std::nullopt;
+    if (parts.back().member == wire::adopted_member)
+      return std::move(parts.back().reply);
+    return wire::encode_report(parts);
+  }
+
+  M machine_;
+  std::uint32_t version_ = 1; ///< of the cluster
+  bytes report_;
+};
+
+} // namespace understudy

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lets one command of a combined machine use several members.
+///
+/// \code
+///   static int apply(const transfer& what, transaction& all) {
+///     if (all.query<warehouse>(inventory::in_stock{what.sku}) < what.count)
+///       understudy::refuse("the warehouse holds less");
+///     all.apply<warehouse>(inventory::restock{what.sku, -what.count});
+///     return all.apply<shop>(inventory::restock{what.sku, what.count});
+///   }
+/// \endcode
+
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/refusal.hpp>
+#include <understudy/core/type_list.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/structures/combined/member_tag.hpp>
+#include <understudy/structures/combined/version_table.hpp>
+#include <understudy/wire/members.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+template <class... Tags>
+std::tuple<std::optional<typename Tags::machine>...> optional_machines(type_list<Tags...>);
+
+} // namespace detail
+
+/// The members of the combined machine `M`, during one of its own commands.
+///
+/// The command takes effect as a whole or not at all. A refusal by the command or by a member
+/// undoes all changes. The watchers of a member receive each command that was applied to it, with
+/// the index and session of the entry.
+template <class M> class transaction {
+public:
+  /// Maximum number of commands for members. It never changes, because every release must make the
+  /// same state of a log.
+  static constexpr std::size_t steps_max = 1'000;
+
+  transaction(const transaction&) = delete;
+  transaction& operator=(const transaction&) = delete;
+  ~transaction() = default;
+
+  /// Returns the position, time and session of the command.
+  [[nodiscard]] const applied_at& at() const { return at_; }
+
+  /// Returns the version of the combined machine that the cluster uses.
+  [[nodiscard]] std::uint32_t version() const { return version_; }
+
+  /// Returns a member, with the changes so far. Refuses if the cluster does not have it yet.
+  template <member_tag_of<M> Tag> [[nodiscard]] const typename Tag::machine& member() const {
+    require<Tag>(1);
+    return machine_.template member<Tag>();
+  }
+
+  /// Returns a member's reply to a query, at the time of the command.
+  template <member_tag_of<M> Tag, query_of<typename Tag::machine> Q>
+  [[nodiscard]] typename Q::reply query(const Q& what) const {
+    return detail::ask_of(member<Tag>(), what, {at_.index, at_.stamp});
+  }
+
+  /// Applies a command to a member, and returns its reply. The member's `check` and `apply` may
+  /// refuse it. The transaction keeps a copy of the member, to undo the change.
+  template <member_tag_of<M> Tag, command_of<typename Tag::machine> C>
+  typename C::reply apply(const C& what) {
+    static_assert(detail::copied_cheaply<typename Tag::machine>,
+                  "`apply` copies the member. If that is cheap, give the member a `freeze()` that "
+                  "returns `*this`. Otherwise call `apply_last`");
+    if (auto& kept = std::get<index_in<Tag, tags>>(before_); !kept)
+      kept.emplace(machine_.template member<Tag>());
+    return step<Tag>(what);
+  }
+
+  /// Applies a command as `apply` does, but without a copy of the member. Once it has returned,
+  /// the changes are final. A later refusal or change stops the state machine, like any exception.
+  template <member_tag_of<M> Tag, command_of<typename Tag::machine> C>
+  typename C::reply apply_last(const C& what) {
+    auto reply = step<Tag>(what);
+    is_final_ = true;
+    return reply;
+  }
+
+private:
+  friend detail::combination<M>;
+  using tags = typename M::combined_tags;
+
+  transaction(M& machine, const applied_at& at, std::uint32_t version)
+      : machine_{machine}, at_{at}, version_{version} {}
+
+  template <class Tag> void require(std::uint32_t needed) const {
+    using versions = detail::member_versions<M, Tag>;
+    if (needed > versions::in(version_))
+      refuse(versions::lack_of(needed, version_));
+  }
+
+  template <class Tag, class C> typename C::reply step(const C& what) {
+    using machine = typename Tag::machine;
+    if (is_final_)
+      throw std::logic_error{"the command changes " + detail::member_text<Tag>()
+                             + " after apply_last"};
+    if (steps_.size() == steps_max)
+      refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
+    auto body = encode_command<machine>(what);
+    require<Tag>(since_in<machine>(body));
+    if (const auto good = check_command<machine>(body); !good)
+      refuse(good.error().detail);
+    auto reply = detail::apply_to(machine_.template member<Tag>(), what, at_);
+    const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
+    steps_.push_back({Tag::number, std::move(body), wire::encode_layered(reply, fields)});
+    return reply;
+  }
+
+  /// Restores all members after a refusal.
+  void undo(const refusal& cause) {
+    if (is_final_)
+      throw std::logic_error{std::string{"the command refuses after apply_last: "} + cause.what()};
+    [this]<class... Tags>(type_list<Tags...>) { (this->template restore<Tags>(), ...); }(tags{});
+  }
+
+  template <class Tag> void restore() {
+    if (auto& kept = std::get<index_in<Tag, tags>>(before_))
+      machine_.template member<Tag>() = std::move(*kept);
+  }
+
+  M& machine_;
+  applied_at at_;
+  std::uint32_t version_;
+  decltype(detail::optional_machines(tags{})) before_; ///< the members that `apply` has changed
+  std::vector<wire::member_part> steps_;
+  bool is_final_ = false;
+};
+
+} // namespace understudy
