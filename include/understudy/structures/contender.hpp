@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides for one holder when to ask for a lease, when to renew it, and when it may be lost.
+///
+/// Only the reply to its own command makes a contender the holder. A watcher merely shortens the
+/// wait (`remind`). So a lost change, a lost reply or a new leader costs time, but never safety.
+///
+/// The lease lasts in the log from the command's entry, which is later than the first attempt to
+/// send the command. So the contender counts from that attempt, and subtracts a margin for the
+/// drift of clocks. All instants must come from a clock that includes suspension.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/structures/lease.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+struct contender_terms {
+  interval lease{0}; ///< from 1 ms to `duration_max`
+  /// Maximum time to wait. With 0 the contender asks without waiting, for at most one lease.
+  interval wait = interval::max();
+};
+
+/// Returns the part of a lease on which its holder relies. The margin of a tenth suffices while no
+/// clock is more than 5 % fast or slow.
+[[nodiscard]] constexpr interval reliable_part(interval lease) {
+  return lease - lease / 10;
+}
+
+/// A command that the driver must send for a contender.
+struct lease_call {
+  enum class kind : std::uint8_t {
+    ask,     ///< takes the lease, or enters the line, or renews either
+    renew,   ///< renews the lease, and never takes a new one
+    release, ///< ends the lease, or leaves the line
+  };
+
+  kind what = kind::ask;
+  interval deadline{0};
+
+  friend bool operator==(const lease_call&, const lease_call&) = default;
+};
+
+/// The reply to a `lease_call`.
+struct lease_reply {
+  fencing_token token = {}; ///< 0 unless the contender is a holder
+  bool waits = false;
+  log_index index = {}; ///< of the command
+};
+
+/// One attempt to get and keep a lease, under one `holder_id`. At most one call is open at a time.
+/// The driver calls `next_call` after every other function, and at `wake_time`.
+class contender {
+public:
+  enum class phase : std::uint8_t {
+    waiting,
+    holding,
+    lost,      ///< the holder must stop. The lease is neither renewed nor released
+    releasing, ///< after `release`, or after a wait has failed
+    ended,
+  };
+
+  contender(const contender_terms& terms, instant now)
+      : lease_{terms.lease},
+        limit_{end_of_wait(now, terms.wait > interval{0} ? terms.wait : terms.lease)},
+        send_at_{now} {}
+
+  [[nodiscard]] phase state() const { return phase_; }
+
+  /// Returns the token of the lease, or 0 if the contender has never held it.
+  [[nodiscard]] fencing_token token() const { return token_; }
+
+  /// Returns the instant before which no other holder can have this contender's permit.
+  [[nodiscard]] instant held_until() const {
+    return phase_ == phase::holding ? limit_ : instant::min();
+  }
+
+  /// Returns the reason why the wait has failed or the lease is lost. Its code is `none` otherwise.
+  [[nodiscard]] const failure& why() const { return why_; }
+
+  /// Returns true if the log may have a lease of this contender that no release has ended.
+  [[nodiscard]] bool may_have_lease() const { return may_have_lease_; }
+
+  [[nodiscard]] std::optional<instant> wake_time() const {
+    if (phase_ == phase::lost || phase_ == phase::ended)
+      return std::nullopt;
+    return sent_at_ ? limit_ : std::min(limit_, send_at_);
+  }
+
+  /// Handles the time that has passed, and returns the command that is due.
+  [[nodiscard]] std::optional<lease_call> next_call(instant now) {
+    enforce_limit(now);
+    if (phase_ == phase::lost || phase_ == phase::ended || sent_at_ || now < send_at_)
+      return std::nullopt;
+    sent_at_ = now;
+    send_at_ = now + lease_ / 3;
+    open_ = phase_ == phase::waiting   ? lease_call::kind::ask
+            : phase_ == phase::holding ? lease_call::kind::renew
+                                       : lease_call::kind::release;
+    // A later reply would be too old to count, so a new command is better.
+    return lease_call{open_, std::min(lease_ / 2, deadline_max)};
+  }
+
+  /// Takes the result of the open call.
+  void on_result(const expected<lease_reply>& result, instant now) {
+    const auto sent = *std::exchange(sent_at_, std::nullopt);
+    if (open_ == lease_call::kind::ask)
+      may_have_lease_ = may_have_lease_ || leaves_lease(result);
+    else if (open_ == lease_call::kind::release && result)
+      may_have_lease_ = false;
+    enforce_limit(now);
+    if (!result)
+      return on_failure(result.error(), now);
+    last_failure_ = {};
+    pause_ = pause_min;
+    if (phase_ == phase::waiting)
+      on_asked(*result, sent, now);
+    else if (phase_ == phase::holding)
+      on_renewed(*result, sent);
+  }
+
+  /// Makes a waiter ask again at `when` or earlier, because its turn may have come.
+  void remind(instant when) {
+    if (phase_ == phase::waiting)
+      send_at_ = std::min(send_at_, when);
+  }
+
+  /// Ends the wait or the lease. A holder must have stopped before this call.
+  void release(instant now) {
+    if (phase_ == phase::releasing || phase_ == phase::ended)
+      return;
+    phase_ = sent_at_ || may_have_lease_ ? phase::releasing : phase::ended;
+    limit_ = end_of_wait(now, lease_); // by then the lease ends without a release
+    send_at_ = now;
+  }
+
+private:
+  static constexpr interval pause_min = std::chrono::milliseconds{20};
+  static constexpr interval deadline_max = std::chrono::seconds{30};
+
+  /// Returns true if the same command would fail again.
+  [[nodiscard]] static bool is_final(errc code) {
+    return code == errc::rejected || code == errc::too_large || code == errc::undecodable
+           || code == errc::version_not_in_use;
+  }
+
+  /// Returns true if the node serves no more calls, unless it enters the cluster again.
+  [[nodiscard]] static bool is_out_of_service(errc code) {
+    return code == errc::removed || code == errc::stopped || code == errc::machine_stopped;
+  }
+
+  [[nodiscard]] static bool leaves_lease(const expected<lease_reply>& result) {
+    return result ? result->waits || result->token.value != 0 : !is_final(result.error().code);
+  }
+
+  void enforce_limit(instant now) {
+    if (phase_ == phase::releasing && !sent_at_ && !may_have_lease_)
+      phase_ = phase::ended;
+    if (now < limit_)
+      return;
+    if (phase_ == phase::waiting)
+      give_up(timed_out("the time to wait has passed"), now);
+    else if (phase_ == phase::holding)
+      give_up(timed_out("the lease was not renewed in time"), now);
+    else if (phase_ == phase::releasing)
+      phase_ = phase::ended;
+  }
+
+  void on_asked(const lease_reply& reply, instant sent, instant now) {
+    if (reply.waits)
+      return;
+    if (reply.token.value == 0)
+      return give_up(timed_out("nothing is free, and the request does not wait"), now);
+    // The rest of the lease must leave time for a renewal that is as slow as this call.
+    if (now - sent >= reliable_part(lease_) / 2)
+      return remind(now);
+    phase_ = phase::holding;
+    token_ = reply.token;
+    limit_ = sent + reliable_part(lease_);
+    send_at_ = sent + lease_ / 3;
+  }
+
+  void on_renewed(const lease_reply& reply, instant sent) {
+    if (reply.token == token_)
+      limit_ = sent + reliable_part(lease_);
+    else
+      give_up({errc::rejected, "the lease has ended, or another caller has released it"}, sent);
+  }
+
+  void on_failure(const failure& why, instant now) {
+    if (!is_out_of_service(last_failure_))
+      out_since_ = now;
+    last_failure_ = why.code;
+    if (phase_ == phase::releasing && open_ != lease_call::kind::release)
+      return; // the release follows at once
+    const bool stays_out = is_out_of_service(why.code) && now - out_since_ >= lease_;
+    if (phase_ == phase::waiting && (is_final(why.code) || stays_out))
+      return give_up(why, now);
+    send_at_ = now + std::min(pause_, lease_ / 10);
+    pause_ = std::min<interval>(pause_ * 2, std::chrono::seconds{1});
+  }
+
+  void give_up(failure why, instant now) {
+    why_ = std::move(why);
+    if (phase_ == phase::holding)
+      phase_ = phase::lost;
+    else
+      release(now);
+  }
+
+  [[nodiscard]] failure timed_out(std::string text) const {
+    if (last_failure_ != errc::none)
+      text += "; the last command failed with " + std::string{to_string(last_failure_)};
+    return {errc::timed_out, std::move(text)};
+  }
+
+  interval lease_;
+  phase phase_ = phase::waiting;
+  instant limit_;                       ///< the end of the wait, of the lease, or of the release
+  instant send_at_;                     ///< the time of the next call
+  std::optional<instant> sent_at_ = {}; ///< the time of the open call
+  lease_call::kind open_ = {};          ///< the kind of the newest call
+  bool may_have_lease_ = false;
+  interval pause_ = pause_min; ///< time after the next failure
+  fencing_token token_ = {};
+  errc last_failure_ = errc::none; ///< of the newest result
+  instant out_since_ = {};         ///< the first of consecutive `is_out_of_service` failures
+  failure why_ = {};
+};
+
+} // namespace understudy::structures::detail
