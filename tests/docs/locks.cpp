@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The code of docs/structures.md for locks and queues.
+
+#include <understudy/coordination/lock_client.hpp>
+#include <understudy/coordination/queue_client.hpp>
+
+#include <chrono>
+#include <string>
+
+namespace locks_page {
+
+using namespace std::chrono_literals;
+using namespace understudy::structures;
+
+bool write_page(fencing_token token);
+bool send_mail(const std::string& text);
+
+void report(caf::actor_system& system, const understudy::caller<locks<>>& node) {
+  const lock_client doors{system, node};
+  const auto held = doors.acquire({.key = "report", .lease = 10s, .wait = 1min}).get();
+  while (held && held->is_held() && write_page(held->token())) {
+  }
+}
+
+void produce(const understudy::caller<queue<>>& node) {
+  node.submit(queue<>::push{.key = "mail", .payload = "Hello", .delay = 5s}).wait();
+}
+
+void work(caf::actor_system& system, const understudy::caller<queue<>>& node) {
+  const queue_client worker{system, node};
+  while (const auto job = worker.claim({.key = "mail", .timeout = 1min}).get()) {
+    if (send_mail(job->payload))
+      node.submit(queue<>::acknowledge{"mail", job->token}).wait();
+    else
+      node.submit(queue<>::retry{"mail", job->token, job->attempts * 10s}).wait();
+  }
+}
+
+} // namespace locks_page
