@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/network.hpp>
@@ -43,7 +44,7 @@ struct fixture : test_support::node_fixture {
 
   /// Makes the leader evict `who`, as after a false alarm.
   void evict(const inventory_node& who) {
-    post_from_outside(nodes[0].body().doors.back, from_sibling{peer_lost{who.id(), true}});
+    post_from_outside(nodes[0].body().engine->monitor, from_sibling{peer_lost{who.id(), true}});
   }
 };
 

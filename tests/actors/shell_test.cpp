@@ -130,7 +130,7 @@ struct toy_node {
     const auto other = spawn_actor<shell<toy_filler>>(system, false, shared, toy_filler{});
     all.add_actor<toy_filler>(other);
     local_links::publish(system, shared->address, {first, other, other, other});
-    body_ = std::make_unique<node_body>(shared, all, system, entry_points{.front = other});
+    body_ = std::make_unique<node_body>(shared, all, system, member_handles{});
     if (before_start)
       before_start(first);
     all.connect_and_start({});
@@ -148,6 +148,9 @@ private:
   std::unique_ptr<node_body> body_;
 };
 
+template <class Handle, class Message>
+concept takes = requires(Handle to) { post_from_outside(to, Message{}); };
+
 struct fixture : test_support::deterministic_system {
   /// Stops a node and checks that all its actors have ended.
   void end(const toy_node& node) {
@@ -160,6 +163,14 @@ struct fixture : test_support::deterministic_system {
 };
 
 } // namespace
+
+TEST_CASE("a handle takes the control messages of its own actor, and no others") {
+  static_assert(takes<core_handle, core_control> && !takes<core_handle, monitor_control>);
+  static_assert(takes<monitor_handle, monitor_control> && !takes<monitor_handle, core_control>);
+  static_assert(takes<forwarder_handle, forwarder_control>);
+  static_assert(takes<puller_handle, from_peer> && !takes<puller_handle, forwarder_control>);
+  static_assert(!takes<core_handle, supervisor_control>);
+}
 
 TEST_CASE_FIXTURE(fixture, "messages that arrive together are settled together") {
   toy_node node{system, 1, {notes}};
@@ -181,7 +192,7 @@ TEST_CASE_FIXTURE(fixture, "components receive nothing before their node has sta
   const auto early = [&](const any_actor& core) {
     post_from_outside(core, from_peer{{2}, vote_reply{.term = {5}}});
     post_from_outside(core, from_sibling{propose{.batch = generation{3}}});
-    post_from_outside(core, node_control{begin_work{}}); // as from a part's `nudge`
+    post_from_outside(core, shell_control{begin_work{}}); // as from a part's `nudge`
     run();
     CHECK(notes->empty());
   };
@@ -195,10 +206,10 @@ TEST_CASE_FIXTURE(fixture, "components receive nothing before their node has sta
 
 TEST_CASE_FIXTURE(fixture, "an actor that is stopped before its start takes its notices first") {
   const auto early = [&](const any_actor& core) {
-    post_from_outside(core, node_control{connect_siblings{std::make_shared<actor_table>()}});
+    post_from_outside(core, shell_control{connect_siblings{std::make_shared<actor_table>()}});
     post_from_outside(core, from_sibling{peer_lost{{7}}});
-    post_from_outside(core, node_control{close_front{}});
-    post_from_outside(core, node_control{finish_work{}});
+    post_from_outside(core, shell_control{close_front{}});
+    post_from_outside(core, shell_control{finish_work{}});
     run();
     CHECK(count(notes, "lost 7") == 1);
   };
@@ -342,7 +353,8 @@ TEST_CASE_FIXTURE(fixture,
   const diary heard = std::make_shared<std::vector<std::string>>();
   toy_node two{system, 2, {.notes = heard, .peers = {{1}}}};
   auto news = two.shared->peers.add_seed({1}, one.shared->address);
-  post_from_outside(two.body().supervisor, node_control{watch_peers{std::move(news.to_watch)}});
+  post_from_outside(two.body().supervisor,
+                    supervisor_control{watch_peers{std::move(news.to_watch)}});
   run();
   notes->clear();
   testing::crash(one);

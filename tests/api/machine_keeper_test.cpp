@@ -55,8 +55,7 @@ struct shop {
     keeper = spawn_keeper<shopkeeper>(world.system, std::make_shared<keeper_task>(keeper_task{
                                                         shared, replica{make_port<inventory>()}}));
     all.add_actor<replica>(keeper);
-    body = std::make_unique<node_body>(shared, all, world.system,
-                                       entry_points{.front = keeper, .keeper = keeper});
+    body = std::make_unique<node_body>(shared, all, world.system, member_handles{}, keeper);
     all.connect_and_start({});
     world.run();
   }

@@ -2,6 +2,7 @@
 
 // Nodes with a directory restart under their id, with all data that they had confirmed.
 
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>
@@ -119,8 +120,8 @@ TEST_CASE_FIXTURE(fixture,
                   "a restarted node is reached though its old actors end after the restart") {
   grow_durable(1);
   std::promise<void> gate;
-  post_from_outside(nodes[0].body().doors.core,
-                    node_control{core_look_from_outside{[opened = gate.get_future().share()](
+  post_from_outside(nodes[0].body().engine->core,
+                    core_control{core_look_from_outside{[opened = gate.get_future().share()](
                                                             const raft_core&) { opened.wait(); }}});
   const auto over = nodes[0].stop();
   auto again = spawn_node<inventory>(system, durable("a"));

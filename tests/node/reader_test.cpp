@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/message_types.hpp>
+#include <understudy/actors/node_actors.hpp>
 #include <understudy/node.hpp>
 
 #include <doctest/doctest.h>
@@ -67,7 +67,7 @@ TEST_CASE_FIXTURE(fixture, "a reader outlasts an eviction of its node") {
   const auto reader = b.reader().value();
   REQUIRE(reader.wait_for(transfer(), patience));
   const auto before = b.id();
-  post_from_outside(a.body().doors.back, from_sibling{peer_lost{before, true}});
+  post_from_outside(a.body().engine->monitor, from_sibling{peer_lost{before, true}});
   REQUIRE(b.wait_until([&](const node_status& s) { return s.id != before; }, patience));
   CHECK(reader.view()->transfers == 1);
   CHECK(reader.wait_for(transfer(), patience).value()->transfers == 2);

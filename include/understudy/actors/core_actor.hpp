@@ -1,46 +1,73 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/shell/control.hpp>
+/// \file
+/// Provides the raft core's actor, which keeps the log, votes and replicates.
+
 #include <understudy/actors/shell/shell.hpp>
+#include <understudy/api/result_slot.hpp>
 #include <understudy/raft/core.hpp>
 
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
 
 namespace understudy {
 
-/// The shell around a node's raft core. It also lets handles request a snapshot and read the core.
-class core_actor : public basic_shell<core_actor, raft_core> {
-  using super = basic_shell<core_actor, raft_core>;
-  friend typename super::work;
+/// Takes a snapshot of the current state.
+struct snapshot_from_outside {
+  std::shared_ptr<result_slot<log_index>> slot = nullptr;
+};
 
+/// Calls `look` with the core.
+struct core_look_from_outside {
+  std::function<void(const raft_core&)> look = {};
+};
+
+/// A message from the node's handles to the raft core's actor.
+struct core_control {
+  flat_variant<type_list<snapshot_from_outside, core_look_from_outside>> what = {};
+};
+
+} // namespace understudy
+
+UNDERSTUDY_MESSAGES_FROM(understudy_core, ::understudy::detail::core_message_ids,
+                         understudy::core_control)
+
+namespace understudy {
+
+using core_handle = shell_handle<core_control>;
+
+/// The shell around a node's raft core. It also lets handles request a snapshot and read the core.
+class core_actor : public basic_shell<raft_core> {
 public:
-  using super::super;
+  using handle_type = core_handle;
+
+  using basic_shell::basic_shell;
+
+  caf::behavior make_behavior() override {
+    return handlers_for<handle_type>(
+        [this](core_control& control) { control.what.visit([this](auto& m) { this->serve(m); }); });
+  }
 
   [[nodiscard]] const char* name() const override { return "understudy.core_actor"; }
 
 private:
-  bool obeys(node_control& what) {
-    if (auto* wish = what.as<snapshot_from_outside>())
-      take_order(std::move(wish->slot));
-    else if (auto* look = what.as<core_look_from_outside>())
-      this->template use<raft_core>([&](raft_core& it, instant, outbox&) { look->look(it); });
-    else
-      return false;
-    return true;
+  void serve(const core_look_from_outside& wish) {
+    use<raft_core>([&](raft_core& it, instant, outbox&) { wish.look(it); });
   }
 
-  void take_order(std::shared_ptr<result_slot<log_index>> slot) {
+  void serve(snapshot_from_outside& wish) {
     if (closed_)
       return;
     const ticket id{++last_};
-    orders_.emplace(id, std::move(slot));
-    this->tell(order_snapshot{id});
+    orders_.emplace(id, std::move(wish.slot));
+    tell(order_snapshot{id});
   }
 
-  bool take(sibling_message& notice) {
+  bool take(sibling_message& notice) override {
     auto* carried_out = notice.as<order_done>();
     if (!carried_out)
       return false;
@@ -49,9 +76,9 @@ private:
     return true;
   }
 
-  void closing() { ending(); }
+  void closing() override { ending(); }
 
-  void ending() {
+  void ending() override {
     closed_ = true;
     orders_.clear();
   }

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Takes an application's commands and queries for a node or client, and returns the results.
+/// Provides the request forwarder's actor. It takes an application's commands and queries for a
+/// node or client, and returns the results.
 
 #include <understudy/actors/shell/answer_async.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
@@ -26,18 +27,51 @@
 
 namespace understudy {
 
+/// There are calls in the `call_intake`, or space for waiting calls.
+struct calls_wait {};
+
+/// A `reservation` for `count` calls has ended.
+struct release_calls {
+  std::size_t count = 0;
+};
+
+/// A message from the handles of a node or client to the forwarder's actor.
+struct forwarder_control {
+  flat_variant<type_list<calls_wait, reserve_calls, release_calls>> what = {};
+};
+
+} // namespace understudy
+
+UNDERSTUDY_MESSAGES_FROM(understudy_forwarder, ::understudy::detail::forwarder_message_ids,
+                         understudy::forwarder_control)
+
+namespace understudy {
+
+/// Applications see the same actor as a `machine_actor`, with the commands and queries.
+using forwarder_handle = shell_handle<forwarder_control, call_from_outside, subscribe>;
+
 /// The shell around the request forwarder of a node, or around a `client`. `Component` replies to
 /// each `local_call` with a `local_answer`.
 template <component Component>
-class forwarder_actor : public basic_shell<forwarder_actor<Component>, Component>,
-                        private request_taker {
-  using super = basic_shell<forwarder_actor<Component>, Component>;
-  friend typename super::work;
+class forwarder_actor : public basic_shell<Component>, private request_taker {
+  using super = basic_shell<Component>;
 
 public:
+  using handle_type = forwarder_handle;
+
   forwarder_actor(caf::actor_config& config, std::shared_ptr<node_context> shared,
                   Component component, machine_interface machine)
       : super{config, std::move(shared), std::move(component)}, machine_{machine} {}
+
+  caf::behavior make_behavior() override {
+    const auto own = this->template handlers_for<handle_type>(
+        [this](forwarder_control& control) {
+          control.what.visit([this](auto& m) { this->serve(m); });
+        },
+        [this](call_from_outside& call) { take_call(call); },
+        [this](subscribe& who) { pass_on(who); });
+    return own.or_else(machine_.handlers(*this));
+  }
 
   [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }
 
@@ -54,8 +88,9 @@ public:
 private:
   [[nodiscard]] static bool is_internal(caf::mailbox_element& what) {
     const auto& content = what.content();
-    return content.match_elements<node_control>() || content.match_elements<from_sibling>()
-           || content.match_elements<from_peer>() || content.match_elements<caf::exit_msg>();
+    return content.match_elements<shell_control>() || content.match_elements<forwarder_control>()
+           || content.match_elements<from_sibling>() || content.match_elements<from_peer>()
+           || content.match_elements<caf::exit_msg>();
   }
 
   [[nodiscard]] any_actor successor() const {
@@ -64,11 +99,7 @@ private:
     return newest && newest->shared.get() != &this->shared() ? newest->doors.front : nullptr;
   }
 
-  caf::message_handler extra_handlers() {
-    return machine_.handlers(*this).or_else(
-        chain([this](call_from_outside& call) { take_call(call); },
-              [this](subscribe& who) { pass_on(who); }));
-  }
+  [[nodiscard]] handle_type own_handle() { return caf::actor_cast<handle_type>(this->ctrl()); }
 
   void pass_on(subscribe& who) {
     if (!who.to)
@@ -121,23 +152,27 @@ private:
     begin_arrived();
   }
 
-  bool obeys(node_control& what) {
-    if (auto* wish = what.as<reserve_calls>()) {
-      if (!closed_)
-        reservations_.add(std::move(*wish));
-    } else if (const auto* ended = what.as<release_calls>()) {
-      reservations_.release(ended->count);
-    } else if (!what.as<calls_wait>()) {
-      return false;
-    }
+  void serve(calls_wait) { use_space(); }
+
+  void serve(reserve_calls& wish) {
+    if (!closed_)
+      reservations_.add(std::move(wish));
+    use_space();
+  }
+
+  void serve(release_calls ended) {
+    reservations_.release(ended.count);
+    use_space();
+  }
+
+  void use_space() {
     take_intake(); // the calls of a reservation count before its space is granted again
     if (waiting_.size() > 0)
       begin_waiting();
-    return true;
   }
 
   /// A call that began before `leave()` is taken, even if its `calls_wait` is late.
-  bool overhear(const sibling_message& notice) {
+  bool overhear(sibling_message& notice) override {
     if (notice.is<drain_calls>())
       take_intake();
     return false;
@@ -172,21 +207,21 @@ private:
       futures_.back().first.answer(std::move(futures_.back().second));
   }
 
-  void settled() {
+  void settled() override {
     set_futures();
     reservations_.grant(this->template part<Component>().space(), [this](std::size_t count) {
-      const auto release = [self = any_actor{this->ctrl()}, count](const void*) {
-        post_from_outside(self, node_control{release_calls{count}});
+      const auto release = [self = own_handle(), count](const void*) {
+        post_from_outside(self, forwarder_control{release_calls{count}});
       };
       return reservation{{nullptr, release}};
     });
     if (waiting_.size() > 0 && waiting_.is_due(free_space(), this->clock().now()))
-      post_from_outside(any_actor{this->ctrl()}, node_control{calls_wait{}});
+      post_from_outside(own_handle(), forwarder_control{calls_wait{}});
   }
 
   /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
   /// every state machine. A node or client of another version can send such a command.
-  void screen(member_id from, peer_message& letter) {
+  void screen(member_id from, peer_message& letter) override {
     auto* what = letter.as<requests>();
     if (!what)
       return;
@@ -204,7 +239,7 @@ private:
       this->send(from, std::move(refused));
   }
 
-  bool take(sibling_message& notice) {
+  bool take(sibling_message& notice) override {
     if (notice.is<calls_drained>())
       set_futures(); // before `leave()` can complete
     auto* answer = notice.as<local_answer>();
@@ -223,14 +258,14 @@ private:
   }
 
   /// Lets the component end the open calls, because it knows which certainly had no effect.
-  void closing() {
+  void closing() override {
     reservations_.abandon_all();
     this->template use<Component>(
         [](Component& component, instant now, outbox& out) { component.stop(now, out); });
     ending();
   }
 
-  void ending() {
+  void ending() override {
     closed_ = true;
     set_futures();
     this->shared().calls.close();

@@ -13,22 +13,24 @@ namespace understudy {
 /// It closes the store when the node stops. When the node crashes it destroys the store without
 /// closing it, which leaves the files as a killed process would. It retires the store when the node
 /// leaves the cluster, is evicted or is refused, so that the next start there gets a new id.
-class log_writer_actor final : public basic_shell<log_writer_actor, log_writer<any_store>> {
-  using super = basic_shell<log_writer_actor, log_writer<any_store>>;
-  friend typename super::work;
-
+class log_writer_actor final : public basic_shell<log_writer<any_store>> {
 public:
-  using super::super;
+  using basic_shell::basic_shell;
 
   /// The notices that this actor takes in addition to those of the log writer.
   struct farewells {
     using notices = type_list<sent_away, leave_ended>;
   };
 
+  caf::behavior make_behavior() override {
+    return handlers_for<shell_handle<node_disowned>>(
+        [this](const node_disowned&) { retire(storage::retirement::refused); });
+  }
+
   [[nodiscard]] const char* name() const override { return "understudy.log_writer_actor"; }
 
 private:
-  bool overhear(const sibling_message& notice) {
+  bool overhear(sibling_message& notice) override {
     const auto* ended = notice.as<leave_ended>();
     const bool away = notice.is<sent_away>();
     if (away || (ended && ended->how == leave_outcome::left))
@@ -36,17 +38,10 @@ private:
     return away || ended;
   }
 
-  bool obeys(node_control& what) {
-    const bool is_refused = what.as<node_disowned>() != nullptr;
-    if (is_refused)
-      retire(storage::retirement::refused);
-    return is_refused;
-  }
-
-  void closing() { closing_ = true; }
+  void closing() override { closing_ = true; }
 
   /// Closes the store. A failure loses nothing that was confirmed, and the next start detects it.
-  void ending() {
+  void ending() override {
     if (closing_ && !frozen())
       static_cast<void>(store().close());
   }
@@ -57,7 +52,7 @@ private:
       static_cast<void>(store().retire(why));
   }
 
-  any_store& store() { return this->part<log_writer<any_store>>().store(); }
+  any_store& store() { return part<log_writer<any_store>>().store(); }
 
   bool closing_ = false;
 };

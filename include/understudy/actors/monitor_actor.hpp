@@ -2,16 +2,19 @@
 #pragma once
 
 /// \file
-/// Handles an operator's requests to a node: admin requests, surveys and leaving.
+/// Provides the membership monitor's actor, which also takes admin requests, surveys and leaves.
 
-#include <understudy/actors/shell/control.hpp>
 #include <understudy/actors/shell/shell.hpp>
+#include <understudy/api/leave_result.hpp>
+#include <understudy/api/result_slot.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/observe/surveyor.hpp>
 #include <understudy/parts/part_ticket.hpp>
 #include <understudy/status/own_report.hpp>
 
 #include <concepts>
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -20,37 +23,71 @@
 
 namespace understudy {
 
+/// Sends an admin request to the leader.
+struct order_from_outside {
+  order what = {};
+  instant deadline = {};
+  std::shared_ptr<result_slot<log_index>> slot = nullptr;
+};
+
+/// Leaves the cluster and stops the node, or only stops it with `keep_seat`.
+struct leave_from_outside {
+  interval limit{0};
+  bool keep_seat = false;
+  std::shared_ptr<result_slot<leave_result>> slot = nullptr;
+};
+
+/// Calls `look` with the monitor.
+struct look_from_outside {
+  std::function<void(const monitor&)> look = {};
+};
+
+/// Asks all members for their reports.
+struct survey_from_outside {
+  member_id without = {};
+  std::shared_ptr<result_slot<cluster_survey>> slot = nullptr;
+};
+
+/// A message from the node's handles to the monitor's actor.
+struct monitor_control {
+  flat_variant<
+      type_list<order_from_outside, leave_from_outside, look_from_outside, survey_from_outside>>
+      what = {};
+};
+
+} // namespace understudy
+
+UNDERSTUDY_MESSAGES_FROM(understudy_monitor, ::understudy::detail::monitor_message_ids,
+                         understudy::monitor_control)
+
+namespace understudy {
+
+using monitor_handle = shell_handle<monitor_control>;
+
 /// The shell around a node's membership monitor. It also takes requests from the node's handles.
 /// When the leave has ended, it makes the supervisor stop the node.
 template <std::derived_from<monitor> Monitor>
-class monitor_actor : public basic_shell<monitor_actor<Monitor>, Monitor, surveyor> {
-  using super = basic_shell<monitor_actor<Monitor>, Monitor, surveyor>;
-  friend typename super::work;
+class monitor_actor : public basic_shell<Monitor, surveyor> {
+  using super = basic_shell<Monitor, surveyor>;
 
 public:
+  using handle_type = monitor_handle;
+
   monitor_actor(caf::actor_config& config, const std::shared_ptr<node_context>& shared,
                 Monitor seats)
       : super{config, shared, std::move(seats),
               surveyor{shared->self, [this](member_id without) { return describe(without); }}} {}
 
+  caf::behavior make_behavior() override {
+    return this->template handlers_for<handle_type>([this](monitor_control& control) {
+      control.what.visit([this](auto& m) { this->serve(m); });
+    });
+  }
+
   [[nodiscard]] const char* name() const override { return "understudy.monitor_actor"; }
 
 private:
-  bool obeys(node_control& what) {
-    if (auto* given = what.as<order_from_outside>())
-      take_order(*given);
-    else if (auto* wish = what.as<leave_from_outside>())
-      take_leave(*wish);
-    else if (auto* look = what.as<look_from_outside>())
-      show(*look);
-    else if (const auto* asked = what.as<survey_from_outside>())
-      survey(*asked);
-    else
-      return false;
-    return true;
-  }
-
-  void take_order(order_from_outside& given) {
+  void serve(order_from_outside& given) {
     if (closed_)
       return;
     const ticket id{++last_};
@@ -59,23 +96,18 @@ private:
   }
 
   /// A request that arrives while the node is leaving gets the result of the first request.
-  void take_leave(leave_from_outside& wish) {
+  void serve(leave_from_outside& wish) {
     if (closed_)
       return;
     leaving_.push_back(std::move(wish.slot));
     this->tell(leave_cluster{wish.limit, wish.keep_seat});
   }
 
-  void show(look_from_outside& wish) {
+  void serve(look_from_outside& wish) {
     this->template use<Monitor>([&](Monitor& it, instant, outbox&) { wish.look(it); });
   }
 
-  [[nodiscard]] member_report describe(member_id without) {
-    return own_report(this->shared().board.read(), this->template part<Monitor>(), without,
-                      this->clock().now());
-  }
-
-  void survey(const survey_from_outside& wish) {
+  void serve(const survey_from_outside& wish) {
     cluster_survey begun{this->shared().board.read()};
     std::set<member_id> members;
     for (const auto& m : begun.own.members)
@@ -91,7 +123,12 @@ private:
     });
   }
 
-  bool take(sibling_message& notice) {
+  [[nodiscard]] member_report describe(member_id without) {
+    return own_report(this->shared().board.read(), this->template part<Monitor>(), without,
+                      this->clock().now());
+  }
+
+  bool take(sibling_message& notice) override {
     if (auto* carried_out = notice.as<order_done>()) {
       if (auto waiting = orders_.extract(carried_out->id))
         waiting.mapped()->answer(std::move(carried_out->result));
@@ -104,13 +141,13 @@ private:
       return false;
     for (auto& waiting : std::exchange(leaving_, {}))
       waiting->answer(leave_result{ended->how, ended->detail});
-    post(origin_of(*this), this->supervisor(), node_control{stop_node{}});
+    post(origin_of(*this), this->supervisor(), supervisor_control{stop_node{}});
     return true;
   }
 
-  void closing() { ending(); }
+  void closing() override { ending(); }
 
-  void ending() {
+  void ending() override {
     closed_ = true;
     orders_.clear();
     leaving_.clear();

@@ -2,9 +2,14 @@
 #pragma once
 
 /// \file
-/// Connects the actors of one node with each other and starts them.
+/// Lists the actors of one node, connects them with each other and starts them.
 
+#include <understudy/actors/core_actor.hpp>
+#include <understudy/actors/forwarder_actor.hpp>
+#include <understudy/actors/monitor_actor.hpp>
+#include <understudy/actors/puller_actor.hpp>
 #include <understudy/actors/shell/control.hpp>
+#include <understudy/actors/shell/links.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/workplace.hpp>
@@ -41,6 +46,20 @@ namespace detail {
 
 } // namespace detail
 
+/// The four actors of a node that exchange messages with other nodes. A client has only
+/// `forwarder`.
+struct member_handles {
+  core_handle core = {};
+  puller_handle puller = {};
+  monitor_handle monitor = {};
+  forwarder_handle forwarder = {};
+
+  /// Returns the actors in the order of `actor_kind`, by which letters find their receivers.
+  [[nodiscard]] member_actors by_kind() const {
+    return {forget_type(core), forget_type(puller), forget_type(monitor), forget_type(forwarder)};
+  }
+};
+
 /// Collects the actors of one node before they start.
 class node_actors {
 public:
@@ -65,24 +84,26 @@ public:
         table_->notices[i].push_back(actor);
   }
 
-  /// Adds the actor with the node's connections.
-  void add_exchange(const any_actor& actor) {
+  /// Adds the actor with the node's connections, which passes incoming letters to `receivers`.
+  void add_exchange(const any_actor& actor, const member_handles& receivers) {
     table_->actors.push_back(actor);
     table_->exchange = actor;
+    post_from_outside(actor, connect_receivers{shared_, receivers.by_kind()});
   }
 
   /// Connects all actors with each other and with the seeds, and only then starts them.
   void connect_and_start(const std::vector<contact>& seeds) {
-    post_from_outside(table_->supervisor, node_control{connect_siblings{table_}});
+    post_from_outside(table_->supervisor, supervisor_control{connect_siblings{table_}});
     for (const auto& actor : table_->actors)
-      post_from_outside(actor, node_control{connect_siblings{table_}});
+      post_from_outside(actor, shell_control{connect_siblings{table_}});
     for (const auto& seed : seeds) {
       auto news = shared_->peers.add_seed(seed.id, seed.address);
-      post_from_outside(table_->supervisor, node_control{watch_peers{std::move(news.to_watch)}});
-      post_from_outside(table_->supervisor, node_control{peers_gone{std::move(news.gone)}});
+      post_from_outside(table_->supervisor,
+                        supervisor_control{watch_peers{std::move(news.to_watch)}});
+      post_from_outside(table_->supervisor, supervisor_control{peers_gone{std::move(news.gone)}});
     }
     for (const auto& actor : table_->actors)
-      post_from_outside(actor, node_control{begin_work{}});
+      post_from_outside(actor, shell_control{begin_work{}});
   }
 
   [[nodiscard]] const any_actor& supervisor_actor() const { return table_->supervisor; }

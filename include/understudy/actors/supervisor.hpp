@@ -49,18 +49,21 @@ public:
   }
 
   caf::behavior make_behavior() override {
-    return chain([this](node_control& what) { obey(what); },
-                 [this](from_sibling& notice) {
-                   if (auto* event = notice.what.as<node_event>())
-                     announce(std::move(*event));
-                   else if (auto* next = notice.what.as<enter_again>())
-                     make_way(std::move(*next));
-                 },
-                 [this](subscribe& who) {
-                   if (who.with_state)
-                     send_state(who.to);
-                   add_subscriber(std::move(who.to));
-                 });
+    return chain(
+        [this](supervisor_control& control) {
+          control.what.visit([this](auto& m) { this->obey(m); });
+        },
+        [this](from_sibling& notice) {
+          if (auto* event = notice.what.as<node_event>())
+            announce(std::move(*event));
+          else if (auto* next = notice.what.as<enter_again>())
+            make_way(std::move(*next));
+        },
+        [this](subscribe& who) {
+          if (who.with_state)
+            send_state(who.to);
+          add_subscriber(std::move(who.to));
+        });
   }
 
   /// When this actor ends, for any reason, the node ends too.
@@ -85,24 +88,14 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.supervisor"; }
 
 private:
-  void obey(node_control& what) {
-    if (auto* to = what.as<connect_siblings>())
-      connect(std::move(to->table));
-    else if (const auto* who = what.as<watch_peers>())
-      look_after(*who);
-    else if (const auto* gone = what.as<peers_gone>())
-      tell_lost(gone->who);
-    else if (auto* broken = what.as<component_broke>())
-      give_up({errc::node_broken, std::move(broken->why)});
-    else if (auto* refused = what.as<node_disowned>())
-      disown(std::move(refused->why));
-    else if (what.as<message_unexpected>())
-      count_unexpected();
-    else if (const auto* line = what.as<log_line>())
-      line->to(line->text);
-    else if (const auto* how = what.as<stop_node>())
-      stop(how->abrupt);
-  }
+  void obey(connect_siblings& to) { connect(std::move(to.table)); }
+  void obey(const watch_peers& who) { look_after(who); }
+  void obey(const peers_gone& gone) { tell_lost(gone.who); }
+  void obey(component_broke& broken) { give_up({errc::node_broken, std::move(broken.why)}); }
+  void obey(node_disowned& refused) { disown(std::move(refused.why)); }
+  void obey(message_unexpected) { count_unexpected(); }
+  void obey(const log_line& line) { line.to(line.text); }
+  void obey(stop_node how) { stop(how.abrupt); }
 
   void connect(std::shared_ptr<const actor_table> table) {
     table_ = std::move(table);
@@ -200,7 +193,7 @@ private:
       return;
     if (table_) {
       for (const auto& writer : table_->notices[index_in<store_write, notice_types>])
-        post(origin_of(*this), writer, node_control{node_disowned{why}});
+        post(origin_of(*this), writer, node_disowned{why});
       for (const auto& actor : table_->notices[index_in<sent_away, notice_types>])
         post(origin_of(*this), actor, from_sibling{sent_away{}});
     }
@@ -247,8 +240,8 @@ private:
       }
       if (actor == table_->exchange)
         continue;
-      post(origin_of(*this), actor, node_control{close_front{}});
-      post(origin_of(*this), actor, node_control{finish_work{}});
+      post(origin_of(*this), actor, shell_control{close_front{}});
+      post(origin_of(*this), actor, shell_control{finish_work{}});
     }
   }
 
@@ -259,7 +252,7 @@ private:
     else if (!stopping_)
       stop(false);
     if (alive_ == 1 && table_->exchange)
-      post(origin_of(*this), table_->exchange, node_control{finish_work{}});
+      post(origin_of(*this), table_->exchange, shell_control{finish_work{}});
     if (alive_ == 0)
       quit(caf::exit_reason::normal);
   }

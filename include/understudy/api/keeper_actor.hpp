@@ -62,5 +62,5 @@ UNDERSTUDY_SEAM any_actor spawn_keeper<plain_keeper>(caf::actor_system& system,
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/actors/keeper_actor_engine.hpp>
+#include <understudy/actors/replica_actor_engine.hpp>
 #endif

@@ -31,6 +31,7 @@
 
 namespace understudy {
 
+struct member_handles;
 struct node_context;
 class incarnations;
 class node_actors;
@@ -39,12 +40,10 @@ namespace detail {
 class view_shelf;
 }
 
-/// The actors that handles send to. A client has only `front`.
+/// The actors that applications send to. Their types depend on the state machine.
 struct entry_points {
   any_actor front = nullptr;  ///< takes calls
-  any_actor back = nullptr;   ///< takes admin requests
-  any_actor core = nullptr;   ///< has the log
-  any_actor keeper = nullptr; ///< has the state machine
+  any_actor keeper = nullptr; ///< has the state machine; null in a client
 };
 
 /// Shared by all handles of a node or client. Thread-safe. The node stops when the last handle is
@@ -53,7 +52,8 @@ struct entry_points {
 /// The fields belong to the first incarnation, except `over`. The functions act on the newest one.
 struct node_body {
   node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
-            caf::actor_system& in, entry_points open, std::shared_ptr<incarnations> of_node = {});
+            caf::actor_system& in, const member_handles& started, any_actor keeper = nullptr,
+            std::shared_ptr<incarnations> of_node = {});
   node_body(const node_body&) = delete;
   node_body& operator=(const node_body&) = delete;
   ~node_body();
@@ -104,6 +104,7 @@ struct node_body {
   const std::shared_ptr<node_context> shared;
   const any_actor supervisor;
   const std::vector<any_actor> actors;
+  const std::unique_ptr<const member_handles> engine;
   const entry_points doors;
   const std::shared_ptr<incarnations> lives; ///< set in the first incarnation of a node
   const std::shared_future<void> over;

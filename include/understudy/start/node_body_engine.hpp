@@ -26,14 +26,14 @@ namespace understudy {
 namespace detail {
 
 /// Sends `question(slot)` to an actor of the node, and returns the future for its reply.
-template <class Result, class Question>
+template <class Result, class Handle, class Question>
 [[nodiscard]] std::future<expected<Result>>
-ask_inside(const node_body& body, any_actor entry_points::* whom, failure otherwise,
+ask_inside(const node_body& body, Handle member_handles::* whom, failure otherwise,
            Question question, result_taker<Result> then = {}) {
   auto slot = std::make_shared<result_slot<Result>>(std::move(otherwise), std::move(then));
   auto result = slot->future();
   if (const auto now = body.newest(); !now->shared->closed)
-    post_from_outside(now->doors.*whom, node_control{question(std::move(slot))});
+    post_from_outside((*now->engine).*whom, question(std::move(slot)));
   return result;
 }
 
@@ -41,9 +41,9 @@ ask_inside(const node_body& body, any_actor entry_points::* whom, failure otherw
 template <class Result, class Look>
 [[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look) {
   return ask_inside<Result>(
-      body, &entry_points::back, {errc::stopped, "the node is stopped"}, [&](auto slot) {
-        return look_from_outside{[slot = std::move(slot), look = std::move(look)](
-                                     const monitor& m) { slot->answer(look(m)); }};
+      body, &member_handles::monitor, {errc::stopped, "the node is stopped"}, [&](auto slot) {
+        return monitor_control{look_from_outside{[slot = std::move(slot), look = std::move(look)](
+                                                     const monitor& m) { slot->answer(look(m)); }}};
       });
 }
 
@@ -62,10 +62,12 @@ inline void refuse(const node_body& at, std::span<outside_call> calls, errc code
 
 UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
                                      const node_actors& all, caf::actor_system& in,
-                                     entry_points open, std::shared_ptr<incarnations> of_node)
+                                     const member_handles& started, any_actor keeper,
+                                     std::shared_ptr<incarnations> of_node)
     : shared{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
-      doors{std::move(open)}, lives{std::move(of_node)}, over{lives ? lives->over() : all.over()},
-      system{in} {}
+      engine{std::make_unique<member_handles>(started)},
+      doors{forget_type(started.forwarder), std::move(keeper)}, lives{std::move(of_node)},
+      over{lives ? lives->over() : all.over()}, system{in} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
   if (lives)
@@ -110,7 +112,7 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
     one.deadline = until;
   const auto how = shared->calls.add(calls);
   if (how == call_intake::result::first)
-    post_from_outside(doors.front, node_control{calls_wait{}});
+    post_from_outside(engine->forwarder, forwarder_control{calls_wait{}});
   if (how == call_intake::result::full)
     detail::refuse(*this, calls, errc::overloaded, "too many open calls: calls_max is reached");
 }
@@ -129,7 +131,8 @@ UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservat
   auto slot = std::make_shared<result_slot<reservation>>(
       failure{errc::stopped, "the node or client is stopped"}, std::move(then));
   if (const auto now = newest(); !now->shared->closed)
-    post_from_outside(now->doors.front, node_control{reserve_calls{count, std::move(slot)}});
+    post_from_outside(now->engine->forwarder,
+                      forwarder_control{reserve_calls{count, std::move(slot)}});
 }
 
 UNDERSTUDY_SEAM std::shared_ptr<detail::view_shelf> node_body::views() const {
@@ -137,7 +140,7 @@ UNDERSTUDY_SEAM std::shared_ptr<detail::view_shelf> node_body::views() const {
 }
 
 UNDERSTUDY_SEAM void node_body::wake_replica() const {
-  post_from_outside(newest()->doors.keeper, node_control{begin_work{}});
+  post_from_outside(newest()->doors.keeper, shell_control{begin_work{}});
 }
 
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
@@ -159,11 +162,11 @@ UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) 
   nodes_known known;
   for (const auto& n : nodes) {
     auto news = shared->peers.add_seed(n.id, n.address);
-    post_from_outside(supervisor, node_control{watch_peers{std::move(news.to_watch)}});
-    post_from_outside(supervisor, node_control{peers_gone{std::move(news.gone)}});
+    post_from_outside(supervisor, supervisor_control{watch_peers{std::move(news.to_watch)}});
+    post_from_outside(supervisor, supervisor_control{peers_gone{std::move(news.gone)}});
     known.nodes.push_back(n.id);
   }
-  post_from_outside(doors.front, from_sibling{std::move(known)});
+  post_from_outside(engine->forwarder, from_sibling{std::move(known)});
 }
 
 UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
@@ -171,7 +174,7 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
     lives->end();
   const auto now = newest();
   now->shared->closed = true;
-  post_from_outside(now->supervisor, node_control{stop_node{abrupt}});
+  post_from_outside(now->supervisor, supervisor_control{stop_node{abrupt}});
 }
 
 UNDERSTUDY_SEAM std::future<expected<leave_result>>
@@ -186,11 +189,12 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
   if (now->shared->closed)
     return result;
   const bool has_limit = limit > interval{0};
-  auto begin = [=, back = now->doors.back, &clock = system.clock(), asked = system.clock().now()] {
-    const auto rest
-        = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 2) : limit;
-    post_from_outside(back, node_control{leave_from_outside{rest, keep_seat, slot}});
-  };
+  auto begin
+      = [=, to = now->engine->monitor, &clock = system.clock(), asked = system.clock().now()] {
+          const auto rest
+              = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 2) : limit;
+          post_from_outside(to, monitor_control{leave_from_outside{rest, keep_seat, slot}});
+        };
   lives->hooks().run(system, has_limit ? limit / 2 : interval::max(), std::move(begin));
   return result;
 }
@@ -203,17 +207,20 @@ node_body::give_order(order what, result_taker<log_index> then) const {
             : failure{errc::outcome_unknown,
                       "the node stopped before the leader replied to the admin request"};
   return detail::ask_inside<log_index>(
-      *this, &entry_points::back, otherwise,
-      [&](auto slot) { return order_from_outside{std::move(what), {}, std::move(slot)}; },
+      *this, &member_handles::monitor, otherwise,
+      [&](auto slot) {
+        return monitor_control{order_from_outside{std::move(what), {}, std::move(slot)}};
+      },
       std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::snapshot_now(result_taker<log_index> then) const {
   return detail::ask_inside<log_index>(
-      *this, &entry_points::core,
+      *this, &member_handles::core,
       {errc::stopped, "the node stopped before the snapshot was stored"},
-      [](auto slot) { return snapshot_from_outside{std::move(slot)}; }, std::move(then));
+      [](auto slot) { return core_control{snapshot_from_outside{std::move(slot)}}; },
+      std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
@@ -229,8 +236,8 @@ UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
           if (--*missing == 0)
             slot->answer({});
         };
-  post_from_outside(now->doors.core, node_control{core_look_from_outside{count}});
-  post_from_outside(now->doors.back, node_control{look_from_outside{count}});
+  post_from_outside(now->engine->core, core_control{core_look_from_outside{count}});
+  post_from_outside(now->engine->monitor, monitor_control{look_from_outside{count}});
   return result;
 }
 
@@ -242,8 +249,8 @@ node_body::plan_if(std::vector<supposed> what) const {
 
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
   return detail::ask_inside<cluster_survey>(
-      *this, &entry_points::back, {errc::stopped, "the node is stopped"},
-      [&](auto slot) { return survey_from_outside{without, std::move(slot)}; });
+      *this, &member_handles::monitor, {errc::stopped, "the node is stopped"},
+      [&](auto slot) { return monitor_control{survey_from_outside{without, std::move(slot)}}; });
 }
 
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {

@@ -37,7 +37,7 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
     });
   };
   if (const auto now = body.newest(); !now->shared->closed)
-    post_from_outside(now->doors.core, node_control{core_look_from_outside{look}});
+    post_from_outside(now->engine->core, core_control{core_look_from_outside{look}});
   return result;
 }
 

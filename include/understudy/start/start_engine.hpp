@@ -7,6 +7,7 @@
 #include <understudy/actors/monitor_actor.hpp>
 #include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/parts/part_spawner.hpp>
+#include <understudy/actors/puller_actor.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/keeper_task.hpp>
 #include <understudy/actors/shell/links.hpp>
@@ -14,8 +15,6 @@
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/actors/shell/workplace.hpp>
-#include <understudy/actors/snapshot_writer_actor.hpp>
-#include <understudy/actors/store_reader_actor.hpp>
 #include <understudy/api/start.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/client.hpp>
@@ -28,6 +27,8 @@
 #include <understudy/start/node_start.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/log_writer.hpp>
+#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/storage/store_reader.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -44,18 +45,17 @@ namespace understudy {
 namespace detail {
 
 /// Adds an actor that takes the notices of `Components`.
-template <class... Components> [[nodiscard]] any_actor join(node_actors& all, any_actor actor) {
-  all.add_actor<Components...>(actor);
+template <class... Components, class Handle> Handle join(node_actors& all, Handle actor) {
+  all.add_actor<Components...>(forget_type(actor));
   return actor;
 }
 
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
-[[nodiscard]] inline member_actors start_member_actors(caf::actor_system& system, node_actors& all,
-                                                       const std::shared_ptr<node_context>& shared,
-                                                       const node_options& options,
-                                                       node_start& start, const workplaces& threads,
-                                                       random_source& random,
-                                                       machine_interface machine) {
+[[nodiscard]] inline member_handles
+start_member_actors(caf::actor_system& system, node_actors& all,
+                    const std::shared_ptr<node_context>& shared, const node_options& options,
+                    node_start& start, const workplaces& threads, random_source& random,
+                    machine_interface machine) {
   const auto id = start.self.id;
   const auto membership = monitor_options_of(options, start.self, start.returning);
   const auto& parts = options.parts.all();
@@ -72,26 +72,26 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
     if (const auto* own = part_at(parts, place))
       return join<C>(all,
                      options.parts.spawner().spawn(start_of(*own), std::move(built_in), more...));
-    return join<C>(all, spawn_actor<Actor>(system, threads.replaceable(calls_application), shared,
+    return join<C>(all, spawn_typed<Actor>(system, threads.replaceable(calls_application), shared,
                                            std::move(built_in), more...));
   };
 
-  member_actors actors;
-  actors[0]
-      = join<raft_core>(all, spawn_actor<core_actor>(system, threads.core(), shared,
+  member_handles actors;
+  actors.core
+      = join<raft_core>(all, spawn_typed<core_actor>(system, threads.core(), shared,
                                                      raft_core{id, options.core, random.next(),
                                                                std::exchange(start.found, {})}));
-  actors[1] = start_replaceable(type_list<shell<puller>>{}, part_place::puller,
-                                options.puller.distance != nullptr,
-                                puller{id, options.puller, random.next() >> 1});
-  actors[2] = start_replaceable(type_list<monitor_actor<monitor>>{}, part_place::monitor,
-                                options.monitor.admission != nullptr,
-                                monitor{membership, random_source{random.next()}});
-  actors[3] = start_replaceable(type_list<forwarder_actor<forwarder>>{}, part_place::forwarder,
-                                machine.kind->calls_check,
-                                forwarder{id, options.forwarder, random_source{random.next()},
-                                          start.returning ? node_life::resumed : node_life::first},
-                                machine);
+  actors.puller = start_replaceable(type_list<puller_actor<puller>>{}, part_place::puller,
+                                    options.puller.distance != nullptr,
+                                    puller{id, options.puller, random.next() >> 1});
+  actors.monitor = start_replaceable(type_list<monitor_actor<monitor>>{}, part_place::monitor,
+                                     options.monitor.admission != nullptr,
+                                     monitor{membership, random_source{random.next()}});
+  actors.forwarder = start_replaceable(
+      type_list<forwarder_actor<forwarder>>{}, part_place::forwarder, machine.kind->calls_check,
+      forwarder{id, options.forwarder, random_source{random.next()},
+                start.returning ? node_life::resumed : node_life::first},
+      machine);
   for (std::size_t i = 0; i < parts.size(); ++i)
     if (parts[i].place == part_place::added)
       options.parts.spawner().add(start_of(parts[i]), i);
@@ -116,18 +116,18 @@ template <class... Components> [[nodiscard]] any_actor join(node_actors& all, an
                             shared, std::move(state),
                             threads.detaches_replica() ? start.network.poll_limit : interval{0}}),
                         threads.detaches_replica()));
-  static_cast<void>(join<snapshot_writer>(
-      all, spawn_actor<snapshot_writer_actor>(
-               system, detached && writes, shared,
-               snapshot_writer{start.store ? start.store->stager() : snapshot_stager{}, drafts,
-                               options.core.snapshot_bytes_max})));
+  join<snapshot_writer>(all,
+                        spawn_actor<shell<snapshot_writer>>(
+                            system, detached && writes, shared,
+                            snapshot_writer{start.store ? start.store->stager() : snapshot_stager{},
+                                            drafts, options.core.snapshot_bytes_max}));
   if (!start.store)
     return keeper;
-  static_cast<void>(join<store_reader>(
-      all, spawn_actor<store_reader_actor>(system, detached, shared, store_reader{})));
-  static_cast<void>(join<log_writer<any_store>, log_writer_actor::farewells>(
+  join<store_reader>(all,
+                     spawn_actor<shell<store_reader>>(system, detached, shared, store_reader{}));
+  join<log_writer<any_store>, log_writer_actor::farewells>(
       all, spawn_actor<log_writer_actor>(system, detached, shared,
-                                         log_writer<any_store>{std::move(*start.store)})));
+                                         log_writer<any_store>{std::move(*start.store)}));
   return keeper;
 }
 
@@ -169,15 +169,11 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
                                           {&kind, what.handlers});
   const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what));
 
-  if (start->network.exchange) {
-    all.add_exchange(start->network.exchange);
-    post_from_outside(start->network.exchange,
-                      node_control{connect_receivers{shared, {actors.begin(), actors.end()}}});
-  }
-  local_links::publish(system, self.address, actors);
+  if (start->network.exchange)
+    all.add_exchange(start->network.exchange, actors);
+  local_links::publish(system, self.address, actors.by_kind());
   all.connect_and_start(options.seeds);
-  return std::make_shared<const node_body>(shared, all, system,
-                                           entry_points{actors[3], actors[2], actors[0], keeper},
+  return std::make_shared<const node_body>(shared, all, system, actors, keeper,
                                            is_first ? lives : nullptr);
 }
 
@@ -282,18 +278,15 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
     ids.push_back(n.id);
   shared->calls.allow(options.calls.calls_max);
   const workplaces threads{placement::event_loop, opened->loop};
-  const auto front = detail::join<client>(
-      all, spawn_actor<forwarder_actor<client>>(
+  member_handles actors;
+  actors.forwarder = detail::join<client>(
+      all, spawn_typed<forwarder_actor<client>>(
                system, threads.replaceable(machine.kind->calls_check), shared,
                client{options, std::move(ids), random_source{random.next()}}, machine));
-  if (opened->exchange) {
-    all.add_exchange(opened->exchange);
-    std::vector<any_actor> actors(actor_kind_count);
-    actors[static_cast<std::size_t>(actor_kind::forwarder)] = front;
-    post_from_outside(opened->exchange, node_control{connect_receivers{shared, std::move(actors)}});
-  }
+  if (opened->exchange)
+    all.add_exchange(opened->exchange, actors);
   all.connect_and_start(nodes);
-  return std::make_shared<const node_body>(shared, all, system, entry_points{front});
+  return std::make_shared<const node_body>(shared, all, system, actors);
 }
 
 } // namespace understudy

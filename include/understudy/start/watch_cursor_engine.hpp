@@ -26,8 +26,8 @@ inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
   constexpr std::chrono::milliseconds pause{50};
   system.spawn([waiting = std::make_shared<call_slot>(std::move(slot)),
                 until = system.clock().now() + pause](caf::event_based_actor* self) {
-    post_to_self_at(*self, until, node_control{timer_due{}});
-    return caf::behavior{[self, waiting](node_control&) {
+    post_to_self_at(*self, until, shell_control{timer_due{}});
+    return caf::behavior{[self, waiting](shell_control&) {
       waiting->answer(fail(errc::no_leader, "the node was evicted, and enters the cluster again"));
       self->quit();
     }};

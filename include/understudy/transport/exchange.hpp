@@ -84,7 +84,8 @@ public:
   caf::behavior behavior() {
     return {[this](exchange_news& m) { std::visit([this](auto& what) { take(what); }, m.what); },
             [this](const caf::io::new_data_msg& m) { received(m.handle, m.buf); },
-            [this](node_control& what) { obey(what); },
+            [this](shell_control& control) { obey(control); },
+            [this](connect_receivers& to) { open(to); },
             [this](const caf::io::new_connection_msg& m) { accepted(m.handle); },
             [this](const caf::io::data_transferred_msg& m) { written(m); },
             [this](const caf::io::connection_closed_msg& m) { closed(m.handle); },
@@ -103,12 +104,11 @@ private:
     return !shared_ || shared_->frozen.load(std::memory_order_relaxed);
   }
 
-  void obey(node_control& what) {
+  void obey(shell_control& control) {
+    auto& what = control.what;
     if (what.as<batch_over>()) {
       in_batch_ = false;
       flush();
-    } else if (auto* to = what.as<connect_receivers>()) {
-      open(*to);
     } else if (auto* siblings = what.as<connect_siblings>()) {
       table_ = std::move(siblings->table);
     } else if (what.as<finish_work>()) {
@@ -173,7 +173,7 @@ private:
     if (is_large || !has_mail(*self_))
       flush();
     else if (!std::exchange(in_batch_, true))
-      post_from_outside(any_actor{self_->ctrl()}, node_control{batch_over{}});
+      post_from_outside(any_actor{self_->ctrl()}, shell_control{batch_over{}});
   }
 
   /// Writes the frames that have arrived together.
@@ -302,7 +302,7 @@ private:
                log_prefix(name_among(own.members, own.id, own.name)) + text);
     }
     if (out.disowned && table_)
-      post(origin_of(*self_), table_->supervisor, node_control{node_disowned{*out.disowned}});
+      post(origin_of(*self_), table_->supervisor, supervisor_control{node_disowned{*out.disowned}});
     set_alarm(out.wake_at);
   }
 
@@ -363,7 +363,7 @@ private:
   std::shared_ptr<loop_poller> poller_;
   detail::record_writer records_{parts_.store_records};
   std::shared_ptr<node_context> shared_;
-  std::vector<any_actor> receivers_; ///< the handlers of messages, indexed by `actor_kind`
+  member_actors receivers_;
   std::shared_ptr<const actor_table> table_;
   protocol::name_book book_;              ///< the places of seeds that are given by name
   std::map<member_id, any_actor> guests_; ///< the link for replies to each peer

@@ -76,7 +76,7 @@ private:
       return false;
     if (waiting >= limit_.messages_max && !overflowed_.exchange(true))
       report_overflow();
-    return !overflowed_ || what.content().match_elements<node_control>()
+    return !overflowed_ || what.content().match_elements<shell_control>()
            || what.content().match_elements<caf::exit_msg>();
   }
 
@@ -84,7 +84,7 @@ private:
     const part_failed why{limit_.part_name, "it is too slow, and its backlog_max of "
                                                 + std::to_string(limit_.messages_max)
                                                 + " messages is reached"};
-    post_from_outside(limit_.supervisor, node_control{component_broke{why.what()}});
+    post_from_outside(limit_.supervisor, supervisor_control{component_broke{why.what()}});
   }
 
   /// After an overflow the actor skips its backlog, so that the node stops soon.

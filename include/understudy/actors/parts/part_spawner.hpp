@@ -16,8 +16,6 @@
 namespace understudy {
 
 class forwarder;
-class monitor;
-class puller;
 
 /// A part and the node in which it starts.
 struct part_start {
@@ -33,10 +31,10 @@ class part_spawner {
 public:
   virtual ~part_spawner() = default;
 
-  [[nodiscard]] virtual any_actor spawn(part_start start, puller&& built_in) const = 0;
-  [[nodiscard]] virtual any_actor spawn(part_start start, monitor&& built_in) const = 0;
-  [[nodiscard]] virtual any_actor spawn(part_start start, forwarder&& built_in,
-                                        machine_interface machine) const
+  [[nodiscard]] virtual puller_handle spawn(part_start start, puller&& built_in) const = 0;
+  [[nodiscard]] virtual monitor_handle spawn(part_start start, monitor&& built_in) const = 0;
+  [[nodiscard]] virtual forwarder_handle spawn(part_start start, forwarder&& built_in,
+                                               machine_interface machine) const
       = 0;
 
   /// Starts and registers the actor of the added part at `position` in the node's list.

@@ -8,6 +8,7 @@
 #include <understudy/actors/monitor_actor.hpp>
 #include <understudy/actors/parts/bounded_mailbox.hpp>
 #include <understudy/actors/parts/part_spawner.hpp>
+#include <understudy/actors/puller_actor.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/parts.hpp>
@@ -31,12 +32,9 @@ namespace detail {
 
 /// The actor around an added part. Even an idle node sends a `core_view` with each heartbeat. So
 /// only the newest view waits, and a long job of the part leaves the mailbox nearly empty.
-class added_part_shell : public basic_shell<added_part_shell, added_part> {
-  using super = basic_shell<added_part_shell, added_part>;
-  friend typename super::work;
-
+class added_part_shell : public shell<added_part> {
 public:
-  using super::super;
+  using shell::shell;
 
   caf::behavior make_behavior() override {
     const auto deliver_notice = [this](from_sibling& notice) {
@@ -44,7 +42,7 @@ public:
         *view = exchange_view(std::nullopt).value_or(*view);
       tell(std::move(notice.what));
     };
-    return caf::message_handler{deliver_notice}.or_else(super::make_behavior());
+    return caf::message_handler{deliver_notice}.or_else(shell::make_behavior());
   }
 
   /// Returns true if `what` is a `core_view` that has replaced a waiting view. Thread-safe.
@@ -61,7 +59,7 @@ private:
     return std::exchange(newest_view_, std::move(next));
   }
 
-  bool overhear(sibling_message& notice) {
+  bool overhear(sibling_message& notice) override {
     use_in_batch<added_part>([&](added_part& own, instant at, outbox& out) {
       own.overhear(std::move(notice), at, out);
     });
@@ -69,7 +67,7 @@ private:
   }
 
   /// Like every component, the part receives its own notices if it lists them.
-  bool take(sibling_message& notice) {
+  bool take(sibling_message& notice) override {
     if (part<added_part>().overheard()[notice.index()])
       post(origin_of(*this), any_actor{ctrl()}, from_sibling{notice});
     return false;
@@ -84,7 +82,7 @@ class part_launch {
 public:
   explicit part_launch(part_start start) : start_{std::move(start)} {
     start_.context.nudge
-        = [actor = actor_] { post_from_outside(actor->lock(), node_control{begin_work{}}); };
+        = [actor = actor_] { post_from_outside(actor->lock(), shell_control{begin_work{}}); };
   }
 
   [[nodiscard]] running_part instance() const {
@@ -92,17 +90,17 @@ public:
             [shared = start_.shared](errc why) { shared->board.count_refused(why); }};
   }
 
-  template <class Actor, class... Args> [[nodiscard]] any_actor spawn(Args&&... args) {
-    auto actor = spawn_actor<bounded_mailbox<Actor>>(
+  template <class Actor, class... Args> [[nodiscard]] auto spawn(Args&&... args) {
+    auto actor = spawn_typed<bounded_mailbox<Actor>>(
         start_.system, true,
         mailbox_limit{start_.recipe.name, start_.recipe.backlog_max, start_.all.supervisor_actor()},
         start_.shared, std::forward<Args>(args)...);
-    actor_->reset(actor.get());
+    actor_->reset(forget_type(actor).get());
     return actor;
   }
 
   template <class Actor, class C, class... Args>
-  [[nodiscard]] any_actor spawn_with(C built_in, Args... args) {
+  [[nodiscard]] auto spawn_with(C built_in, Args... args) {
     return spawn<Actor>(
         with_part<C>{std::move(built_in), std::make_unique<running_part>(instance())}, args...);
   }
@@ -114,17 +112,18 @@ private:
 
 class detached_part_spawner final : public part_spawner {
 public:
-  any_actor spawn(part_start start, puller&& built_in) const override {
-    return part_launch{std::move(start)}.spawn_with<shell<with_part<puller>>>(std::move(built_in));
+  puller_handle spawn(part_start start, puller&& built_in) const override {
+    return part_launch{std::move(start)}.spawn_with<puller_actor<with_part<puller>>>(
+        std::move(built_in));
   }
 
-  any_actor spawn(part_start start, monitor&& built_in) const override {
+  monitor_handle spawn(part_start start, monitor&& built_in) const override {
     return part_launch{std::move(start)}.spawn_with<monitor_actor<with_part<monitor>>>(
         std::move(built_in));
   }
 
-  any_actor spawn(part_start start, forwarder&& built_in,
-                  machine_interface machine) const override {
+  forwarder_handle spawn(part_start start, forwarder&& built_in,
+                         machine_interface machine) const override {
     return part_launch{std::move(start)}.spawn_with<forwarder_actor<with_part<forwarder>>>(
         std::move(built_in), machine);
   }
@@ -134,7 +133,7 @@ public:
     part_launch launch{std::move(start)};
     added_part own{launch.instance(), position};
     const auto notices = own.overheard();
-    all.add_actor(launch.spawn<added_part_shell>(std::move(own)), notices);
+    all.add_actor(forget_type(launch.spawn<added_part_shell>(std::move(own))), notices);
   }
 };
 

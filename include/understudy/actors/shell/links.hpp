@@ -4,12 +4,12 @@
 /// \file
 /// Turns the addresses of the roster into actors to send to.
 
+#include <understudy/actors/shell/control.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/messages.hpp>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
@@ -21,9 +21,6 @@
 #include <vector>
 
 namespace understudy {
-
-/// One member's actors, indexed by `actor_kind`. A client's entries are null, except `forwarder`.
-using member_actors = std::array<any_actor, actor_kind_count>;
 
 /// Turns an address of the roster into actors to send to.
 ///

@@ -40,16 +40,16 @@ inline void post_letter(const origin& from, node_context& shared, letter&& what)
 inline void post_log(const origin& from, const any_actor& supervisor, const log_sink& log,
                      std::string line) {
   if (log)
-    post(from, supervisor, node_control{log_line{log, std::move(line)}});
+    post(from, supervisor, supervisor_control{log_line{log, std::move(line)}});
 }
 
 /// Reports new and lost peers of the directory to the supervisor.
 inline void post_changes(const origin& from, const any_actor& supervisor,
                          directory::changes&& news) {
   if (!news.to_watch.empty())
-    post(from, supervisor, node_control{watch_peers{std::move(news.to_watch)}});
+    post(from, supervisor, supervisor_control{watch_peers{std::move(news.to_watch)}});
   if (!news.gone.empty())
-    post(from, supervisor, node_control{peers_gone{std::move(news.gone)}});
+    post(from, supervisor, supervisor_control{peers_gone{std::move(news.gone)}});
 }
 
 } // namespace understudy

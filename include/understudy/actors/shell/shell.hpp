@@ -21,6 +21,7 @@
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/post.hpp>
+#include <understudy/actors/shell/shell_handle.hpp>
 #include <understudy/core/ensemble.hpp>
 #include <understudy/status/report.hpp>
 
@@ -37,8 +38,8 @@ namespace understudy {
 
 /// Runs components in an actor: passes messages to them, and sends their output.
 ///
-/// `Derived` may hide any of the hooks at the end of the protected part.
-template <class Derived, component... Components> class shell_work {
+/// A subclass may override the hooks at the beginning of the private part.
+template <component... Components> class shell_work {
 public:
   shell_work(caf::event_based_actor& self, std::shared_ptr<node_context> shared,
              Components... parts)
@@ -48,17 +49,23 @@ public:
   }
   shell_work(const shell_work&) = delete;
   shell_work& operator=(const shell_work&) = delete;
+  virtual ~shell_work() = default;
 
-  [[nodiscard]] caf::behavior handlers() {
-    return caf::message_handler{[this](from_sibling& notice) { tell(std::move(notice.what)); },
-                                [this](from_peer& letter) { receive(letter.from, letter.what); },
-                                [this](node_control& what) { obey(what); }}
-        .or_else(derived().extra_handlers());
+  /// Returns the handlers for all messages of `Handle`, a `shell_handle`. `own` are the handlers of
+  /// its own messages.
+  template <class Handle, class... Own>
+  [[nodiscard]] caf::message_handler handlers_for(Own... own) {
+    typename Handle::behavior_type all{
+        [this](from_peer& letter) { receive(letter.from, letter.what); },
+        [this](from_sibling& notice) { tell(std::move(notice.what)); },
+        [this](shell_control& control) { control.what.visit([this](auto& m) { this->obey(m); }); },
+        std::move(own)...};
+    return all.unbox().as_behavior_impl();
   }
 
   /// Releases all that the actor owns.
   void release() {
-    derived().ending();
+    ending();
     parts_.reset();
     output_ = {};
     early_notices_.clear();
@@ -67,8 +74,6 @@ public:
   }
 
 protected:
-  ~shell_work() = default;
-
   [[nodiscard]] instant now() { return self_.clock().now(); }
   [[nodiscard]] node_context& shared() const { return *shared_; }
   [[nodiscard]] any_actor supervisor() const { return table_ ? table_->supervisor : nullptr; }
@@ -89,7 +94,7 @@ protected:
     if (!has_begun_)
       return early_notices_.push_back(std::move(what));
     work([&] {
-      if (!derived().overhear(what) && !parts_->tell(std::move(what), now(), output_))
+      if (!overhear(what) && !parts_->tell(std::move(what), now(), output_))
         report_unexpected();
     });
   }
@@ -111,28 +116,22 @@ protected:
     post_letter(origin_of(self_), *shared_, {to, std::move(what)});
   }
 
-  /// Returns additional message handlers.
-  caf::message_handler extra_handlers() { return {}; }
-  /// Inspects a letter before the components receive it, and may remove some of its content.
-  void screen(member_id, peer_message&) {}
-  /// Inspects a notice before the components. Returns true to withhold it from them.
-  bool overhear(const sibling_message&) { return false; }
-  /// Receives an outgoing notice. Returns true to withhold it from the other actors.
-  bool take(sibling_message&) { return false; }
-  /// Receives a control message that is specific to this actor. Returns true if it handled it.
-  bool obeys(node_control&) { return false; }
-  /// Called after the output of a batch is sent.
-  void settled() {}
-  /// Called when the node begins to stop.
-  void closing() {}
-  /// Called once when the actor ends, for any reason.
-  void ending() {}
-
 private:
+  /// Inspects a letter before the components receive it, and may remove some of its content.
+  virtual void screen(member_id, peer_message&) {}
+  /// Inspects a notice before the components. Returns true to withhold it from them.
+  virtual bool overhear(sibling_message&) { return false; }
+  /// Receives an outgoing notice. Returns true to withhold it from the other actors.
+  virtual bool take(sibling_message&) { return false; }
+  /// Called after the output of a batch is sent.
+  virtual void settled() {}
+  /// Called when the node begins to stop.
+  virtual void closing() {}
+  /// Called once when the actor ends, for any reason.
+  virtual void ending() {}
+
   /// Maximum rounds in which the components settle. A real batch needs far fewer.
   static constexpr int rounds_max = 10'000;
-
-  Derived& derived() { return static_cast<Derived&>(*this); }
 
   // -- incoming messages --------------------------------------------------------------------------
 
@@ -141,32 +140,22 @@ private:
       return;
     work([&] {
       meet(from, what);
-      derived().screen(from, what);
+      screen(from, what);
       if (!parts_->receive(from, what, now(), output_))
         report_unexpected();
     });
   }
 
   void report_unexpected() {
-    post(origin_of(self_), supervisor(), node_control{message_unexpected{}});
+    post(origin_of(self_), supervisor(), supervisor_control{message_unexpected{}});
   }
 
-  void obey(node_control& what) {
-    if (what.as<batch_over>())
-      end_batch();
-    else if (what.as<timer_due>())
-      ring();
-    else if (auto* to = what.as<connect_siblings>())
-      connect(std::move(to->table));
-    else if (what.as<begin_work>())
-      begin();
-    else if (what.as<close_front>())
-      begin_to_stop();
-    else if (what.as<finish_work>())
-      self_.quit(caf::exit_reason::normal);
-    else if (!derived().obeys(what))
-      report_unexpected();
-  }
+  void obey(batch_over) { end_batch(); }
+  void obey(timer_due) { ring(); }
+  void obey(connect_siblings& to) { connect(std::move(to.table)); }
+  void obey(begin_work) { begin(); }
+  void obey(close_front) { begin_to_stop(); }
+  void obey(finish_work) { self_.quit(caf::exit_reason::normal); }
 
   /// Runs `step` on the components as part of the current batch. An exception stops the node.
   template <std::invocable Step> void work(Step step) {
@@ -182,7 +171,7 @@ private:
     if (!in_batch_)
       end_batch();
     else
-      post(origin_of(self_), any_actor{self_.ctrl()}, node_control{batch_over{}});
+      post(origin_of(self_), any_actor{self_.ctrl()}, shell_control{batch_over{}});
   }
 
   void connect(std::shared_ptr<const actor_table> table) {
@@ -212,7 +201,7 @@ private:
   void begin_to_stop() {
     if (!early_notices_.empty())
       begin();
-    derived().closing();
+    closing();
   }
 
   /// The timer wakes the components as part of a batch, like everything else.
@@ -229,7 +218,7 @@ private:
       guarded([&] {
         parts_->settle(now(), output_, rounds_max);
         carry_out();
-        derived().settled();
+        settled();
       });
   }
 
@@ -240,7 +229,7 @@ private:
     auto& out = output_.outgoing;
     for (auto& notice : out.notices) {
       look_at(notice, from);
-      if (!derived().take(notice) && table_)
+      if (!take(notice) && table_)
         post_notice(from, *table_, std::move(notice));
     }
     for (auto& letter : out.letters)
@@ -273,7 +262,7 @@ private:
     if (!next || (!timers_.empty() && timers_.back() <= *next))
       return;
     timers_.push_back(*next);
-    post_to_self_at(self_, *next, node_control{timer_due{}});
+    post_to_self_at(self_, *next, shell_control{timer_due{}});
   }
 
   // -- everything else ----------------------------------------------------------------------------
@@ -282,7 +271,8 @@ private:
   void meet(member_id from, const peer_message& what) {
     any_actor writer = self_.current_sender();
     if (shared_->peers.meet(from, info_of(what).sender, writer))
-      post(origin_of(self_), supervisor(), node_control{watch_peers{{{from, std::move(writer)}}}});
+      post(origin_of(self_), supervisor(),
+           supervisor_control{watch_peers{{{from, std::move(writer)}}}});
     const auto learn = [&](const auto* reply) {
       if (reply)
         post_changes(origin_of(self_), supervisor(),
@@ -299,10 +289,10 @@ private:
       step();
       return true;
     } catch (const std::exception& e) {
-      post(origin_of(self_), supervisor(), node_control{component_broke{e.what()}});
+      post(origin_of(self_), supervisor(), supervisor_control{component_broke{e.what()}});
     } catch (...) {
       post(origin_of(self_), supervisor(),
-           node_control{
+           supervisor_control{
                component_broke{"a component threw an exception that is not a std::exception"}});
     }
     self_.quit(caf::make_error(caf::sec::runtime_error));
@@ -321,34 +311,32 @@ private:
   bool working_ = false;  ///< a step is running
 };
 
-/// The base of `shell`, and of shells that handle more messages than their components. `Derived`
-/// may hide the hooks of `shell_work`.
-template <class Derived, component... Components>
-class basic_shell : public caf::event_based_actor, public shell_work<Derived, Components...> {
-public:
-  using work = shell_work<Derived, Components...>; ///< has to be a friend of `Derived`
+/// An actor around `Components`. A subclass adds `make_behavior`, which calls `handlers_for`.
+template <component... Components>
+class basic_shell : public caf::event_based_actor, protected shell_work<Components...> {
+  using work = shell_work<Components...>;
 
+public:
   basic_shell(caf::actor_config& config, std::shared_ptr<node_context> shared, Components... parts)
       : caf::event_based_actor(config), work{*this, std::move(shared), std::move(parts)...} {}
 
-  caf::behavior make_behavior() override { return work::handlers(); }
-
   /// Releases the resources now, because the actor's memory stays while a message refers to it.
   void on_exit() override { work::release(); }
-
-  [[nodiscard]] const char* name() const override { return "understudy.shell"; }
 
 protected:
   using work::send; // not CAF's
 };
 
 /// An actor that runs one or several components, and takes only their messages.
-template <component... Components>
-class shell : public basic_shell<shell<Components...>, Components...> {
-  friend typename basic_shell<shell<Components...>, Components...>::work;
-
+template <component... Components> class shell : public basic_shell<Components...> {
 public:
-  using basic_shell<shell<Components...>, Components...>::basic_shell;
+  using handle_type = shell_handle<>;
+
+  using basic_shell<Components...>::basic_shell;
+
+  caf::behavior make_behavior() override { return this->template handlers_for<handle_type>(); }
+
+  [[nodiscard]] const char* name() const override { return "understudy.shell"; }
 };
 
 } // namespace understudy

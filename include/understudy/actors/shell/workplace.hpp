@@ -56,6 +56,14 @@ template <class Actor, class... Args>
       config, std::forward<Args>(args)...));
 }
 
+/// Starts an actor like `spawn_actor`, and returns its typed handle.
+template <class Actor, class Where, class... Args>
+[[nodiscard]] typename Actor::handle_type spawn_typed(caf::actor_system& system, Where where,
+                                                      Args&&... args) {
+  return caf::actor_cast<typename Actor::handle_type>(
+      spawn_actor<Actor>(system, where, std::forward<Args>(args)...));
+}
+
 /// The threads of one node.
 class workplaces {
 public:

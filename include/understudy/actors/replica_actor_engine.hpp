@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+/// \file
+/// Implements the replica's actor, which applies the log to the state machine.
+///
+/// An application may derive its own keeper from this actor. So api/keeper_actor.hpp declares the
+/// class, and only this header includes the replica.
+
 #include <understudy/actors/shell/keeper_task.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/keeper_actor.hpp>
@@ -14,39 +20,39 @@
 namespace understudy {
 
 /// Applies the log in a `keeper_actor`.
-class keeper_work final : public shell_work<keeper_work, replica> {
+class keeper_work final : public shell_work<replica> {
 public:
   keeper_work(keeper_actor& self, keeper_task task)
       : shell_work{self, std::move(task.shared), std::move(task.state)}, keeper_{self},
         polling_{task.poll_limit} {}
 
+  [[nodiscard]] caf::behavior handlers() {
+    return handlers_for<shell_handle<>>().or_else(keeper_.own_handlers());
+  }
+
   [[nodiscard]] const machine_port& machine() const { return part<replica>().machine(); }
 
 private:
-  friend shell_work;
-
-  caf::message_handler extra_handlers() { return keeper_.own_handlers(); }
-
-  bool take(sibling_message& notice) {
+  bool take(sibling_message& notice) override {
     if (const auto* applied = notice.as<applied_through>())
       keeper_.batch_applied(applied->index);
     return false;
   }
 
-  bool overhear(const sibling_message&) {
+  bool overhear(sibling_message&) override {
     polling_.found_work(now());
     return false;
   }
 
-  void settled() {
+  void settled() override {
     while (!has_mail(keeper_) && polling_.polls(now()))
       std::this_thread::yield();
     if (has_mail(keeper_)) // it may be for a handler of the application
       polling_.found_work(now());
   }
 
-  void closing() { keeper_.node_closes(); }
-  void ending() { keeper_.actor_ends(); }
+  void closing() override { keeper_.node_closes(); }
+  void ending() override { keeper_.actor_ends(); }
 
   keeper_actor& keeper_;
   polling_rule polling_;
