@@ -10,7 +10,7 @@
 /// in a namespace, and under this name, because LeakSanitizer looks for it there.
 extern "C" const char* __lsan_default_suppressions();
 extern "C" const char* __lsan_default_suppressions() {
-  return "leak:libcaf_io.so\nleak:event_loop::new_scribe\n";
+  return "leak:libcaf_io.so\n";
 }
 #endif
 #endif

@@ -13,6 +13,8 @@
 #include <caf/io/scribe.hpp>
 #include <caf/policy/tcp.hpp>
 
+#include <poll.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -41,8 +43,16 @@ public:
     detach(&stream_.backend(), false);
   }
 
+  /// The stream owns this scribe until the loop reports that it has stopped reading. The loop
+  /// reports nothing if reading began in the same round, because the two changes cancel out. The
+  /// scribe and its socket would then stay forever.
+  void remove_from_loop() override {
+    stream_.passivate();
+    if ((stream_.eventbf() & POLLIN) == 0) // CAF 1.x does not export its `input_mask`
+      stream_.removed_from_loop(caf::io::network::operation::read);
+  }
+
   void add_to_loop() override { stream_.activate(this); }
-  void remove_from_loop() override { stream_.passivate(); }
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
   void flush() override { stream_.flush(this); }
   buffer wr_buf() override { return stream_.wr_buf(); }
