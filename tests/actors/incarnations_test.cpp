@@ -3,6 +3,8 @@
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/network.hpp>
+#include <understudy/api/parts.hpp>
+#include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>
 
@@ -75,6 +77,24 @@ TEST_CASE_FIXTURE(fixture, "handles, actors, watchers and subscribers outlast an
   }
   CHECK(b.leave().get().value().how == leave_outcome::left);
   CHECK(is_over(b.body().over));
+}
+
+TEST_CASE_FIXTURE(fixture, "the first actor of a forwarder with a part outlasts an eviction") {
+  const auto allow = [](const auto&, instant) { return expected<void>{}; };
+  const call_gate<inventory, decltype(allow)> gate{allow};
+  const auto b
+      = start_listener([&](node_options& o) { o.parts = {in_front_of<forwarder>("gate", gate)}; });
+  const auto first_actor = b.actor();
+  const auto before = b.id();
+  evict(b);
+  wait(b, [&](const node_status& s) { return s.ready && s.id != before; });
+  REQUIRE(value(b.submit(inventory::restock{"apple", 1})) == 1);
+  const caf::scoped_actor asker{system};
+  int replies = 0;
+  for (int i = 0; i < 100; ++i) // enough for several marks of `bounded_mailbox`
+    ask(asker, first_actor, patience, inventory::in_stock{"apple"})
+        .receive([&](int) { ++replies; }, [](const caf::error&) {});
+  CHECK(replies == 100);
 }
 
 TEST_CASE_FIXTURE(fixture, "a node that is stopped at its eviction ends") {

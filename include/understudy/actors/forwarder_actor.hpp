@@ -90,7 +90,7 @@ private:
     const auto& content = what.content();
     return content.match_elements<shell_control>() || content.match_elements<forwarder_control>()
            || content.match_elements<from_sibling>() || content.match_elements<from_peer>()
-           || content.match_elements<caf::exit_msg>();
+           || content.match_elements<mailbox_mark>() || content.match_elements<caf::exit_msg>();
   }
 
   [[nodiscard]] any_actor successor() const {

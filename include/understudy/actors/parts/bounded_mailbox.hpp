@@ -47,6 +47,8 @@ public:
 
   using Actor::enqueue;
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* context) override {
+    if (this->shared().outgoing && this->shared().closed) // the next incarnation counts it
+      return Actor::enqueue(std::move(what), context);
     if constexpr (requires(Actor& actor) { actor.merges(*what); })
       if (this->merges(*what))
         return enqueue_result();
