@@ -39,6 +39,7 @@ template <class Request> struct outcome {
   instant sent = {};
   instant ended = {};
   bool is_lost = false; ///< the call went to a cluster that is lost by now
+  log_index index = {}; ///< of the reply
 };
 
 /// The callers and rules of one run. A test derives from it.
@@ -85,7 +86,8 @@ protected:
                  --open_;
                  if (then)
                    then({r.map(&reply::body).and_then(decode_reply<Request>), sent, run_->now(),
-                         origin != origin_ || (r && r->index <= origin_)});
+                         origin != origin_ || (r && r->index <= origin_),
+                         r ? r->index : log_index{}});
                });
   }
 
