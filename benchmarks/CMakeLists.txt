@@ -1,7 +1,7 @@
 # Each <name>_bench.cpp is one Google Benchmark program, <name>_bench. Run them from the release
 # preset. In the other builds, the target all_benchmarks only checks that they still compile.
 
-understudy_require(benchmarks benchmark SQLite3)
+understudy_require(benchmarks benchmark SQLite3 nlohmann_json UnderstudyHttplib)
 add_custom_target(all_benchmarks)
 
 # These benchmarks run the node program with the tests' support code, and compare it with etcd.
@@ -45,7 +45,7 @@ if(TARGET node)
     add_dependencies(${name} node)
     target_compile_definitions(${name} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-    target_link_libraries(${name} PRIVATE node_http_server OpenSSL::Crypto)
+    target_link_libraries(${name} PRIVATE understudy::httplib nlohmann_json::nlohmann_json)
   endforeach()
   add_dependencies(large_data_bench nodectl)
   target_compile_definitions(large_data_bench PRIVATE

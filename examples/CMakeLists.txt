@@ -4,14 +4,15 @@
 find_package(CLI11 QUIET)
 find_package(SQLite3 QUIET)
 find_package(nlohmann_json QUIET)
+find_package(UnderstudyBoost QUIET)
 find_package(UnderstudyHttplib QUIET)
 
 foreach(name IN ITEMS check_history inspect play simulate)
   set(${name}_needs CLI11::CLI11)
 endforeach()
 set(cluster_demo_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
-set(node_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
-set(nodectl_needs ${node_needs})
+set(node_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::boost)
+set(nodectl_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
 set(sqlite_store_needs SQLite::SQLite3)
 
 # The programs of tools/ are built here too, so that one directory has all programs.

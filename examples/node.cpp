@@ -6,10 +6,12 @@
 #include <understudy/node.hpp>
 
 #include "node/admin/admin_api.hpp"
+#include "node/admin/in_workers.hpp"
 #include "node/admin/leave_wish.hpp"
 #include "node/admin/node_admin.hpp"
 #include "node/http/current_api.hpp"
 #include "node/http/http_server.hpp"
+#include "node/http/io_loop.hpp"
 #include "node/http/port_guard.hpp"
 #include "node/http/port_secrets.hpp"
 #include "node/http/with_page.hpp"
@@ -33,6 +35,7 @@
 #include <csignal>
 #include <cstddef>
 #include <cstdlib>
+#include <functional>
 #include <future>
 #include <iostream>
 #include <memory>
@@ -83,20 +86,36 @@ struct fate {
   std::atomic<bool> left = false;
 };
 
+/// Returns the page of a node. Its viewers receive an error if the node's actors are stuck.
+understudy::async_page page_of(const understudy::node<key_value>& node, io_loop& loop,
+                               understudy::page::access how) {
+  using survey = understudy::expected<understudy::cluster_survey>;
+  const auto ask = [calls = node.async(loop.executor()), &loop](understudy::member_id without,
+                                                                std::function<void(survey)> then) {
+    calls.survey(without).then(loop.within<survey>(
+        2 * understudy::async_page::period,
+        understudy::fail(understudy::errc::timed_out, "the node did not reply in time"),
+        std::move(then)));
+  };
+  return understudy::async_page{ask, how};
+}
+
 /// Serves the callers of one node.
 struct served_node {
-  served_node(const understudy::node<key_value>& node, http_counters& counters, leave_wish& wish,
-              const event_history& events, http_api::port_dates ports)
-      : table{node}, api{table, counters, std::move(ports)}, admin{node, api, wish, events},
-        admin_routes{admin}, http_port{api, understudy::page{node}},
-        admin_port{admin_routes, understudy::page{node, understudy::page::access::admin}} {}
+  served_node(const understudy::node<key_value>& node, io_loop& loop, http_counters& counters,
+              leave_wish& wish, const event_history& events, http_api::port_dates ports)
+      : table{node, loop}, api{table, counters, std::move(ports)}, admin{node, api, wish, events},
+        admin_routes{admin}, admin_jobs{admin_routes, loop},
+        http_port{api, page_of(node, loop, understudy::page::access::open)},
+        admin_port{admin_jobs, page_of(node, loop, understudy::page::access::admin)} {}
 
   node_service table;
   http_api api;
   node_admin admin;
   admin_api admin_routes;
+  in_workers<admin_api> admin_jobs;
   with_page<http_api> http_port;
-  with_page<admin_api> admin_port;
+  with_page<in_workers<admin_api>> admin_port;
 };
 
 /// Runs the process from start to end. The ports stay open if the node restarts as a new member.
@@ -115,12 +134,21 @@ public:
     for (auto* secrets : {&http_secrets_, &admin_secrets_})
       if (const auto read = secrets->load(); !read)
         return refuse(exit_code::bad_options, "can_not_start", read.error());
-    auto server = bind(options_.http, static_cast<std::size_t>(options_.http_connections),
-                       http_secrets_, counters_);
+    const http_limits limits{.connections_max
+                             = static_cast<std::size_t>(options_.http_connections)};
+    auto server
+        = bind(options_.http, limits.for_descriptors(file_limit()), http_secrets_, counters_);
     if (!server)
       return refuse(exit_code::cannot_start, "can_not_start", server.error());
+    if (const auto most = limits.for_descriptors(file_limit()).connections_max;
+        most < limits.connections_max)
+      log_.line(
+          level::info, "http_connections_lowered",
+          {{"connections", std::to_string(most)},
+           {"detail", "the process can open only " + std::to_string(file_limit()) + " files"}});
     http_counters admin_counters; // admin requests are not counted in /metrics
-    auto admin_server = bind(options_.admin, admin_connections, admin_secrets_, admin_counters);
+    auto admin_server = bind(options_.admin, admin_limits.for_descriptors(file_limit() / 8),
+                             admin_secrets_, admin_counters);
     if (!admin_server && !options_.admin.empty())
       return refuse(exit_code::cannot_start, "can_not_start", admin_server.error());
     const auto host = advertised_host(options_);
@@ -144,31 +172,25 @@ public:
     wish_.answer(understudy::fail(understudy::errc::stopped,
                                   "the node is stopping without leaving the cluster"));
     for (auto* each : {&server, &admin_server})
-      if (*each) {
-        (*each)->close();
+      if (*each)
         (*each)->join();
-      }
-    api_.set(nullptr); // must not outlive the actor system
+    loop_.finish(); // its tasks and the APIs must not outlive the actor system
+    api_.set(nullptr);
     admin_api_.set(nullptr);
     log_.line(level::info, "stopped", {{"exit_status", std::to_string(static_cast<int>(*end))}});
     return *end;
   }
 
 private:
-  static constexpr std::size_t admin_connections = 16;
+  static constexpr http_limits admin_limits{.connections_max = 256, .extra_max = 64};
   static constexpr understudy::interval stop_limit = std::chrono::seconds{10};
   static constexpr understudy::interval pause_between_lives = std::chrono::seconds{1};
   static constexpr understudy::interval ready_interval = std::chrono::milliseconds{100};
 
-  static understudy::expected<http_server> bind(const std::string& place, std::size_t connections,
-                                                const port_secrets& secrets,
-                                                http_counters& counters) {
+  understudy::expected<http_server> bind(const std::string& place, const http_limits& limits,
+                                         const port_secrets& secrets, http_counters& counters) {
     return understudy::protocol::parse_host_and_port(place).and_then([&](const endpoint& at) {
-      const auto waiting = std::min(http_limits{}.waiting_max, file_limit() / 8 + 1);
-      const auto streams = std::min(http_limits{}.streams_max, file_limit() / 8 + 1);
-      auto bound = http_server::bind(
-          at, {.connections_max = connections, .waiting_max = waiting, .streams_max = streams},
-          counters);
+      auto bound = http_server::bind(loop_, at, limits, counters);
       if (bound && secrets.demands_tls())
         bound->demand_tls([&secrets] { return secrets.certificate(); });
       return bound;
@@ -178,12 +200,14 @@ private:
   template <class Api>
   void serve(http_server& at, const port_guard& guard, const current_api<Api>& api,
              http_counters& counters) {
-    const auto answer = [guard, &api, &counters](const http_request& asked) {
-      auto refused = guard.refusal(asked);
-      if (!refused)
-        return guard.revocable(asked, api.answer(asked));
-      ++counters.answers[4];
-      return std::move(*refused);
+    const auto answer = [guard, &api, &counters](const http_request& asked, http_reply reply) {
+      if (auto refused = guard.refusal(asked)) {
+        ++counters.answers[4];
+        return reply(std::move(*refused));
+      }
+      api.answer(asked, [&guard, &asked, reply = std::move(reply)](http_answer result) {
+        reply(guard.revocable(asked, std::move(result)));
+      });
     };
     at.start(answer,
              [this, place = host_and_port(at.address())](const std::string& why, bool for_good) {
@@ -217,11 +241,11 @@ private:
       fate->over = true;
       wake_.notify();
     }};
-    const auto served
-        = std::make_shared<served_node>(node, counters_, wish_, events_, [this](auto& dates) {
-            http_secrets_.add_dates("http", dates);
-            admin_secrets_.add_dates("admin", dates);
-          });
+    const auto served = std::make_shared<served_node>(node, loop_, counters_, wish_, events_,
+                                                      [this](auto& dates) {
+                                                        http_secrets_.add_dates("http", dates);
+                                                        admin_secrets_.add_dates("admin", dates);
+                                                      });
     api_.set({served, &served->http_port});
     admin_api_.set({served, &served->admin_port});
     log_.line(level::info, "serving",
@@ -509,13 +533,14 @@ private:
   port_secrets admin_secrets_{options_.admin_port};
   const wake_up wake_;      ///< must be created before the first thread
   service_manager manager_; ///< must be created before the first thread
+  io_loop loop_;            ///< serves both ports
   leave_wish wish_{wake_};
   const event_log log_;
   event_history events_;
   http_counters counters_;
   load_state loading_;
   current_api<with_page<http_api>> api_{loading_};
-  current_api<with_page<admin_api>> admin_api_{loading_};
+  current_api<with_page<in_workers<admin_api>>> admin_api_{loading_};
   std::string http_place_;
   std::string admin_place_;
   std::string http_url_;           ///< for browsers, such as https://a.example:8080

@@ -1,4 +1,5 @@
-understudy_require(tests doctest rapidcheck nlohmann_json CLI11 SQLite3 UnderstudyHttplib)
+understudy_require(tests doctest rapidcheck nlohmann_json CLI11 SQLite3 UnderstudyBoost
+  UnderstudyHttplib)
 
 # --- Support for all test programs ------------------------------------------------------------
 

@@ -42,11 +42,53 @@
 
 namespace understudy {
 
+namespace detail {
+
+/// Returns the request for a command that its caller has numbered.
+template <class M, class C>
+[[nodiscard]] expected<request_body> numbered_request(const command_id& id, const C& what) {
+  auto request = command_request<M>(what);
+  if (request) {
+    auto& numbered = std::get<command>(*request);
+    numbered.session = id.session;
+    numbered.number = id.number;
+    numbered.answered_below = id.answered_below;
+  }
+  return request;
+}
+
+} // namespace detail
+
 /// The calls and admin requests of a node for callbacks and coroutines. Made by `node::async`.
 template <state_machine M>
 class async_node : public async_calls<M>, public admin_calls<async_node<M>> {
 public:
   explicit async_node(async_calls<M> calls) : async_calls<M>{std::move(calls)} {}
+
+  /// See `node::open_session`.
+  auto open_session(interval deadline = {}) const {
+    return this->template call<session_id, answered<session_id>>(
+        request_body{understudy::open_session{}}, true, deadline);
+  }
+
+  /// See `node::submit_as`.
+  template <command_of<M> C>
+  auto submit_as(const command_id& id, const C& what, interval deadline = {}) const {
+    return this->template call<typename C::reply, answered<typename C::reply>>(
+        detail::numbered_request<M>(id, what), true, deadline);
+  }
+
+  /// See `node::close_session`.
+  auto close_session(session_id which, interval deadline = {}) const {
+    return this->template call<std::monostate>(request_body{understudy::close_session{which}}, true,
+                                               deadline);
+  }
+
+  /// See `node::survey`.
+  auto survey(member_id without = {}) const {
+    return this->template ask<cluster_survey>(
+        [without](const node_body& body, auto then) { body.survey(without, std::move(then)); });
+  }
 
 private:
   friend admin_calls<async_node>;
@@ -126,15 +168,8 @@ public:
   template <command_of<M> C>
   [[nodiscard]] future_of<answered<typename C::reply>>
   submit_as(const command_id& id, const C& what, interval deadline = {}) const {
-    auto request = detail::command_request<M>(what);
-    if (request) {
-      auto& numbered = std::get<command>(*request);
-      numbered.session = id.session;
-      numbered.number = id.number;
-      numbered.answered_below = id.answered_below;
-    }
-    return this->template call<typename C::reply, answered<typename C::reply>>(std::move(request),
-                                                                               true, deadline);
+    return this->template call<typename C::reply, answered<typename C::reply>>(
+        detail::numbered_request<M>(id, what), true, deadline);
   }
 
   /// Ends a session before it expires.

@@ -46,7 +46,8 @@ include("${PROJECT_SOURCE_DIR}/examples/node/admin/admin_table.cmake")
 include("${PROJECT_SOURCE_DIR}/examples/node/http/http_server.cmake")
 function(understudy_with_examples program)
   target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-  target_link_libraries(${program} PRIVATE node_admin_table node_http_server CLI11::CLI11)
+  target_link_libraries(${program} PRIVATE node_admin_table node_http_server
+    understudy::httplib CLI11::CLI11)
   target_compile_definitions(${program} PRIVATE "UNDERSTUDY_DOCS=\"${PROJECT_SOURCE_DIR}/docs\"")
 endfunction()
 

@@ -14,6 +14,8 @@ understudy_tests(test_threads
 understudy_tests(test_http
   examples/http_framing_test.cpp
   examples/http_server_test.cpp
+  examples/in_workers_test.cpp
+  examples/io_loop_test.cpp
   examples/nodectl_test.cpp)
 understudy_with_examples(test_http)
 

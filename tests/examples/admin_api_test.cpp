@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include <node/admin/admin_api.hpp>
+#include <support/http_answers.hpp>
 
 #include <chrono>
 #include <fstream>
@@ -20,6 +21,7 @@ namespace admin_api_test {
 
 using namespace node_program;
 using namespace std::chrono_literals;
+using test_support::part_now;
 using understudy::errc;
 using understudy::log_index;
 using understudy::member_id;
@@ -148,7 +150,7 @@ bool says(const std::string& text, std::string_view part) {
 /// Returns the whole body of a stream.
 std::string file_in(const http_answer& stream) {
   auto all = stream.body;
-  while (const auto part = stream.more())
+  while (const auto part = part_now(stream))
     all += *part;
   return all;
 }
@@ -398,9 +400,9 @@ TEST_CASE_FIXTURE(fixture, "the history limits the number and the size of events
 TEST_CASE_FIXTURE(fixture, "a stream sends each event once, on one line") {
   node.history.add({.node_name = "ann"});
   const auto stream = ask("GET", "/admin/events", {{"follow", "true"}});
-  CHECK(says(stream.more().value(), R"("node":"ann")"));
+  CHECK(says(part_now(stream).value(), R"("node":"ann")"));
   node.history.add({.who_name = "b\n\n\xff"});
-  const auto part = stream.more().value();
+  const auto part = part_now(stream).value();
   CHECK(says(part, R"("number":2)"));
   CHECK(part.find('\n') == part.size() - 2);
   CHECK(says(detail_of(ask("GET", "/admin/events", {{"follow", "ja"}})), "but is 'ja'"));

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <node/http/current_api.hpp>
+#include <support/http_answers.hpp>
 
 #include <memory>
 #include <string>
@@ -10,13 +11,14 @@
 namespace current_api_test {
 
 using namespace node_program;
+using test_support::answer_now;
 
 namespace {
 
 struct named_api {
   std::string name;
-  [[nodiscard]] http_answer answer(const http_request& asked) const {
-    return {.body = name + asked.path};
+  void answer(const http_request& asked, const http_reply& reply) const {
+    reply({.body = name + asked.path});
   }
 };
 
@@ -29,11 +31,11 @@ std::string detail_of(const http_answer& answer) {
 TEST_CASE("a node that reads its data is alive, not ready, and says how far it is") {
   load_state loading;
   const current_api<named_api> api{loading};
-  CHECK(api.answer({.method = "GET", .path = "/livez"}).status == 200);
-  CHECK(detail_of(api.answer({.method = "GET", .path = "/readyz"})) == "the node is starting");
+  CHECK(answer_now(api, {.method = "GET", .path = "/livez"}).status == 200);
+  CHECK(detail_of(answer_now(api, {.method = "GET", .path = "/readyz"})) == "the node is starting");
   loading.report({.read_bytes = 151'000'000, .total_bytes = 412'000'000});
   for (const auto* path : {"/readyz", "/metrics", "/kv/a", "/no/such/path"}) {
-    const auto answer = api.answer({.method = "GET", .path = path});
+    const auto answer = answer_now(api, {.method = "GET", .path = path});
     CHECK(answer.status == 503);
     CHECK(answer.header("Retry-After") == "1");
     CHECK(nlohmann::json::parse(answer.body).at("error") == "not_ready");
@@ -45,18 +47,18 @@ TEST_CASE("requests go to the API of the node that runs") {
   const load_state loading;
   current_api<named_api> api{loading};
   api.set(std::make_shared<named_api>("first"));
-  CHECK(api.answer({.method = "GET", .path = "/livez"}).body == "first/livez");
+  CHECK(answer_now(api, {.method = "GET", .path = "/livez"}).body == "first/livez");
   api.set(std::make_shared<named_api>("second"));
-  CHECK(api.answer({.method = "GET", .path = "/a"}).body == "second/a");
+  CHECK(answer_now(api, {.method = "GET", .path = "/a"}).body == "second/a");
   api.set(nullptr);
-  CHECK(api.answer({.method = "GET", .path = "/a"}).status == 503);
+  CHECK(answer_now(api, {.method = "GET", .path = "/a"}).status == 503);
 }
 
 TEST_CASE("a node that reads its data does not know whether a retried write was applied") {
   const load_state loading;
   const current_api<named_api> api{loading};
-  const auto answer
-      = api.answer({.method = "PUT", .path = "/kv/a", .headers = {{"Understudy-Session", "1-a"}}});
+  const auto answer = answer_now(
+      api, {.method = "PUT", .path = "/kv/a", .headers = {{"Understudy-Session", "1-a"}}});
   CHECK(nlohmann::json::parse(answer.body).at("certainty") == "unknown");
 }
 

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <node/store/http_api.hpp>
+#include <support/http_answers.hpp>
 
 #include <chrono>
 #include <fstream>
@@ -18,6 +19,7 @@ namespace http_api_test {
 
 using namespace node_program;
 using namespace std::chrono_literals;
+using test_support::part_now;
 using understudy::errc;
 using understudy::interval;
 
@@ -26,12 +28,12 @@ namespace {
 /// A table without a cluster. It replies at once, or fails as the test specifies.
 class lone_table final : public service {
 public:
-  answer_of<key_value::written>
-  submit(const table_write& what, const std::optional<write_name>& name, interval limit) override {
+  void submit(const table_write& what, const std::optional<write_name>& name, interval limit,
+              taker<key_value::written> then) override {
     asked_limit = limit;
     asked_name = name;
     if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
+      return then(tl::unexpected{wanted});
     const understudy::applied_at at{.index = {++index},
                                     .session = name.value_or(write_name{}).session};
     const auto apply = [&]<class C>(const C& c) {
@@ -39,37 +41,31 @@ public:
       changes.push_back({.index = at.index, .what = understudy::applied<C>{c, reply}});
       return reply;
     };
-    return understudy::answered<key_value::written>{std::visit(apply, what), {at.index, 2}};
+    then(understudy::answered<key_value::written>{std::visit(apply, what), {at.index, 2}});
   }
   table_watcher watch(understudy::log_index from) override {
     asked_from = from;
-    return [this](interval) -> understudy::expected<table_changes> {
-      if (wanted.code != errc::none)
-        return tl::unexpected{wanted};
-      return table_changes{std::exchange(changes, {}), {index + 1}};
+    return [this](interval, const changes_taker& then) {
+      then(unless_failing(table_changes{std::exchange(changes, {}), {index + 1}}));
     };
   }
-  answer_of<key_value::lookup> get(const key_value::get& what, const understudy::read_options& how,
-                                   interval limit) override {
+  void get(const key_value::get& what, const understudy::read_options& how, interval limit,
+           taker<key_value::lookup> then) override {
     asked_limit = limit;
     asked_how = how;
-    if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
-    return understudy::answered<key_value::lookup>{table.query(what), {{index}, 0, 1'500ms}};
+    then(unless_failing(
+        understudy::answered<key_value::lookup>{table.query(what), {{index}, 0, 1'500ms}}));
   }
-  answer_of<key_value::totals> size(const understudy::read_options&, interval) override {
-    if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
-    return understudy::answered<key_value::totals>{table.query(key_value::size{}), {{index}}};
+  void size(const understudy::read_options&, interval, taker<key_value::totals> then) override {
+    then(unless_failing(
+        understudy::answered<key_value::totals>{table.query(key_value::size{}), {{index}}}));
   }
-  answer_of<understudy::session_id> open_session(interval) override {
-    if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
-    return understudy::answered<understudy::session_id>{{17}, {{17}}};
+  void open_session(interval, taker<understudy::session_id> then) override {
+    then(unless_failing(understudy::answered<understudy::session_id>{{17}, {{17}}}));
   }
-  understudy::expected<void> close_session(understudy::session_id which, interval) override {
+  void close_session(understudy::session_id which, interval, done_taker then) override {
     closed = which;
-    return {};
+    then({});
   }
   understudy::node_status status() const override { return now; }
 
@@ -84,6 +80,13 @@ public:
   understudy::read_options asked_how;
   std::optional<write_name> asked_name;
   understudy::session_id closed;
+
+private:
+  template <class T> [[nodiscard]] understudy::expected<T> unless_failing(T result) const {
+    if (wanted.code != errc::none)
+      return tl::unexpected{wanted};
+    return result;
+  }
 };
 
 struct fixture {
@@ -93,8 +96,8 @@ struct fixture {
 
   http_answer ask(std::string method, std::string path, std::string body = {},
                   std::vector<name_value> query = {}, std::vector<name_value> headers = {}) {
-    return api.answer({std::move(method), std::move(path), std::move(query), std::move(headers),
-                       std::move(body)});
+    return test_support::answer_now(api, {std::move(method), std::move(path), std::move(query),
+                                          std::move(headers), std::move(body)});
   }
 };
 
@@ -447,8 +450,8 @@ TEST_CASE_FIXTURE(fixture, "a scrape has a type and a help for each name, and nu
 }
 
 TEST_CASE("the documentation has the tables of this build") {
-  CHECK(says(document("operating.md"), http_errors_as_markdown()));
-  CHECK(says(document("operating.md"), http_api::routes_as_markdown()));
+  CHECK(says(document("http.md"), http_errors_as_markdown()));
+  CHECK(says(document("http.md"), http_api::routes_as_markdown()));
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -489,7 +492,7 @@ TEST_CASE_FIXTURE(fixture, "a watch streams the writes that changed a key with i
   ask("DELETE", "/kv/a/1");
   ask("PUT", "/kv/b");
   ask("POST", "/clear", R"({"prefix": "b"})");
-  CHECK(stream.more().value() == R"(id: 11
+  CHECK(part_now(stream).value() == R"(id: 11
 data: {"changes":[{"op":"put","key":"a/1","value":"two\nlines"}]}
 
 id: 12
@@ -522,8 +525,8 @@ TEST_CASE_FIXTURE(fixture, "a watch begins after the last event, at its index, o
 TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
   const auto stream = ask("GET", "/watch");
   store.wanted = {errc::history_lost};
-  CHECK(stream.more().value().starts_with("event: failure\ndata: {\"error\":\"history_lost\""));
-  CHECK_FALSE(stream.more());
+  CHECK(part_now(stream).value().starts_with("event: failure\ndata: {\"error\":\"history_lost\""));
+  CHECK_FALSE(part_now(stream));
   CHECK(ask("GET", "/watch", "", {{"from", "1"}}).status == 410);
 }
 

@@ -26,17 +26,17 @@ using list = std::vector<std::string>;
 
 namespace {
 
-const std::string next = "GET /next HTTP/1.1\r\nConnection: close\r\n\r\n";
+const std::string next = "GET /next HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
 /// A server that records the requests it passes on.
 class recorder {
 public:
   explicit recorder(const http_limits& limits = {.body_bytes_max = 1'000})
-      : server_{http_server::bind({"127.0.0.1", 0}, limits, counters_).value()} {
-    server_.start([this](const http_request& asked) {
+      : server_{http_server::bind(loop_, {"127.0.0.1", 0}, limits, counters_).value()} {
+    server_.start([this](const http_request& asked, const http_reply& reply) {
       const std::lock_guard lock{mutex_};
       served_.push_back(asked.method + ' ' + asked.path + ' ' + asked.body);
-      return http_answer{.type = "text/plain", .body = "served"};
+      reply({.type = "text/plain", .body = "served"});
     });
   }
 
@@ -74,6 +74,7 @@ private:
   std::mutex mutex_;
   list served_;
   http_counters counters_;
+  io_loop loop_;
   http_server server_;
 };
 
@@ -86,7 +87,7 @@ TEST_CASE_FIXTURE(recorder, "the body of a request is never taken for the next r
          {"Content-Length: 26\r\n\r\n" + body,
           "Transfer-Encoding: chunked\r\n\r\n1a\r\n" + body + "\r\n0\r\n\r\n"}) {
       CAPTURE(method + ' ' + framed);
-      responses_to(method + " /a HTTP/1.1\r\n" + framed + next);
+      responses_to(method + " /a HTTP/1.1\r\nHost: a\r\n" + framed + next);
       CHECK(served() == list{method + " /a " + body, "GET /next "});
     }
 }
@@ -103,6 +104,7 @@ TEST_CASE_FIXTURE(recorder,
            "Content-Length: -5"s,
            "Content-Length: 0x5"s,
            "Content-Length: %35"s,
+           "Content-Length: 99999999999999999999999"s,
            "Content-Length:"s,
            "Content-Length: 5\r\nTransfer-Encoding: chunked"s,
            "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked"s,
@@ -114,7 +116,7 @@ TEST_CASE_FIXTURE(recorder,
            "Transfer-Encoding:"s,
        })
     for (const std::string method : {"PUT", "GET", "DELETE"})
-      check_refused(method + " /a HTTP/1.1\r\n" + headers + "\r\n\r\n0\r\n\r\n", "400");
+      check_refused(method + " /a HTTP/1.1\r\nHost: a\r\n" + headers + "\r\n\r\n0\r\n\r\n", "400");
   check_refused("PUT /a HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "400");
 }
 
@@ -132,7 +134,7 @@ TEST_CASE_FIXTURE(recorder, "a header line that programs read differently is ref
            "Content-Length 5\r\n"s,
            ": 5\r\n"s,
        })
-    check_refused("PUT /a HTTP/1.1\r\n" + line + "\r\nabcde", "400");
+    check_refused("PUT /a HTTP/1.1\r\nHost: a\r\n" + line + "\r\nabcde", "400");
 }
 
 TEST_CASE_FIXTURE(recorder, "a malformed chunk is refused, and nothing follows it") {
@@ -144,18 +146,23 @@ TEST_CASE_FIXTURE(recorder, "a malformed chunk is refused, and nothing follows i
            "5x\r\nabcde\r\n"s,
            "5\nabcde\r\n"s,
            "5;a\nabcde\r\n"s,
+           "5;a=\"\n\"\r\nabcde\r\n"s,
+           "5;" + std::string(100'000, 'a') + "\r\nabcde\r\n",
+           "0\r\nContent-Length: 9\r\n\r\n"s,
+           "fffffffffffffffffffff\r\n"s,
            "5\r\nabcde"s,
            "5\r\nabcdef\r\n"s,
            "5\r\nabcde\n"s,
            "\r\nabcde\r\n"s,
        })
-    check_refused("PUT /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks + "0\r\n\r\n",
+    check_refused("PUT /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks
+                      + "0\r\n\r\n",
                   "400");
 }
 
 TEST_CASE_FIXTURE(recorder, "chunk extensions and trailers are ignored") {
-  responses_to("PUT /a HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n"
-               "5;a=b\r\nabcde\r\n1 ; c\r\nf\r\n000\r\nX: y\r\nContent-Length: 9\r\n\r\n"
+  responses_to("PUT /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: Chunked\r\n\r\n"
+               "5;a=b\r\nabcde\r\n1 ; c\r\nf\r\n000\r\nX: y\r\nConnection: close\r\n\r\n"
                + next);
   CHECK(served() == list{"PUT /a abcdef", "GET /next "});
 }
@@ -163,25 +170,50 @@ TEST_CASE_FIXTURE(recorder, "chunk extensions and trailers are ignored") {
 TEST_CASE_FIXTURE(recorder,
                   "a request that is refused before its body is read ends the connection") {
   const auto body = "\r\nContent-Length: 5\r\n\r\nabcde"s;
-  check_refused("PUT /" + std::string(2'000, 'a') + " HTTP/1.1" + body, "413");
-  check_refused("GET /a HTTP/1.1\r\nContent-Encoding: gzip" + body, "415");
-  check_refused("GET /a HTTP/1.1\r\nContent-Length: 1001\r\n\r\nabcde", "413");
-  check_refused("GET /a HTTP/1.1\r\nContent-Length: 99999999999999999999999\r\n\r\nabcde", "413");
-  check_refused("GET /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n3e9\r\nabcde", "413");
-  check_refused("GET /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nfffffffffffffffffffff\r\n",
+  check_refused("PUT /" + std::string(2'000, 'a') + " HTTP/1.1\r\nHost: a" + body, "413");
+  check_refused("GET /a HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip" + body, "415");
+  check_refused("GET /a HTTP/1.1\r\nHost: a\r\nContent-Length: 1001\r\n\r\nabcde", "413");
+  check_refused("GET /a HTTP/1.1\r\nHost: a\r\nContent-Length: 9999999999999999999\r\n\r\nabcde",
                 "413");
+  check_refused("GET /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n3e9\r\nabcde",
+                "413");
+  check_refused(
+      "GET /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffff\r\n",
+      "413");
+}
+
+TEST_CASE_FIXTURE(recorder, "a request of HTTP/1.1 needs exactly one Host") {
+  check_refused("GET /a HTTP/1.1\r\n\r\n", "400");
+  check_refused("GET /a HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", "400");
+  responses_to("GET /old HTTP/1.0\r\n\r\n");
+  CHECK(served() == list{"GET /old "});
+}
+
+TEST_CASE_FIXTURE(recorder, "requests are the same wherever the network splits them") {
+  const auto text = "\r\nPUT /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"
+                    "PUT /b HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+                    "2\r\nxy\r\n0\r\nX: y\r\n\r\n"
+                    + next;
+  auto caller = connect();
+  for (const char byte : text) {
+    caller.say(std::string(1, byte));
+    responses_to("-"); // the server reads the byte before it refuses this later connection
+  }
+  CHECK(caller.hear_all().ends_with("served"));
+  CHECK(served() == list{"PUT /a ", "PUT /b xy", "GET /next "});
 }
 
 TEST_CASE("a body that does not arrive in time is not passed on") {
   recorder server{{.request_max = 1s}};
-  const auto got = server.responses_to("PUT /a HTTP/1.1\r\nContent-Length: 6\r\n\r\nabcde");
+  const auto got
+      = server.responses_to("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 6\r\n\r\nabcde");
   CHECK(got.starts_with("HTTP/1.1 400 "));
   CHECK(server.served() == list{});
 }
 
 TEST_CASE_FIXTURE(recorder, "a caller that keeps sending after a refusal is disconnected") {
   auto caller = connect();
-  caller.say("PUT /a HTTP/1.1\r\nContent-Length: 1001\r\n\r\n");
+  caller.say("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 1001\r\n\r\n");
   const std::string part(std::size_t{1} << 16, 'x');
   const auto until = std::chrono::steady_clock::now() + hostile::patience;
   bool connected = true;
@@ -193,18 +225,19 @@ TEST_CASE_FIXTURE(recorder, "a caller that keeps sending after a refusal is disc
 TEST_CASE_FIXTURE(recorder, "a bad percent escape is refused, in the path and in the query") {
   for (const std::string target :
        {"/%zz", "/%", "/%4", "/%4x", "/%%41", "/%u0041", "/a?x=%zz", "/a?x=%", "/a?%4=x"})
-    check_refused("PUT " + target + " HTTP/1.1\r\nContent-Length: 5\r\n\r\nabcde", "400");
+    check_refused("PUT " + target + " HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nabcde",
+                  "400");
 }
 
 TEST_CASE_FIXTURE(recorder, "a path can contain any byte as an escape, but no control character") {
-  responses_to("GET /%00%25%fF HTTP/1.1\r\nConnection: close\r\n\r\n");
+  responses_to("GET /%00%25%fF HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
   CHECK(served() == list{"GET /\0%\xff "s});
-  check_refused("GET /a\0b HTTP/1.1\r\n\r\n"s, "400");
-  check_refused("GET /a HTTP/1.1\0\r\n\r\n"s, "400");
+  check_refused("GET /a\0b HTTP/1.1\r\nHost: a\r\n\r\n"s, "400");
+  check_refused("GET /a HTTP/1.1\0\r\nHost: a\r\n\r\n"s, "400");
 }
 
 TEST_CASE_FIXTURE(recorder, "a caller that asks first is told to send its body, unless refused") {
-  const auto head = "PUT /a HTTP/1.1\r\nConnection: close\r\nExpect: 100-Continue\r\n"s;
+  const auto head = "PUT /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\nExpect: 100-Continue\r\n"s;
   auto caller = connect();
   caller.say(head + "Content-Length: 5\r\n\r\n");
   std::string got;

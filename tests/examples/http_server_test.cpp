@@ -65,6 +65,14 @@ public:
     return part;
   }
 
+  /// Returns the data up to and including `end`.
+  std::string hear_until(std::string_view end) {
+    std::string all;
+    for (char byte = 0; !all.ends_with(end); all += byte)
+      REQUIRE(::recv(socket_, &byte, 1, 0) == 1);
+    return all;
+  }
+
   /// Returns all data until the peer closes the connection.
   std::string hear() {
     std::string all;
@@ -128,33 +136,44 @@ http_server::certificate_source new_certificate() {
   return [context] { return std::make_shared<const tls_context>(context); };
 }
 
+http_answer echo(const http_request& asked) {
+  std::string text = asked.method + ' ' + asked.path + ' ' + asked.body;
+  for (const auto& [name, value] : asked.query)
+    text += ' ' + name + '=' + value;
+  if (asked.path == "/endless")
+    return {.more = [](const part_taker& take) { take(std::string(1 << 16, 'x')); }};
+  if (asked.path == "/count")
+    return {.body = "0",
+            .more =
+                [n = 0](const part_taker& take) mutable {
+                  take(++n < 4 ? std::optional{std::to_string(n)} : std::nullopt);
+                },
+            .period = 1ms};
+  if (asked.path == "/silent")
+    return {.type = "text/event-stream", .more = [](const part_taker&) {}};
+  if (asked.path == "/large")
+    return {.body = std::string(100'000, 'x')};
+  if (asked.path == "/nothing")
+    return {.status = 204, .type = {}};
+  if (asked.path == "/throw")
+    throw std::runtime_error{"on purpose"};
+  return {.type = "text/plain", .body = text};
+}
+
 /// A server that echoes each request.
 struct fixture {
-  http_limits limits{
-      .connections_max = 2, .streams_max = 3, .body_bytes_max = 1'000, .idle_max = 5s};
+  http_limits limits{.streams_max = 3, .body_bytes_max = 1'000};
   http_server::certificate_source certificate = {};
   http_counters counters = {};
+  io_loop loop = {};
   http_server server = serve();
   httplib::Client client{"127.0.0.1", server.address().port};
 
   http_server serve() {
-    auto bound = http_server::bind({"127.0.0.1", 0}, limits, counters);
+    auto bound = http_server::bind(loop, {"127.0.0.1", 0}, limits, counters);
     REQUIRE(bound);
     bound->demand_tls(certificate);
-    bound->start([](const http_request& asked) {
-      std::string text = asked.method + ' ' + asked.path + ' ' + asked.body;
-      for (const auto& [name, value] : asked.query)
-        text += ' ' + name + '=' + value;
-      if (asked.path == "/endless")
-        return http_answer{.more = [] { return std::string(1 << 16, 'x'); }};
-      if (asked.path == "/count")
-        return http_answer{.body = "0", .more = [n = 0]() mutable {
-                             return ++n < 4 ? std::optional{std::to_string(n)} : std::nullopt;
-                           }};
-      if (asked.path == "/throw")
-        throw std::runtime_error{"on purpose"};
-      return http_answer{.type = "text/plain", .body = text};
-    });
+    bound->start([](const http_request& asked, const http_reply& reply) { reply(echo(asked)); });
     return std::move(*bound);
   }
 
@@ -182,12 +201,12 @@ TEST_CASE_FIXTURE(fixture, "a request comes through as it was sent") {
 }
 
 TEST_CASE_FIXTURE(fixture, "a request without a length has no body, and is answered at once") {
-  CHECK(says(raw("POST /a HTTP/1.1\r\nConnection: close\r\n\r\n"), "POST /a "));
+  CHECK(says(raw("POST /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"), "POST /a "));
 }
 
 TEST_CASE_FIXTURE(fixture, "a chunked body is read up to the same limit as any other") {
   const std::string head
-      = "PUT /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n";
+      = "PUT /a HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n";
   CHECK(says(raw(head + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n"), "PUT /a abc"));
   std::string endless = head;
   for (int i = 0; i < 1'000; ++i)
@@ -199,30 +218,32 @@ TEST_CASE_FIXTURE(fixture, "a chunked body is read up to the same limit as any o
 }
 
 TEST_CASE_FIXTURE(fixture, "a body that is announced as too large is refused before it is read") {
-  CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nx"), "413"));
+  CHECK(says(raw("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 99999999999\r\n\r\nx"), "413"));
 }
 
 TEST_CASE_FIXTURE(fixture, "a malformed or ambiguous HTTP request closes its connection") {
   CHECK(says(raw("\x16\x03\x01 hello\r\n\r\n"), "400"));
-  CHECK(says(raw("JUMP /a HTTP/1.1\r\n\r\n"), "400"));
-  CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\nx"),
-             "send either one Content-Length or one Transfer-Encoding"));
-  CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nxy"),
+  CHECK(says(raw("JUMP /a HTTP/1.1\r\nHost: a\r\n\r\n"), "400"));
+  CHECK(says(
+      raw("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\nx"),
+      "send either one Content-Length or one Transfer-Encoding"));
+  CHECK(says(raw("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nxy"),
              "send either one Content-Length or one Transfer-Encoding"));
   for (const std::string length : {"five", "3x", "-1", "1, 1"})
-    CHECK(says(raw("PUT /a HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\nabcde"),
+    CHECK(says(raw("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: " + length + "\r\n\r\nabcde"),
                "HTTP/1.1 400 "));
-  CHECK(
-      says(raw("PUT /a HTTP/1.1\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\nx"), "415"));
-  CHECK(says(raw("POST /a HTTP/1.1\r\nContent-Type: multipart/form-data; boundary=x\r\n"
+  CHECK(says(
+      raw("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\nx"),
+      "415"));
+  CHECK(says(raw("POST /a HTTP/1.1\r\nHost: a\r\nContent-Type: multipart/form-data; boundary=x\r\n"
                  "Content-Length: 1\r\n\r\nx"),
              "415"));
-  CHECK(says(raw("GET /" + std::string(3'000, 'a') + " HTTP/1.1\r\n\r\n"), "413"));
-  CHECK(says(raw("GET /" + std::string(9'000, 'a') + " HTTP/1.1\r\n\r\n"), "414"));
+  CHECK(says(raw("GET /" + std::string(3'000, 'a') + " HTTP/1.1\r\nHost: a\r\n\r\n"), "413"));
+  CHECK(says(raw("GET /" + std::string(9'000, 'a') + " HTTP/1.1\r\nHost: a\r\n\r\n"), "414"));
 }
 
 TEST_CASE_FIXTURE(fixture, "headers without end are cut off") {
-  std::string endless = "GET /a HTTP/1.1\r\n";
+  std::string endless = "GET /a HTTP/1.1\r\nHost: a\r\n";
   for (int i = 0; i < 1'000; ++i)
     endless += "X-" + std::to_string(i) + ": " + std::string(1'000, 'x') + "\r\n";
   CHECK_FALSE(says(raw(endless), "200 OK"));
@@ -234,17 +255,35 @@ TEST_CASE_FIXTURE(fixture, "an exception is answered as a fault of the server") 
   CHECK(says(client.Get("/throw")->body, "\"internal\""));
 }
 
-TEST_CASE_FIXTURE(fixture, "idle connections are closed in favor of waiting connections") {
-  client.set_keep_alive(true);
-  CHECK(client.Get("/a")->status == 200);
-  std::vector<std::unique_ptr<wire>> idle;
-  for (int i = 0; i < 6; ++i)
-    idle.push_back(std::make_unique<wire>(server.address().port));
-  httplib::Client late{"127.0.0.1", server.address().port};
-  late.set_read_timeout(20s);
-  const auto got = late.Get("/a");
-  REQUIRE(got);
-  CHECK(got->status == 200);
+TEST_CASE_FIXTURE(fixture, "a response has a date, and announces when its connection closes") {
+  wire caller{server.address().port};
+  caller.say("GET /nothing HTTP/1.1\r\nHost: a\r\n\r\n");
+  const auto first = caller.hear_until("\r\n\r\n");
+  CHECK(says(first, " GMT\r\n"));
+  CHECK(says(first, "Keep-Alive: timeout=30\r\n"));
+  CHECK_FALSE(says(first, "Content-Length"));
+  caller.say("HEAD /a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+  CHECK(says(caller.hear_until("\r\n\r\n"), "Connection: keep-alive\r\n"));
+  caller.say("GET /a HTTP/1.1\r\nHost: a\r\nConnection: TE, close\r\nRange: items=0-1\r\n\r\n");
+  const auto last = caller.hear();
+  CHECK(last.starts_with("HTTP/1.1 200 "));
+  CHECK(says(last, "Connection: close\r\n"));
+}
+
+TEST_CASE("an idle connection closes after the announced time") {
+  fixture brief{.limits = {.idle_max = 1s}};
+  CHECK(brief.raw("").empty());
+}
+
+TEST_CASE("large requests and responses are refused while the port has no memory for them") {
+  fixture small{.limits = {.buffered_bytes_max = 50'000}};
+  const std::string body(30'000, 'x');
+  CHECK(says(small.client.Get("/large")->body, "already use 50000 bytes"));
+  CHECK(small.client.Put("/a", body + body, "text/plain")->status == 503);
+  CHECK(small.counters.refused_for(http_shortage::memory) == 2);
+  while (small.counters.connections > 0)
+    std::this_thread::yield();
+  CHECK(small.client.Put("/a", body, "text/plain")->status == 200);
 }
 
 namespace {
@@ -253,20 +292,19 @@ namespace {
 struct busy_server {
   explicit busy_server(const http_limits& limits,
                        const http_server::certificate_source& certificate = {})
-      : server{http_server::bind({"127.0.0.1", 0}, limits, counters).value()} {
+      : server{http_server::bind(loop, {"127.0.0.1", 0}, limits, counters).value()} {
     server.demand_tls(certificate);
     server.start(
-        [this](const http_request& asked) {
-          if (asked.path == "/slow") {
-            ++open;
-            open.notify_all();
-            go_on.wait(false);
-          }
-          return http_answer{.type = "text/plain", .body = asked.path};
+        [this](const http_request& asked, const http_reply& reply) {
+          if (asked.path != "/slow" || released)
+            return reply({.type = "text/plain", .body = asked.path});
+          waiting.push_back(reply);
+          ++open;
+          open.notify_all();
         },
         [this](const std::string& why, bool for_good) {
           CHECK_FALSE(for_good);
-          CHECK(says(why, "Too many open files"));
+          troubles.push_back(why);
           troubled = true;
           troubled.notify_all();
         });
@@ -274,15 +312,20 @@ struct busy_server {
   ~busy_server() { release(); }
 
   void release() {
-    go_on = true;
-    go_on.notify_all();
+    loop.call([this] {
+      released = true;
+      for (const auto& reply : std::exchange(waiting, {}))
+        reply({.type = "text/plain", .body = "/slow"});
+    });
   }
 
-  /// Opens `count` connections and sends a request to /slow on each.
+  /// Sends a request to /slow on each of `count` new connections, and waits until all are open.
   void add_callers(int count) {
+    const int wanted = open + count;
     for (int i = 0; i < count; ++i)
-      callers.emplace_back(std::make_unique<wire>(server.address().port))
-          ->say("GET /slow HTTP/1.1\r\nConnection: close\r\n\r\n");
+      callers.emplace_back(server.address().port)
+          .say("GET /slow HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+    wait_for_open(wanted);
   }
   void wait_for_open(int count) {
     for (int now = open; now < count; now = open)
@@ -291,86 +334,92 @@ struct busy_server {
 
   httplib::Result ask(const char* path) const {
     httplib::Client client{"127.0.0.1", server.address().port};
+    client.set_keep_alive(true);
     client.set_read_timeout(20s);
     return client.Get(path);
   }
 
+  std::vector<std::string> logged() {
+    std::vector<std::string> all;
+    loop.call([&] { all = troubles; });
+    return all;
+  }
+
   http_counters counters;
   std::atomic<int> open = 0;
-  std::atomic<bool> go_on = false;
   std::atomic<bool> troubled = false;
+  bool released = false; // only the loop uses this and the next two fields
+  std::vector<http_reply> waiting;
+  std::vector<std::string> troubles;
+  io_loop loop;
   http_server server;
-  std::vector<std::unique_ptr<wire>> callers;
+  std::list<wire> callers;
 };
 
 } // namespace
 
-TEST_CASE("a supervisor is answered while callers hold every connection and others wait") {
-  busy_server busy{{.connections_max = 2}};
-  busy.add_callers(30);
-  busy.wait_for_open(2);
-  for (const auto* path : {"/livez", "/readyz", "/metrics", "/livez?verbose"}) {
-    const auto got = busy.ask(path);
-    REQUIRE_MESSAGE(got, path);
-    CHECK(got->status == 200);
-    CHECK(got->get_header_value("Connection") == "close");
-  }
-  CHECK(busy.open == 2);
+TEST_CASE("hundreds of open requests need no further thread, and all receive their response") {
+  const auto threads
+      = [] { return std::distance(std::filesystem::directory_iterator{"/proc/self/task"}, {}); };
+  busy_server busy{{}};
+  const auto before = threads();
+  busy.add_callers(300);
+  CHECK(threads() <= before);
   busy.release();
   for (auto& caller : busy.callers)
-    CHECK(says(caller->hear(), "/slow"));
+    CHECK(caller.hear().ends_with("/slow"));
 }
 
-TEST_CASE("a health check with a body waits like other requests, and delays no supervisor") {
-  busy_server busy{{.connections_max = 1, .reserve = 1}};
-  busy.add_callers(1);
-  busy.wait_for_open(1);
-  wire slow{busy.server.address().port};
-  slow.say("GET /livez HTTP/1.1\r\nContent-Length: 5\r\nConnection: close\r\n\r\n");
-  CHECK(busy.ask("/livez"));
-  busy.release();
-  slow.say("abcde");
-  CHECK(says(slow.hear(), "/livez"));
-}
-
-TEST_CASE("when too many connections wait the last one is refused with 503") {
-  busy_server busy{{.connections_max = 1, .waiting_max = 3}};
-  busy.add_callers(1);
-  busy.wait_for_open(1);
-  busy.add_callers(5);
-  while (busy.counters.answers[5] < 2)
-    std::this_thread::yield();
-  busy.release();
-  int served = 0;
-  int refused = 0;
-  for (auto& caller : busy.callers) {
-    const auto answer = caller->hear();
-    served += answer.starts_with("HTTP/1.1 200 ") ? 1 : 0;
-    if (answer.starts_with("HTTP/1.1 503 ")) {
-      ++refused;
-      CHECK(says(answer, "\"overloaded\""));
-      CHECK(says(answer, "Retry-After: 1"));
-    }
+TEST_CASE("a full server answers a supervisor, and refuses, counts and logs other requests") {
+  busy_server busy{{.connections_max = 2}};
+  busy.add_callers(2);
+  for (const auto* path : {"/livez", "/readyz", "/metrics", "/livez?verbose", "/a", "/b"}) {
+    const auto got = busy.ask(path);
+    REQUIRE_MESSAGE(got, path);
+    CHECK(got->status == (std::string_view{path}.size() > 2 ? 200 : 503));
+    CHECK(got->get_header_value("Connection") == "close");
+    CHECK(got->has_header("Retry-After") == (got->status == 503));
   }
-  CHECK(served == 4);
-  CHECK(refused == 2);
+  CHECK(busy.counters.refused_for(http_shortage::connections) == 2);
+  CHECK(busy.logged().at(0).ends_with("(1 so far): the port already serves 2 connections"));
+}
+
+TEST_CASE("a full server keeps its idle connections, and admits a caller when there is space") {
+  busy_server busy{{.connections_max = 1}};
+  const auto port = busy.server.address().port;
+  const auto* request = "GET /a HTTP/1.1\r\nHost: a\r\n\r\n";
+  wire first{port};
+  wire second{port};
+  CHECK(busy.ask("/a")->status == 503);
+  first.say("GET /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+  CHECK(first.hear().starts_with("HTTP/1.1 200 "));
+  second.say(request);
+  CHECK(says(second.hear_until("/a"), "keep-alive"));
 }
 
 TEST_CASE("a refused connection claims not_applied only if its request repeats no write") {
-  const auto certainty_of = [](const std::string& headers) {
-    busy_server busy{{.connections_max = 1, .waiting_max = 1}};
+  const auto certainty_of = [](const std::string& head) {
+    busy_server busy{{.connections_max = 1, .extra_max = 1}};
     busy.add_callers(1);
-    busy.wait_for_open(1);
-    wire waiting{busy.server.address().port};
-    waiting.say("PUT /kv/a HTTP/1.1\r\n" + headers);
-    busy.add_callers(1);
-    const auto answer = waiting.hear();
+    wire refused{busy.server.address().port};
+    refused.say(head);
+    CHECK(busy.ask("/livez")->status == 200); // displaces the other extra connection
+    const auto answer = refused.hear();
     REQUIRE(says(answer, "\"overloaded\""));
     return answer.substr(answer.find("\"certainty\""));
   };
-  CHECK(says(certainty_of("\r\n"), "not_applied"));
-  CHECK(says(certainty_of("Understudy-Session: 1\r\n\r\n"), "unknown"));
-  CHECK(says(certainty_of("Host: more headers follow\r\n"), "unknown"));
+  const std::string put = "PUT /kv/a HTTP/1.1\r\nHost: a\r\n";
+  CHECK(says(certainty_of(put + "\r\n"), "not_applied"));
+  CHECK(says(certainty_of(put + "Understudy-Session: 1\r\n\r\n"), "unknown"));
+  CHECK(says(certainty_of(put), "unknown"));
+  CHECK(says(certainty_of("GET /livez HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\n"),
+             "not_applied"));
+}
+
+TEST_CASE("the limits of a port leave descriptors to the node") {
+  const auto few = http_limits{}.for_descriptors(1'024);
+  CHECK(few.connections_max + few.extra_max + few.streams_max < 768);
+  CHECK(http_limits{}.for_descriptors(65'536).connections_max == 10'000);
 }
 
 TEST_CASE("when the process has no file left the server says so, and accepts again later") {
@@ -378,6 +427,8 @@ TEST_CASE("when the process has no file left the server says so, and accepts aga
   static_cast<void>(std::generic_category().message(EMFILE));
   busy_server busy{{}};
   REQUIRE(busy.ask("/"));
+  while (busy.counters.connections > 0)
+    std::this_thread::yield();
   ::rlimit before{};
   REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
   const int lowest = ::dup(STDIN_FILENO);
@@ -385,86 +436,57 @@ TEST_CASE("when the process has no file left the server says so, and accepts aga
   const ::rlimit for_one_more{static_cast<::rlim_t>(lowest) + 1, before.rlim_max};
   REQUIRE(::setrlimit(RLIMIT_NOFILE, &for_one_more) == 0);
   wire late{busy.server.address().port}; // takes the last file descriptor
-  late.say("GET /late HTTP/1.1\r\nConnection: close\r\n\r\n");
+  late.say("GET /late HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
   busy.troubled.wait(false);
   REQUIRE(::setrlimit(RLIMIT_NOFILE, &before) == 0);
   CHECK(says(late.hear(), "/late"));
+  CHECK(says(busy.logged().at(0), "Too many open files"));
 }
 
-TEST_CASE("threads come with the connections that need them") {
-  const auto threads
-      = [] { return std::distance(std::filesystem::directory_iterator{"/proc/self/task"}, {}); };
-  http_counters counters;
-  const auto before = threads();
-  auto server = http_server::bind({"127.0.0.1", 0}, {.connections_max = 1'000}, counters);
-  REQUIRE(server);
-  server->start([](const http_request&) { return http_answer{}; });
-  const auto port = server->address().port;
-  httplib::Client one{"127.0.0.1", port};
-  httplib::Client other{"127.0.0.1", port};
-  for (auto* client : {&one, &other})
-    client->set_keep_alive(true);
-  REQUIRE(one.Get("/"));
-  CHECK(threads() == before + 2); // one thread accepts connections
-  REQUIRE(other.Get("/"));
-  CHECK(threads() == before + 3);
-}
-
-TEST_CASE_FIXTURE(fixture, "while it drains each answer is the last of its connection") {
-  client.set_keep_alive(true);
-  CHECK(client.Get("/a")->get_header_value("Connection").empty());
+TEST_CASE_FIXTURE(fixture, "while it drains a connection stays open until its next response") {
+  wire caller{server.address().port};
+  const auto* request = "GET /a HTTP/1.1\r\nHost: a\r\n\r\n";
+  caller.say(request);
+  CHECK(says(caller.hear_until("GET /a "), "keep-alive"));
   server.begin_to_drain();
-  auto last = client.Get("/a");
-  if (!last) // a connection that was idle may have been closed meanwhile
-    last = client.Get("/a");
-  REQUIRE(last);
-  CHECK(last->status == 200);
-  CHECK(last->get_header_value("Connection") == "close");
-  CHECK_FALSE(last->has_header("Keep-Alive"));
   CHECK(client.Get("/a")->status == 200); // over a new connection
+  caller.say(request);
+  const auto last = caller.hear();
+  CHECK(last.starts_with("HTTP/1.1 200 "));
+  CHECK(says(last, "Connection: close"));
+  CHECK_FALSE(says(last, "Keep-Alive"));
 }
 
-TEST_CASE_FIXTURE(fixture, "a closed port takes nobody, and a request that is open is answered") {
-  std::atomic<bool> asked = false;
-  std::atomic<bool> go_on = false;
-  auto slow = http_server::bind({"127.0.0.1", 0}, limits, counters);
-  REQUIRE(slow);
-  slow->start([&](const http_request&) {
-    asked = true;
-    asked.notify_all();
-    go_on.wait(false);
-    return http_answer{.type = "text/plain", .body = "late"};
-  });
-  const auto port = slow->address().port;
-  std::string got;
-  std::jthread caller{[&] { got = httplib::Client{"127.0.0.1", port}.Get("/")->body; }};
-  asked.wait(false);
-  slow->close();
-  CHECK_FALSE(httplib::Client("127.0.0.1", port).Get("/"));
-  go_on = true;
-  go_on.notify_all();
-  slow->join();
-  caller.join();
-  CHECK(got == "late");
-  CHECK(counters.connections == 0);
+TEST_CASE("a closed port takes nobody, ends idle connections, and answers open requests") {
+  busy_server busy{{}};
+  wire idle{busy.server.address().port};
+  busy.add_callers(1);
+  busy.server.close();
+  CHECK_FALSE(busy.ask("/"));
+  CHECK(idle.hear().empty());
+  busy.release();
+  busy.server.join();
+  CHECK(busy.callers.front().hear().ends_with("/slow"));
+  CHECK(busy.counters.connections == 0);
 }
 
 TEST_CASE_FIXTURE(fixture, "a port that is taken is refused with a reason, by the address") {
-  const auto second = http_server::bind(server.address(), limits, counters);
+  const auto second = http_server::bind(loop, server.address(), limits, counters);
   REQUIRE_FALSE(second);
   CHECK(says(second.error().detail, understudy::protocol::host_and_port(server.address())));
   CHECK(says(second.error().detail, "in use"));
 }
 
 TEST_CASE("a port that nobody ever served on is given back") {
+  io_loop loop;
   http_counters counters;
-  auto first = http_server::bind({"127.0.0.1", 0}, {}, counters);
+  auto first = http_server::bind(loop, {"127.0.0.1", 0}, {}, counters);
   REQUIRE(first);
   const auto at = first->address();
   {
     const auto gone = std::move(*first);
   }
-  CHECK(http_server::bind(at, {}, counters));
+  CHECK(http_server::bind(loop, at, {}, counters));
 }
 
 TEST_CASE_FIXTURE(fixture, "a stream sends its parts, and then closes the connection") {
@@ -472,10 +494,36 @@ TEST_CASE_FIXTURE(fixture, "a stream sends its parts, and then closes the connec
   CHECK(client.Head("/endless")->status == 200);
 }
 
+TEST_CASE_FIXTURE(fixture, "a stream has chunks, unless its reader speaks HTTP/1.0") {
+  CHECK(raw("GET /count HTTP/1.1\r\nHost: a\r\n\r\n").ends_with("\r\n1\r\n3\r\n0\r\n\r\n"));
+  CHECK(raw("GET /count HTTP/1.0\r\n\r\n").ends_with("\r\n\r\n0123"));
+}
+
+TEST_CASE(
+    "a stream leaves its place to other connections, and ends in order when the port drains") {
+  fixture one{.limits = {.connections_max = 1}};
+  wire reader{one.server.address().port};
+  reader.say("GET /silent HTTP/1.1\r\nHost: a\r\n\r\n");
+  CHECK(reader.hear_until("\r\n\r\n").starts_with("HTTP/1.1 200 "));
+  CHECK(one.client.Get("/a")->status == 200);
+  one.server.begin_to_drain();
+  CHECK(reader.hear() == "0\r\n\r\n");
+}
+
+TEST_CASE("a reader that takes nothing loses its stream") {
+  fixture brief{.limits = {.answer_max = 1s}};
+  wire stuck{brief.server.address().port};
+  stuck.say("GET /endless HTTP/1.1\r\nHost: a\r\n\r\n");
+  CHECK(stuck.hear(12) == "HTTP/1.1 200");
+  while (brief.counters.connections > 0)
+    std::this_thread::yield();
+  CHECK_FALSE(stuck.hear().ends_with("\r\n0\r\n\r\n"));
+}
+
 TEST_CASE_FIXTURE(fixture, "stuck streams are limited, delay no request and end with the server") {
   std::list<wire> stuck;
   while (stuck.size() < limits.streams_max) {
-    stuck.emplace_back(server.address().port).say("GET /endless HTTP/1.1\r\n\r\n");
+    stuck.emplace_back(server.address().port).say("GET /endless HTTP/1.1\r\nHost: a\r\n\r\n");
     CHECK(stuck.back().hear(12) == "HTTP/1.1 200");
   }
   CHECK(client.Get("/a")->status == 200);
@@ -486,12 +534,13 @@ TEST_CASE_FIXTURE(fixture, "stuck streams are limited, delay no request and end 
 }
 
 TEST_CASE("with TLS, large and pipelined requests and their responses arrive complete") {
-  const fixture tls{.limits = {.body_bytes_max = 8'000'000}, .certificate = new_certificate()};
+  fixture tls{.limits = {.body_bytes_max = 8'000'000}, .certificate = new_certificate()};
   std::string body;
   for (int i = 1'000'000; i < 1'500'000; ++i)
     body += std::to_string(i) + " of many ";
-  tls_wire caller{tls.server.address().port, "PUT /a HTTP/1.1\r\nContent-Length: 8000000\r\n\r\n"
-                                                 + body + "GET /count HTTP/1.1\r\n\r\n"};
+  tls_wire caller{tls.server.address().port,
+                  "PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 8000000\r\n\r\n" + body
+                      + "GET /count HTTP/1.0\r\n\r\n"};
   const auto got = caller.rest();
   CHECK(says(got, "PUT /a " + body + "HTTP/1.1 200"));
   CHECK(got.ends_with("\r\n\r\n0123"));
@@ -499,7 +548,7 @@ TEST_CASE("with TLS, large and pipelined requests and their responses arrive com
 
 TEST_CASE("with TLS, plain HTTP is refused and an incomplete handshake times out") {
   fixture tls{.limits = {.idle_max = 1s}, .certificate = new_certificate()};
-  const auto refused = tls.raw("GET /a HTTP/1.1\r\n\r\n");
+  const auto refused = tls.raw("GET /a HTTP/1.1\r\nHost: a\r\n\r\n");
   CHECK(refused.starts_with("HTTP/1.1 400 "));
   CHECK(says(refused, "use https://"));
   CHECK(tls.raw("\x16\x03\x01").empty());
@@ -508,32 +557,29 @@ TEST_CASE("with TLS, plain HTTP is refused and an incomplete handshake times out
 TEST_CASE("with TLS, stuck streams are limited and end with the server") {
   fixture tls{.limits = {.streams_max = 1}, .certificate = new_certificate()};
   const auto port = tls.server.address().port;
-  tls_wire stuck{port, "GET /endless HTTP/1.1\r\n\r\n"};
+  tls_wire stuck{port, "GET /endless HTTP/1.1\r\nHost: a\r\n\r\n"};
   CHECK(stuck.next().starts_with("HTTP/1.1 200"));
-  CHECK(says(tls_wire{port, "GET /count HTTP/1.1\r\n\r\n"}.rest(), "already serves 1 streams"));
+  CHECK(says(tls_wire{port, "GET /count HTTP/1.1\r\nHost: a\r\n\r\n"}.rest(),
+             "already serves 1 streams"));
   tls.server.close();
   tls.server.join();
   CHECK(tls.counters.connections == 0);
 }
 
-TEST_CASE("with TLS, a full server answers health checks and refuses the newest caller with 503") {
-  busy_server busy{{.connections_max = 1, .waiting_max = 4, .reserve = 1}, new_certificate()};
+TEST_CASE("with TLS, stalled handshakes do not keep a supervisor from a full server") {
+  busy_server busy{{.connections_max = 1, .extra_max = 2}, new_certificate()};
   const auto port = busy.server.address().port;
-  const auto* slow = "GET /slow HTTP/1.1\r\nConnection: close\r\n\r\n";
-  const auto* health = "GET /livez HTTP/1.1\r\n\r\n";
+  const auto* slow = "GET /slow HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
   tls_wire served{port, slow};
   busy.wait_for_open(1);
-  tls_wire waiting{port, slow};
-  tls_wire newest{port, slow};
-  wire stalled{port};
-  stalled.say("\x16\x03\x01");
-  CHECK(tls_wire{port, health}.rest().ends_with("/livez"));
-  const wire silent{port}; // fills the queue
-  CHECK(tls_wire{port, health}.rest().ends_with("/livez"));
-  CHECK(newest.rest().starts_with("HTTP/1.1 503 "));
+  std::list<wire> stalled;
+  while (stalled.size() < 5)
+    stalled.emplace_back(port).say("\x16\x03\x01");
+  CHECK(tls_wire{port, "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n"}.rest().ends_with("/livez"));
+  CHECK(stalled.front().hear().empty());
+  CHECK(tls_wire{port, slow}.rest().starts_with("HTTP/1.1 503 "));
   busy.release();
   CHECK(served.rest().ends_with("/slow"));
-  CHECK(waiting.rest().ends_with("/slow"));
 }
 
 } // namespace http_server_test

@@ -1,8 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-
-// This test program does not link the engine of the actors, so it compiles this part itself.
-#include <understudy/status/node_metrics_engine.hpp>
-
 #include <doctest/doctest.h>
 
 #include <node/store/metrics.hpp>

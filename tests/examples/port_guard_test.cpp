@@ -4,6 +4,7 @@
 #include <node/admin/admin_table.hpp>
 #include <node/http/port_guard.hpp>
 #include <support/certificates.hpp>
+#include <support/http_answers.hpp>
 #include <support/scratch.hpp>
 
 #include <string>
@@ -89,11 +90,12 @@ TEST_CASE("an admin port without a token admits programs, and refuses every Orig
 }
 
 TEST_CASE_FIXTURE(fixture, "a stream ends when its token is replaced") {
-  const auto stream = http.revocable({.headers = {bearer}}, {.more = [] { return "part"; }});
+  const auto stream = http.revocable({.headers = {bearer}},
+                                     {.more = [](const part_taker& take) { take("part"); }});
   set_token(token);
-  CHECK(stream.more() == "part");
+  CHECK(test_support::part_now(stream) == "part");
   set_token(token + "2");
-  CHECK_FALSE(stream.more());
+  CHECK_FALSE(test_support::part_now(stream));
 }
 
 TEST_CASE_FIXTURE(fixture, "each admin request needs the token") {

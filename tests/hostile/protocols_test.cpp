@@ -112,6 +112,8 @@ TEST_CASE("SEC5: callers that say a byte now and then keep others waiting only w
   CHECK(client.is_known(5s));
   CHECK(node.grown_bytes() < 32 * mebibyte);
   slow.clear();
+  while (!has(node.ask("GET /status"), " 200 ")) // until the node has noticed the ends
+    REQUIRE(node.process().is_running());
   node.must_end_well();
 }
 

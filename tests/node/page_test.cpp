@@ -6,7 +6,12 @@
 
 #include <support/nodes.hpp>
 
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace page_test {
 
@@ -55,6 +60,34 @@ TEST_CASE_FIXTURE(node_fixture, "a page refuses unknown paths, and its events en
   nodes[0].stop().wait();
   CHECK_FALSE(stream.more());
   CHECK(shown.get("/events").status == 503);
+}
+
+TEST_CASE_FIXTURE(node_fixture, "an asynchronous page has the paths of the other page") {
+  const async_page shown{found().async({})};
+  const auto get = [&](const char* path) {
+    const auto got = std::make_shared<std::promise<page::response>>();
+    shown.get(path, [got](page::response one) { got->set_value(std::move(one)); });
+    return got->get_future().get();
+  };
+  CHECK(json::parse(get("/state").body).at("members").size() == 1);
+  CHECK(get("/events").body.starts_with("data: {"));
+  CHECK(get("").type.starts_with("text/html"));
+  CHECK(get("/plan/1x").status == 404);
+}
+
+TEST_CASE("the viewers of an asynchronous page share one survey, and no viewer waits for it") {
+  std::vector<std::function<void(expected<cluster_survey>)>> surveys;
+  const async_page shown{
+      async_page::source{[&](member_id, auto then) { surveys.push_back(then); }}};
+  int status = 0;
+  std::optional<std::string> event = "none yet";
+  shown.get("/events", [&](const page::response& got) { status = got.status; });
+  shown.next_event([&](std::optional<std::string> got) { event = std::move(got); });
+  REQUIRE(surveys.size() == 1);
+  CHECK(status == 0);
+  surveys[0](fail(errc::stopped, "the node is stopped"));
+  CHECK(status == 503);
+  CHECK_FALSE(event);
 }
 
 TEST_CASE("the page shows a member's own role, and does not call an older release silent") {

@@ -27,11 +27,12 @@ constexpr understudy::interval patience = 30s;
 
 /// One node with its API on its own port, as in the node program.
 struct served_node {
-  explicit served_node(understudy::node<key_value> of)
-      : node{of}, table{of}, api{table, counters},
-        server{http_server::bind({"127.0.0.1", 0}, {.connections_max = 4}, counters).value()},
+  served_node(understudy::node<key_value> of, io_loop& loop)
+      : node{of}, table{of, loop}, api{table, counters},
+        server{http_server::bind(loop, {"127.0.0.1", 0}, {}, counters).value()},
         client{"127.0.0.1", server.address().port} {
-    server.start([this](const http_request& asked) { return api.answer(asked); });
+    server.start(
+        [this](const http_request& asked, const http_reply& to) { api.answer(asked, to); });
     client.set_read_timeout(patience);
   }
 
@@ -45,6 +46,7 @@ struct served_node {
 
 /// Three voters and a listener.
 struct fixture {
+  io_loop loop;
   understudy::config prepared;
   caf::actor_system system{prepared};
   std::list<served_node> nodes;
@@ -55,7 +57,7 @@ struct fixture {
           = make_node_options({.name = name, .found = nodes.empty(), .max_voters = 3}, {}).value();
       if (!nodes.empty())
         made.seeds = {nodes.front().node};
-      nodes.emplace_back(understudy::spawn_node<key_value>(system, std::move(made)).value());
+      nodes.emplace_back(understudy::spawn_node<key_value>(system, std::move(made)).value(), loop);
       wait(nodes.back(), [](const auto& now) { return now.ready; });
     }
     for (const auto& n : nodes)
@@ -66,6 +68,9 @@ struct fixture {
   ~fixture() {
     for (auto& n : nodes)
       n.node.stop().wait(); // completes the requests that still wait
+    for (auto& n : nodes)
+      n.server.join();
+    loop.finish();
   }
 
   template <class Condition> static void wait(const served_node& n, Condition condition) {

@@ -16,27 +16,29 @@
 #include "member_names.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace node_program {
 
-/// Handles the requests of operators. Safe from any thread.
+/// Handles the requests of operators. Blocks, so `in_workers` runs it. Safe from any thread.
 class admin_api {
 public:
   explicit admin_api(admin_service& of) : service_{of} {}
 
   /// Executes any request. `port_guard` checks its token and origin first.
   [[nodiscard]] http_answer answer(const http_request& asked) {
-    return answer_by(routes_, *this, asked);
+    const auto found = find_route(routes_, asked);
+    return found ? (*found)->serve(*this, asked) : found.error();
   }
 
   /// Returns the routes as the table in docs/operating.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes()); }
 
 private:
-  using route = http_route<admin_api>;
+  using route = http_route<std::function<http_answer(admin_api&, const http_request&)>>;
   template <class T> using or_refusal = tl::expected<T, http_answer>;
 
   [[nodiscard]] static std::vector<route> make_routes() {
@@ -49,15 +51,14 @@ private:
 
   [[nodiscard]] static route route_of(const admin_request& row) {
     route made{.method = row.method, .path = row.path(), .help = row.help};
-    made.serve = [&row](admin_api& api, const http_request& asked, const std::string&) {
-      return api.serve(row, asked);
-    };
+    made.serve
+        = [&row](admin_api& api, const http_request& asked) { return api.serve(row, asked); };
     for (const auto& name : parameter_names(row))
       made.parameters += (made.parameters.empty() ? "`" : ", `") + name + '`';
     return made;
   }
 
-  http_answer list_routes(const http_request&, const std::string&) { return list_of(routes_); }
+  http_answer list_routes(const http_request&) { return list_of(routes_); }
 
   http_answer serve(const admin_request& row, const http_request& asked) {
     const auto limit = check_names(row, asked).and_then([&] { return limit_of(asked); });

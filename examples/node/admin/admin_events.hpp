@@ -16,12 +16,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <mutex>
-#include <optional>
 #include <random>
 #include <string>
 #include <utility>
@@ -52,15 +50,11 @@ public:
                        {"index", e.index.value},
                        {"error", e.code == understudy::errc::none ? "" : to_string(e.code)},
                        {"detail", e.detail.substr(0, detail_bytes_max) + (cut ? "..." : "")}});
-    added_.notify_all();
   }
 
-  /// Returns the events after `number`, oldest first. Waits up to `wait` if there are none yet.
-  [[nodiscard]] std::vector<nlohmann::ordered_json> after(std::uint64_t number,
-                                                          understudy::interval wait = {}) const {
-    std::unique_lock lock{mutex_};
-    if (!added_.wait_for(lock, wait, [&] { return newest_ > number; }))
-      return {};
+  /// Returns the events after `number`, oldest first.
+  [[nodiscard]] std::vector<nlohmann::ordered_json> after(std::uint64_t number) const {
+    const std::lock_guard lock{mutex_};
     const auto count = std::min<std::uint64_t>(newest_ - number, events_.size());
     return {events_.end() - static_cast<std::ptrdiff_t>(count), events_.end()};
   }
@@ -69,26 +63,30 @@ private:
   /// Identifies this process, because the numbers begin at 1 again after a restart.
   const std::string process_ = std::to_string(std::random_device{}());
   mutable std::mutex mutex_;
-  mutable std::condition_variable added_;
   std::deque<nlohmann::ordered_json> events_;
   std::uint64_t newest_ = 0;
 };
 
 /// Returns the history and all later events as server-sent events. `from` must outlive the stream.
 [[nodiscard]] inline http_answer event_stream(const event_history& from) {
-  auto more = [&from, sent = std::uint64_t{0}]() mutable -> std::optional<std::string> {
+  constexpr std::chrono::milliseconds period{100};
+  constexpr unsigned parts_a_second = std::chrono::seconds{1} / period;
+  auto more = [&from, sent = std::uint64_t{0}, parts = 0U](const part_taker& take) mutable {
     std::string text;
-    for (const auto& event : from.after(sent, std::chrono::seconds{1})) {
+    for (const auto& event : from.after(sent)) {
       sent = event.at("number").get<std::uint64_t>();
       text
           += "data: " + event.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
              + "\n\n";
     }
-    return text.empty() ? ":\n\n" : text; // a comment shows that the connection still works
+    if (++parts % parts_a_second == 0 && text.empty())
+      text = ":\n\n"; // a comment shows that the connection still works
+    take(std::move(text));
   };
   return {.type = "text/event-stream",
           .headers = {{"Cache-Control", "no-store"}},
-          .more = std::move(more)};
+          .more = std::move(more),
+          .period = period};
 }
 
 } // namespace node_program

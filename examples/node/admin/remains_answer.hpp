@@ -28,10 +28,10 @@ namespace node_program {
     return tl::unexpected{made.error()};
   const name_value size{is_first ? "Content-Length" : estimated_length_header,
                         std::to_string(made->size())};
-  auto more = [parts = std::move(*made)]() mutable -> std::optional<std::string> {
+  auto more = [parts = std::move(*made)](const part_taker& take) mutable {
     const auto next = parts.next();
     const auto part = next ? *next : parts.failure_mark(next.error());
-    return part.empty() ? std::nullopt : std::optional{std::string{part.text()}};
+    take(part.empty() ? std::nullopt : std::optional{std::string{part.text()}});
   };
   return http_answer{
       .type = "application/octet-stream", .headers = {size}, .more = std::move(more)};

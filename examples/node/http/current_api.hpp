@@ -6,7 +6,6 @@
 
 #include <understudy/storage/load_progress.hpp>
 
-#include "../store/json_bodies.hpp"
 #include "error_answer.hpp"
 #include "http_message.hpp"
 
@@ -54,12 +53,15 @@ public:
     std::swap(api_, api);
   }
 
-  [[nodiscard]] http_answer answer(const http_request& asked) const {
+  /// An API that is replaced still exists until it has replied.
+  void answer(const http_request& asked, http_reply reply) const {
     if (const auto api = get())
-      return api->answer(asked);
-    if (asked.path == "/livez")
-      return {.body = dump(nlohmann::ordered_json{{"live", true}})};
-    return error_answer("not_ready", loading_.text(), may_be_retry(asked));
+      api->answer(
+          asked, [api, reply = std::move(reply)](http_answer result) { reply(std::move(result)); });
+    else if (asked.path == "/livez")
+      reply({.body = dump(nlohmann::ordered_json{{"live", true}})});
+    else
+      reply(error_answer("not_ready", loading_.text(), may_be_retry(asked)));
   }
 
 private:

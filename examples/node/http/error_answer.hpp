@@ -6,15 +6,24 @@
 
 #include <understudy/core/errors.hpp>
 
-#include "../store/json_bodies.hpp"
+#include <nlohmann/json.hpp>
+
 #include "http_errors.hpp"
 #include "http_message.hpp"
 
+#include <exception>
 #include <string>
 #include <string_view>
 #include <utility>
 
 namespace node_program {
+
+/// Returns JSON as text, with the fields in insertion order.
+///
+/// Replaces invalid UTF-8, which may come from a name on a command line.
+[[nodiscard]] inline std::string dump(const nlohmann::ordered_json& what) {
+  return what.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+}
 
 /// Returns true if `asked` may repeat a write that another node or process has already applied.
 [[nodiscard]] inline bool may_be_retry(const http_request& asked) {
@@ -44,6 +53,15 @@ namespace node_program {
                           ? why.detail
                           : std::string{name} + (why.detail.empty() ? "" : ": ") + why.detail,
                       retry);
+}
+
+/// Returns `make()`, or the error `internal` if it throws, for example without memory.
+template <class Make> [[nodiscard]] http_answer or_internal_error(Make make) {
+  try {
+    return make();
+  } catch (const std::exception& e) {
+    return error_answer("internal", e.what());
+  }
 }
 
 } // namespace node_program

@@ -5,15 +5,14 @@
 /// Maps each error to its HTTP status, certainty and meaning.
 ///
 /// The server builds its error responses from this table. A test compares it with
-/// docs/operating.md.
+/// docs/http.md.
 
 #include <understudy/core/errors.hpp>
-
-#include "../store/key_value.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -177,7 +176,7 @@ template <class Use> void each_http_error(Use use) {
   return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
 }
 
-/// Returns all errors as the table in docs/operating.md.
+/// Returns all errors as the table in docs/http.md.
 [[nodiscard]] inline std::string http_errors_as_markdown() {
   std::string text
       = "| status | `error` | `certainty` | | meaning |\n| --- | --- | --- | --- | --- |\n";

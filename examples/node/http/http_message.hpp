@@ -4,10 +4,11 @@
 /// \file
 /// An HTTP request and its response, independent of the HTTP library.
 ///
-/// The API is a function from requests to responses. So tests can call it without a server.
+/// An API takes a request and a callback for its response. So tests can call it without a server.
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -43,30 +44,29 @@ struct http_request {
   }
 };
 
+/// Receives the next part of a stream, or none at its end. A part may be empty.
+using part_taker = std::function<void(std::optional<std::string>)>;
+
 struct http_answer {
   int status = 200;
   std::string type = "application/json";
   std::string body = {};
   std::vector<name_value> headers = {};
-  /// Makes the response a stream. Returns the next part of the body within about a second, or none
-  /// at the end.
-  std::function<std::optional<std::string>()> more = {};
+  /// Makes the response a stream. The server calls it when it has sent the previous part. The
+  /// server notices a lost reader only when it sends, so a part should follow within seconds.
+  std::function<void(part_taker)> more = {};
+  std::chrono::milliseconds period = {}; ///< minimum time between two calls of `more`
 
   [[nodiscard]] std::string header(std::string_view name) const {
     const auto found = std::ranges::find_if(
         headers, [&](const name_value& h) { return same_header(h.first, name); });
     return found == headers.end() ? std::string{} : found->second;
   }
+
+  [[nodiscard]] bool is_event_stream() const { return type == "text/event-stream"; }
 };
 
-/// Returns the text of a response after which the connection closes. `status` is like "200 OK".
-[[nodiscard]] inline std::string last_response(const std::string& status, const http_answer& what) {
-  std::string text = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: " + what.type;
-  if (!what.more)
-    text += "\r\nContent-Length: " + std::to_string(what.body.size());
-  for (const auto& [name, value] : what.headers)
-    text += "\r\n" + name + ": " + value;
-  return text + "\r\n\r\n" + what.body;
-}
+/// Receives the response to a request, once. The request stays valid until then.
+using http_reply = std::function<void(http_answer)>;
 
 } // namespace node_program

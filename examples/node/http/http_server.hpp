@@ -4,22 +4,18 @@
 /// \file
 /// An HTTP server that calls a function for each request.
 ///
-/// Only http_server.cpp includes the HTTP library, so it is compiled once for the node program and
-/// its tests.
+/// Boost.Beast is slow to compile. So only http_server.cpp includes the headers in `beast/`.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
-#include "../store/metrics.hpp"
+#include "http_limits.hpp"
 #include "http_message.hpp"
+#include "io_loop.hpp"
 
-#include <chrono>
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
-#include <vector>
 
 namespace understudy::security {
 class tls_context;
@@ -27,29 +23,20 @@ class tls_context;
 
 namespace node_program {
 
-struct http_limits {
-  std::size_t connections_max = 64; ///< served at a time; further connections wait
-  std::size_t waiting_max = 256;    ///< waiting connections; further requests receive 503
-  std::size_t streams_max = 2'048;  ///< responses that stream; further requests receive 503
-  std::size_t reserve = 4;          ///< extra threads for the paths in `urgent`
-  std::vector<std::string_view> urgent = {"/livez", "/readyz", "/metrics"};
-  std::size_t body_bytes_max = (2 << 20) + (64 << 10); ///< two values in JSON
-  std::size_t header_bytes_max = 64 << 10;             ///< request line and headers together
-  std::size_t path_bytes_max = 1'024;                  ///< decoded; longer than any path of the API
-  std::chrono::seconds idle_max{30};                   ///< between two requests of a connection
-  std::chrono::seconds request_max{30};                ///< from its first byte to its last
-  std::chrono::seconds answer_max{30};                 ///< maximum time to send a response
-  std::size_t requests_max = 10'000; ///< requests after which a connection is closed
-};
+/// Returns true for the requests of supervisors, which a full server still answers.
+[[nodiscard]] inline bool is_probe(const http_request& asked) {
+  return (asked.method == "GET" || asked.method == "HEAD")
+         && (asked.path == "/livez" || asked.path == "/readyz" || asked.path == "/metrics");
+}
 
-/// Accepts connections from `start` to `close`. Calls `answer` for each request, from several
-/// threads at once.
+/// Accepts connections from `start` to `close`. All callbacks run in the thread of the loop, and
+/// all responses and parts must be passed in that thread. Call the functions from another thread.
 class http_server {
 public:
-  using answerer = std::function<http_answer(const http_request&)>;
+  using answerer = std::function<void(const http_request&, http_reply)>;
 
-  /// Receives the reason if the server cannot accept connections. The server retries unless
-  /// `for_good` is set.
+  /// Receives the reason if the server refuses requests or cannot accept connections. The server
+  /// continues unless `for_good` is set.
   using trouble_listener = std::function<void(const std::string& why, bool for_good)>;
 
   /// Returns the certificate for a new connection, never null.
@@ -58,11 +45,10 @@ public:
 
   /// Listens on the port. Connections wait until `start`.
   [[nodiscard]] static understudy::expected<http_server>
-  bind(const understudy::protocol::endpoint& at, const http_limits& limits,
+  bind(io_loop& loop, const understudy::protocol::endpoint& at, const http_limits& limits,
        http_counters& counters);
 
   http_server(http_server&&) noexcept;
-  http_server& operator=(http_server&&) noexcept;
   ~http_server();
 
   /// Returns the address with the actual port, even if port 0 was requested.
@@ -73,20 +59,22 @@ public:
 
   void start(answerer answer, trouble_listener trouble = {});
 
-  /// Closes each connection after its next response, and idle connections immediately.
+  /// Ends all streams, and closes each connection after its next response.
   void begin_to_drain();
 
-  /// Closes the port and drains open connections. New connections are refused when this returns.
+  /// Drains, and closes the port and the idle connections. New connections are refused when this
+  /// returns.
   void close();
 
-  /// Waits until the last connection has ended. An open request keeps its connection, so first stop
-  /// the node that it may wait for.
+  /// Closes the port, and waits until the last connection has ended. An open request keeps its
+  /// connection, so first stop the node that it may wait for.
   void join();
 
 private:
-  struct parts;
-  explicit http_server(std::unique_ptr<parts> all);
-  std::unique_ptr<parts> parts_;
+  class acceptor;
+  explicit http_server(std::shared_ptr<acceptor> port);
+  std::shared_ptr<acceptor> port_;
+  bool is_closed_ = false;
 };
 
 } // namespace node_program

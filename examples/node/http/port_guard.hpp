@@ -50,9 +50,11 @@ public:
   /// Returns the response to an admitted request. A stream ends when its token is replaced.
   [[nodiscard]] http_answer revocable(const http_request& asked, http_answer answer) const {
     if (answer.more && secrets_.demands_token())
-      answer.more = [&secrets = secrets_, token = token_in(asked), more = std::move(answer.more)] {
-        auto part = more();
-        return secrets.is_token(token) ? std::move(part) : std::nullopt;
+      answer.more = [&secrets = secrets_, token = token_in(asked),
+                     more = std::move(answer.more)](part_taker take) {
+        more([&secrets, token, take = std::move(take)](std::optional<std::string> part) {
+          take(secrets.is_token(token) ? std::move(part) : std::nullopt);
+        });
       };
     return answer;
   }

@@ -195,7 +195,7 @@ inline void add_service_options(CLI::App& app, program_options& o) {
       ->capture_default_str()
       ->group("HTTP");
   app.add_option("--http-connections", o.http_connections,
-                 "connections served at a time; others wait")
+                 "maximum number of connections; others receive 503")
       ->type_name("N")
       ->capture_default_str()
       ->group("HTTP");

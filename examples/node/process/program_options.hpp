@@ -52,7 +52,7 @@ struct program_options {
   std::string data = {};
 
   std::string http = "127.0.0.1:8080";
-  std::int64_t http_connections = 64;
+  std::int64_t http_connections = 10'000;
   std::string admin = {};
   port_options http_port = {};
   port_options admin_port = {};
@@ -64,7 +64,7 @@ struct program_options {
   std::string log_level = "info";
 };
 
-inline constexpr std::int64_t http_connections_limit = 512;
+inline constexpr std::int64_t http_connections_limit = 1'000'000;
 inline constexpr double seconds_limit = 3'600;
 
 namespace detail {

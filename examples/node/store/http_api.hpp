@@ -6,7 +6,7 @@
 ///
 /// \code
 /// http_api api{store, counters};
-/// const auto answer = api.answer({.method = "GET", .path = "/kv/greeting"});
+/// api.answer(request, [](http_answer answer) { ... });
 /// \endcode
 
 #include <understudy/core/errors.hpp>
@@ -29,7 +29,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <fstream>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,7 +40,7 @@
 
 namespace node_program {
 
-/// Handles the requests to one node. Safe from any thread.
+/// Handles the requests to one node, in the thread of its `service`. No function blocks.
 class http_api {
 public:
   /// Adds the certificates of the program's ports to those of the node, for the metrics.
@@ -47,43 +49,73 @@ public:
   http_api(service& of, http_counters& counters, port_dates ports = {})
       : service_{of}, counters_{counters}, ports_{std::move(ports)} {}
 
-  /// Makes /readyz return 503 from now on, so that load balancers skip this node.
+  /// Makes /readyz return 503 from now on, so that load balancers skip this node. Safe from any
+  /// thread, as is `draining`.
   void begin_to_drain() { draining_ = true; }
   [[nodiscard]] bool draining() const { return draining_; }
 
-  [[nodiscard]] http_answer answer(const http_request& asked) {
-    const auto begun = std::chrono::steady_clock::now();
+  /// This object must exist until it has called `reply`.
+  void answer(const http_request& asked, http_reply reply) {
     ++counters_.open;
-    auto result = answer_by(routes, *this, asked);
-    --counters_.open;
-    const auto took = std::chrono::steady_clock::now() - begun;
-    counters_.microseconds += static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::microseconds>(took).count());
-    ++counters_.answers[static_cast<std::size_t>(result.status / 100) % counters_.answers.size()];
-    return result;
+    const http_reply counted
+        = [this, begun = clock::now(), reply = std::move(reply)](http_answer result) {
+            count(result.status, clock::now() - begun);
+            reply(std::move(result));
+          };
+    try {
+      const auto found = find_route(routes, asked);
+      if (!found)
+        return counted(found.error());
+      (this->*(*found)->serve)({asked, asked.path.substr((*found)->path.size()), counted});
+    } catch (const std::exception& e) { // such as out of memory
+      counted(error_answer("internal", e.what()));
+    }
   }
 
-  /// Returns the routes as the table in docs/operating.md.
+  /// Returns the routes as the table in docs/http.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(routes); }
 
 private:
-  using route = http_route<http_api>;
+  using clock = std::chrono::steady_clock;
+
+  /// The input of a handler. Only `asked` outlives the handler, until the reply.
+  struct call {
+    const http_request& asked;
+    std::string rest; ///< the text after the path of the route
+    const http_reply& reply;
+
+    void refuse(const understudy::failure& why) const { reply(error_answer(why)); }
+
+    /// Returns a function that replies with `make(asked, result)`.
+    template <class Make> [[nodiscard]] auto reply_with(Make make) const {
+      return [&request = asked, to = reply, make](auto result) {
+        to(or_internal_error([&] { return make(request, std::move(result)); }));
+      };
+    }
+  };
+
+  using route = http_route<void (http_api::*)(const call&)>;
 
   static constexpr const char* read_parameters = "`consistency`, `max_age`, `at_least`, `timeout`";
   static const std::array<route, 19> routes;
 
+  void count(int status, clock::duration took) {
+    --counters_.open;
+    counters_.microseconds += static_cast<std::uint64_t>(
+        std::chrono::duration_cast<std::chrono::microseconds>(took).count());
+    ++counters_.answers[static_cast<std::size_t>(status / 100) % counters_.answers.size()];
+  }
+
   // -- reads --------------------------------------------------------------------------------------
 
   /// Parses the parameters of a read, and calls `ask(how, limit)` with them.
-  template <class Ask>
-  [[nodiscard]] auto read(const http_request& asked, Ask ask)
-      -> decltype(ask(understudy::read_options{}, understudy::interval{})) {
-    if (auto good = only_parameters(asked, {"consistency", "max_age", "at_least", "timeout"});
-        !good)
-      return tl::unexpected{std::move(good.error())};
-    return freshness_of(asked).and_then([&](const understudy::read_options& how) {
-      return limit_of(asked).and_then([&](understudy::interval limit) { return ask(how, limit); });
-    });
+  template <class Ask> static void read(const call& c, Ask ask) {
+    only_parameters(c.asked, {"consistency", "max_age", "at_least", "timeout"})
+        .and_then([&] { return freshness_of(c.asked); })
+        .and_then([&](const understudy::read_options& how) {
+          return limit_of(c.asked).map([&](understudy::interval limit) { ask(how, limit); });
+        })
+        .or_else([&](const understudy::failure& why) { c.refuse(why); });
   }
 
   static void add_receipt(http_answer& to, const http_request& asked,
@@ -98,11 +130,7 @@ private:
     }
   }
 
-  http_answer get_value(const http_request& asked, const std::string& key) {
-    if (auto no = refuse_key(key))
-      return std::move(*no);
-    auto got
-        = read(asked, [&](const auto& how, auto limit) { return service_.get({key}, how, limit); });
+  static http_answer value_answer(const http_request& asked, answer_of<key_value::lookup> got) {
     if (!got)
       return error_answer(got.error());
     auto answer = got->value.value ? http_answer{.type = "application/octet-stream",
@@ -112,13 +140,18 @@ private:
     return answer;
   }
 
-  http_answer watch(const http_request& asked, const std::string&) {
-    return watch_stream(asked, service_);
+  void get_value(const call& c) {
+    if (auto no = refuse_key(c.rest))
+      return c.reply(std::move(*no));
+    read(c, [&](const auto& how, auto limit) {
+      service_.get({c.rest}, how, limit, c.reply_with(value_answer));
+    });
   }
 
-  http_answer get_limits(const http_request& asked, const std::string&) {
-    const auto got
-        = read(asked, [&](const auto& how, auto limit) { return service_.size(how, limit); });
+  void watch(const call& c) { watch_stream(c.asked, service_, c.reply); }
+
+  static http_answer limits_answer(const http_request& asked,
+                                   const answer_of<key_value::totals>& got) {
     if (!got)
       return error_answer(got.error());
     http_answer answer{.body = dump(nlohmann::ordered_json{{"keys", got->value.keys},
@@ -127,6 +160,12 @@ private:
                                                            {"bytes_max", got->value.bytes_max}})};
     add_receipt(answer, asked, got->receipt);
     return answer;
+  }
+
+  void get_limits(const call& c) {
+    read(c, [&](const auto& how, auto limit) {
+      service_.size(how, limit, c.reply_with(limits_answer));
+    });
   }
 
   // -- writes -------------------------------------------------------------------------------------
@@ -139,117 +178,119 @@ private:
     return error_answer(key.empty() ? "invalid_option" : "too_large", *why);
   }
 
-  [[nodiscard]] http_answer submit(const http_request& asked, const table_write& what) {
-    std::vector<std::string> known{"timeout"};
-    if (std::visit([](const auto& c) { return requires { c.ttl; }; }, what))
-      known.emplace_back("ttl");
-    const auto done = only_parameters(asked, known)
-                          .and_then([&] { return limit_of(asked); })
-                          .and_then([&](understudy::interval limit) {
-                            return write_name_of(asked, service_.status().cluster)
-                                .and_then([&](const std::optional<write_name>& name) {
-                                  return service_.submit(what, name, limit);
-                                });
-                          });
-    if (!done)
-      return error_answer(done.error(), may_be_retry(asked));
-    const auto& [verdict_of, number] = done->value;
+  /// The meaning of the number in the reply to a write.
+  enum class number_kind : std::uint8_t { none, sum, erased, token };
+
+  [[nodiscard]] static number_kind number_kind_of(const table_write& what) {
+    return std::holds_alternative<key_value::add>(what)     ? number_kind::sum
+           : std::holds_alternative<key_value::clear>(what) ? number_kind::erased
+           : std::holds_alternative<key_value::lock>(what)  ? number_kind::token
+                                                            : number_kind::none;
+  }
+
+  [[nodiscard]] static http_answer
+  write_answer(const understudy::answered<key_value::written>& done, number_kind kind) {
+    const auto& [verdict_of, number] = done.value;
     http_answer answer;
     if (verdict_of > verdict::created) {
       answer = error_answer(to_string(verdict_of));
     } else {
       nlohmann::ordered_json body{{"result", to_string(verdict_of)},
-                                  {"index", done->receipt.index.value},
-                                  {"copies", done->receipt.copies}};
-      if (std::holds_alternative<key_value::add>(what))
+                                  {"index", done.receipt.index.value},
+                                  {"copies", done.receipt.copies}};
+      if (kind == number_kind::sum)
         body["value"] = number;
-      if (std::holds_alternative<key_value::clear>(what))
+      if (kind == number_kind::erased)
         body["erased"] = number;
-      if (std::holds_alternative<key_value::lock>(what))
+      if (kind == number_kind::token)
         body["token"] = std::to_string(number); // may be too large for a double
       answer = {.status = verdict_of == verdict::created ? 201 : 200, .body = dump(body)};
     }
-    answer.headers.emplace_back("Understudy-Index", std::to_string(done->receipt.index.value));
+    answer.headers.emplace_back("Understudy-Index", std::to_string(done.receipt.index.value));
     return answer;
   }
 
-  http_answer put_value(const http_request& asked, const std::string& key) {
-    if (!asked.parameter("ttl"))
-      return submit_read<key_value::put>(asked, key_value::put{key, asked.body});
-    return submit_read(asked, ttl_of(asked).map([&](auto ttl) {
-      return key_value::put_for{key, asked.body, ttl};
-    }));
-  }
-
-  http_answer erase_value(const http_request& asked, const std::string& key) {
-    if (auto no = refuse_key(key))
-      return std::move(*no);
-    return submit(asked, key_value::erase{key});
+  void submit(const call& c, const table_write& what) {
+    std::vector<std::string> known{"timeout"};
+    if (std::visit([](const auto& command) { return requires { command.ttl; }; }, what))
+      known.emplace_back("ttl");
+    const bool retry = may_be_retry(c.asked);
+    const auto limit = only_parameters(c.asked, known).and_then([&] { return limit_of(c.asked); });
+    const auto name = limit.and_then([&](understudy::interval) {
+      // The status is costly, and only a write in a session needs it.
+      return write_name_of(c.asked, retry ? service_.status().cluster : understudy::cluster_id{});
+    });
+    if (!name)
+      return c.reply(error_answer(name.error(), retry));
+    const auto make = [retry, kind = number_kind_of(what)](const http_request&, const auto& done) {
+      return done ? write_answer(*done, kind) : error_answer(done.error(), retry);
+    };
+    service_.submit(what, *name, *limit, c.reply_with(make));
   }
 
   /// Validates and submits a write that was read from a request.
-  template <class Command>
-  [[nodiscard]] http_answer submit_read(const http_request& asked,
-                                        understudy::expected<Command> what) {
+  template <class Command> void submit_read(const call& c, understudy::expected<Command> what) {
     if (!what)
-      return error_answer(what.error());
+      return c.refuse(what.error());
     if constexpr (requires { what->key; })
       if (auto no = refuse_key(what->key))
-        return std::move(*no);
+        return c.reply(std::move(*no));
     if constexpr (requires { what->value; })
       if (auto bad = key_value::check(*what))
-        return error_answer("too_large", *bad);
-    return submit(asked, std::move(*what));
+        return c.reply(error_answer("too_large", *bad));
+    submit(c, std::move(*what));
   }
-  http_answer compare_and_set(const http_request& asked, const std::string&) {
-    return submit_read(asked, read_compare_and_set(asked.body));
+
+  void put_value(const call& c) {
+    if (!c.asked.parameter("ttl"))
+      return submit_read<key_value::put>(c, key_value::put{c.rest, c.asked.body});
+    submit_read(c, ttl_of(c.asked).map(
+                       [&](auto ttl) { return key_value::put_for{c.rest, c.asked.body, ttl}; }));
   }
-  http_answer add(const http_request& asked, const std::string&) {
-    return submit_read(asked, read_add(asked.body));
-  }
-  http_answer clear(const http_request& asked, const std::string&) {
-    return submit_read(asked, read_only_text(asked.body, "prefix").map([](std::string prefix) {
+
+  void erase_value(const call& c) { submit_read<key_value::erase>(c, key_value::erase{c.rest}); }
+  void compare_and_set(const call& c) { submit_read(c, read_compare_and_set(c.asked.body)); }
+  void add(const call& c) { submit_read(c, read_add(c.asked.body)); }
+  void put_limits(const call& c) { submit_read(c, read_limit(c.asked.body)); }
+
+  void clear(const call& c) {
+    submit_read(c, read_only_text(c.asked.body, "prefix").map([](std::string prefix) {
       return key_value::clear{std::move(prefix)};
     }));
   }
 
-  http_answer touch(const http_request& asked, const std::string&) {
+  void touch(const call& c) {
     const auto with_ttl = [&](const std::string& key) {
-      return ttl_of(asked).map([&](auto ttl) { return key_value::touch{key, ttl}; });
+      return ttl_of(c.asked).map([&](auto ttl) { return key_value::touch{key, ttl}; });
     };
-    return submit_read(asked, read_only_text(asked.body, "key").and_then(with_ttl));
+    submit_read(c, read_only_text(c.asked.body, "key").and_then(with_ttl));
   }
 
   /// Without a session of the caller, all callers of this node would share a lock.
   template <class Command>
-  [[nodiscard]] http_answer submit_in_session(const http_request& asked,
-                                              understudy::expected<Command> what) {
-    if (!asked.header("Understudy-Session"))
-      return error_answer(
+  void submit_in_session(const call& c, understudy::expected<Command> what) {
+    if (!c.asked.header("Understudy-Session"))
+      return c.reply(error_answer(
           "invalid_option",
-          "a lock needs the header Understudy-Session; POST /sessions opens a session");
-    return submit_read(asked, std::move(what));
+          "a lock needs the header Understudy-Session; POST /sessions opens a session"));
+    submit_read(c, std::move(what));
   }
 
-  http_answer lock(const http_request& asked, const std::string& key) {
-    return submit_in_session(
-        asked, ttl_of(asked).map([&](auto ttl) { return key_value::lock{key, asked.body, ttl}; }));
+  void lock(const call& c) {
+    submit_in_session(c, ttl_of(c.asked).map(
+                             [&](auto ttl) { return key_value::lock{c.rest, c.asked.body, ttl}; }));
   }
 
-  http_answer unlock(const http_request& asked, const std::string& key) {
-    return submit_in_session<key_value::unlock>(asked, key_value::unlock{key});
-  }
-  http_answer put_limits(const http_request& asked, const std::string&) {
-    return submit_read(asked, read_limit(asked.body));
-  }
+  void unlock(const call& c) { submit_in_session<key_value::unlock>(c, key_value::unlock{c.rest}); }
 
   // -- sessions -----------------------------------------------------------------------------------
 
-  http_answer open_session(const http_request& asked, const std::string&) {
-    const auto opened
-        = only_parameters(asked, {"timeout"})
-              .and_then([&] { return limit_of(asked); })
-              .and_then([&](understudy::interval limit) { return service_.open_session(limit); });
+  [[nodiscard]] static understudy::expected<understudy::interval>
+  only_limit(const http_request& asked) {
+    return only_parameters(asked, {"timeout"}).and_then([&] { return limit_of(asked); });
+  }
+
+  [[nodiscard]] http_answer session_answer(const answer_of<understudy::session_id>& opened) const {
     if (!opened)
       return error_answer(opened.error());
     const auto cluster = service_.status().cluster;
@@ -264,35 +305,46 @@ private:
     return answer;
   }
 
-  http_answer close_session(const http_request& asked, const std::string& token) {
-    const auto session = session_of(token, service_.status().cluster);
-    if (!session)
-      return error_answer(session.error());
-    const auto closed = only_parameters(asked, {"timeout"})
-                            .and_then([&] { return limit_of(asked); })
-                            .and_then([&](understudy::interval limit) {
-                              return service_.close_session(*session, limit);
-                            });
-    return closed ? http_answer{.status = 204, .type = {}} : error_answer(closed.error());
+  void open_session(const call& c) {
+    const auto limit = only_limit(c.asked);
+    if (!limit)
+      return c.refuse(limit.error());
+    const auto make = [this](const http_request&, const auto& got) { return session_answer(got); };
+    service_.open_session(*limit, c.reply_with(make));
+  }
+
+  void close_session(const call& c) {
+    const auto session = session_of(c.rest, service_.status().cluster);
+    const auto limit = session.and_then([&](auto) { return only_limit(c.asked); });
+    if (!limit)
+      return c.refuse(limit.error());
+    const auto make = [](const http_request&, const understudy::expected<void>& closed) {
+      return closed ? http_answer{.status = 204, .type = {}} : error_answer(closed.error());
+    };
+    service_.close_session(*session, *limit, c.reply_with(make));
   }
 
   // -- state --------------------------------------------------------------------------------------
 
-  http_answer get_status(const http_request&, const std::string&) {
-    return {.body = dump(status_as_json(service_.status(), draining_))};
+  void get_status(const call& c) {
+    c.reply({.body = dump(status_as_json(service_.status(), draining_))});
   }
 
-  http_answer get_metrics(const http_request&, const std::string&) {
+  void get_metrics(const call& c) {
+    const auto make = [this](const http_request&, const auto& table) { return metrics(table); };
+    // A local read also works on a node that is cut off. The short timeout keeps a stuck table from
+    // blocking the scrape.
+    service_.size({.consistency = understudy::consistency::local}, std::chrono::milliseconds{100},
+                  c.reply_with(make));
+  }
+
+  [[nodiscard]] http_answer metrics(const answer_of<key_value::totals>& table) const {
     metrics_view view{.status = service_.status(), .http = &counters_, .draining = draining_};
     if (ports_)
       ports_(view.status.certificates);
-    // A local read also works on a node that is cut off. The short timeout keeps a stuck table from
-    // blocking the scrape.
-    if (const auto table = service_.size({.consistency = understudy::consistency::local},
-                                         std::chrono::milliseconds{100}))
+    if (table)
       view.table = table->value;
-    view.uptime_seconds
-        = std::chrono::duration<double>(std::chrono::steady_clock::now() - counters_.begun).count();
+    view.uptime_seconds = std::chrono::duration<double>(clock::now() - counters_.begun).count();
     view.resident_bytes = resident_bytes();
     view.log_lines_dropped = understudy::stderr_lines().dropped();
     return {.type = "text/plain; version=0.0.4", .body = metrics_as_text(view)};
@@ -305,16 +357,17 @@ private:
     return pages >> size >> resident ? resident * static_cast<double>(::sysconf(_SC_PAGESIZE)) : 0;
   }
 
-  http_answer get_live(const http_request&, const std::string&) {
-    const auto now = service_.status();
+  void get_live(const call& c) { c.reply(live_answer(service_.status())); }
+  void get_ready(const call& c) { c.reply(ready_answer(service_.status())); }
+
+  [[nodiscard]] static http_answer live_answer(const understudy::node_status& now) {
     if (now.trouble.code != understudy::errc::none)
       return error_answer("not_ready",
                           std::string{to_string(now.trouble.code)} + ": " + now.trouble.detail);
     return {.body = dump(nlohmann::ordered_json{{"live", true}})};
   }
 
-  http_answer get_ready(const http_request&, const std::string&) {
-    const auto now = service_.status();
+  [[nodiscard]] http_answer ready_answer(const understudy::node_status& now) const {
     if (draining_)
       return error_answer("draining", "the node is about to stop");
     using enum understudy::readiness;
@@ -322,7 +375,7 @@ private:
     if (state == ready)
       return {.body = dump(nlohmann::ordered_json{{"ready", true}})};
     if (state == failed)
-      return get_live({}, {});
+      return live_answer(now);
     std::string why = state == stopping ? "the node is stopping"
                       : state == catching_up && (now.cluster || now.catch_up.is_active())
                           ? "the node is still catching up"
@@ -334,7 +387,7 @@ private:
     return error_answer("not_ready", why);
   }
 
-  http_answer list_routes(const http_request&, const std::string&) { return list_of(routes); }
+  void list_routes(const call& c) { c.reply(list_of(routes)); }
 
   service& service_;
   http_counters& counters_;

@@ -192,11 +192,4 @@ read_compare_and_set(const std::string& body) {
   });
 }
 
-/// Returns JSON as text, with the fields in insertion order.
-///
-/// Replaces invalid UTF-8, which may come from a name on a command line.
-[[nodiscard]] inline std::string dump(const nlohmann::ordered_json& what) {
-  return what.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
-}
-
 } // namespace node_program

@@ -8,11 +8,9 @@
 #include <understudy/status/node_metrics.hpp>
 #include <understudy/status/status.hpp>
 
+#include "../http/http_limits.hpp"
 #include "key_value.hpp"
 
-#include <array>
-#include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -24,15 +22,6 @@ namespace node_program {
 namespace detail {
 using understudy::short_number;
 } // namespace detail
-
-/// Counters of the HTTP server. Safe from any thread.
-struct http_counters {
-  std::array<std::atomic<std::uint64_t>, 6> answers = {}; ///< by the first digit of the status
-  std::atomic<std::uint64_t> microseconds = 0;            ///< total time from request to response
-  std::atomic<std::uint64_t> open = 0;                    ///< requests
-  std::atomic<std::uint64_t> connections = 0;
-  const std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
-};
 
 /// The data for one response to /metrics.
 struct metrics_view {
@@ -75,12 +64,19 @@ struct metrics_view {
        {{{"2xx"}, http.answers[2].load()},
         {{"4xx"}, http.answers[4].load()},
         {{"5xx"}, http.answers[5].load()}}},
+      {"understudy_http_refused_total{limit}",
+       counter,
+       "requests",
+       "HTTP requests refused with 503, by the limit of the port that was reached",
+       {{{"connections"}, http.refused_for(http_shortage::connections)},
+        {{"streams"}, http.refused_for(http_shortage::streams)},
+        {{"memory"}, http.refused_for(http_shortage::memory)}}},
       {"understudy_http_seconds_total", counter, "seconds", "total time from request to response",
        static_cast<double>(http.microseconds) / 1e6},
       {"understudy_http_open_requests", gauge, "requests", "HTTP requests in progress",
        http.open.load()},
       {"understudy_http_connections", gauge, "connections",
-       "HTTP connections being served; the maximum is --http-connections", http.connections.load()},
+       "open HTTP connections, including streams", http.connections.load()},
   };
 }
 

@@ -6,79 +6,84 @@
 
 #include <understudy/node.hpp>
 
+#include "../http/io_loop.hpp"
 #include "key_value_messages.hpp"
 #include "service.hpp"
 
 #include <chrono>
-#include <future>
-#include <memory>
 #include <optional>
-#include <string>
-#include <type_traits>
 #include <utility>
 #include <variant>
 
 namespace node_program {
 
+/// Only tasks of `loop` may call it, and all results arrive there.
 class node_service final : public service {
 public:
   using node = understudy::node<key_value>;
 
-  explicit node_service(node of) : node_{std::move(of)} {}
+  node_service(node of, io_loop& loop)
+      : node_{std::move(of)}, calls_{node_.async(loop.executor())}, loop_{loop} {}
 
-  answer_of<key_value::written> submit(const table_write& what,
-                                       const std::optional<write_name>& name,
-                                       understudy::interval limit) override {
-    return std::visit([&](const auto& command) { return submit_one(command, name, limit); }, what);
+  void submit(const table_write& what, const std::optional<write_name>& name, interval limit,
+              taker<key_value::written> then) override {
+    std::visit([&](const auto& command) { submit_one(command, name, limit, std::move(then)); },
+               what);
   }
 
-  answer_of<key_value::lookup> get(const key_value::get& what, const understudy::read_options& how,
-                                   understudy::interval limit) override {
-    return node_.query_with_receipt(what, how, limit).get();
+  void get(const key_value::get& what, const understudy::read_options& how, interval limit,
+           taker<key_value::lookup> then) override {
+    calls_.query_with_receipt(what, how, limit).then(std::move(then));
   }
 
-  answer_of<key_value::totals> size(const understudy::read_options& how,
-                                    understudy::interval limit) override {
-    auto asked = node_.query_with_receipt(key_value::size{}, how, limit);
+  void size(const understudy::read_options& how, interval limit,
+            taker<key_value::totals> then) override {
     // If the node's actors are stuck, the node does not enforce `limit` itself.
-    if (asked.wait_for(limit + std::chrono::milliseconds{100}) == std::future_status::timeout)
-      return understudy::fail(understudy::errc::timed_out, "the table did not reply in time");
-    return asked.get();
+    calls_.query_with_receipt(key_value::size{}, how, limit)
+        .then(loop_.within<answer_of<key_value::totals>>(
+            limit + std::chrono::milliseconds{100},
+            understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
+            std::move(then)));
   }
 
   table_watcher watch(understudy::log_index from) override {
-    return [source = node_.watch(from)](understudy::interval wait) mutable {
-      return source.next(wait).get().map(
-          [&](auto changes) { return table_changes{std::move(changes), source.position()}; });
+    return [source = node_.watch(from), &loop = loop_](interval wait, changes_taker then) mutable {
+      source.async_next(loop.executor(), wait).then([source, then = std::move(then)](auto batch) {
+        then(std::move(batch).map(
+            [&](auto changes) { return table_changes{std::move(changes), source.position()}; }));
+      });
     };
   }
 
-  answer_of<understudy::session_id> open_session(understudy::interval limit) override {
-    return node_.open_session(limit).get();
+  void open_session(interval limit, taker<understudy::session_id> then) override {
+    calls_.open_session(limit).then(std::move(then));
   }
 
-  understudy::expected<void> close_session(understudy::session_id which,
-                                           understudy::interval limit) override {
-    return node_.close_session(which, limit).get().map([](const auto&) {});
+  void close_session(understudy::session_id which, interval limit, done_taker then) override {
+    calls_.close_session(which, limit).then([then = std::move(then)](const auto& closed) {
+      then(closed.map([](const auto&) {}));
+    });
   }
 
   understudy::node_status status() const override { return node_.status(); }
 
 private:
   template <class C>
-  answer_of<key_value::written> submit_one(const C& what, const std::optional<write_name>& name,
-                                           understudy::interval limit) {
+  void submit_one(const C& what, const std::optional<write_name>& name, interval limit,
+                  taker<key_value::written> then) {
     if constexpr (!understudy::command_of<C, key_value>)
-      return understudy::fail(understudy::errc::version_not_in_use,
-                              "this build does not support the command; update the node");
+      then(understudy::fail(understudy::errc::version_not_in_use,
+                            "this build does not support the command; update the node"));
+    else if (name)
+      calls_.submit_as({name->session, name->number, name->answered_below}, what, limit)
+          .then(std::move(then));
     else
-      return (name ? node_.submit_as({name->session, name->number, name->answered_below}, what,
-                                     limit)
-                   : node_.submit_with_receipt(what, limit))
-          .get();
+      calls_.submit_with_receipt(what, limit).then(std::move(then));
   }
 
   node node_;
+  understudy::async_node<key_value> calls_;
+  io_loop& loop_;
 };
 
 } // namespace node_program

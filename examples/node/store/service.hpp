@@ -41,39 +41,42 @@ struct table_changes {
   understudy::log_index next = {};
 };
 
-/// Returns the next changes, or none after `wait`. It may outlive its `service`.
-using table_watcher = std::function<understudy::expected<table_changes>(understudy::interval wait)>;
+using changes_taker = std::function<void(understudy::expected<table_changes>)>;
+
+/// Passes the next changes to `then`, or none after `wait`. It may outlive its `service`.
+using table_watcher = std::function<void(understudy::interval wait, changes_taker then)>;
 
 template <class T> using answer_of = understudy::expected<understudy::answered<T>>;
 
-/// The operations of the HTTP API. Each call blocks until the reply comes or `limit` has passed.
-/// Safe from any thread.
+/// The operations of the HTTP API. No call blocks. Each passes its result to `then`, at the latest
+/// after `limit`. Calls and results share one thread.
 class service {
 public:
+  using interval = understudy::interval;
+  template <class T> using taker = std::function<void(answer_of<T>)>;
+  using done_taker = std::function<void(understudy::expected<void>)>;
+
   service() = default;
   service(const service&) = delete;
   service& operator=(const service&) = delete;
   virtual ~service() = default;
 
   /// Submits a write. Without a name, a retry by the caller would be a second write.
-  [[nodiscard]] virtual answer_of<key_value::written>
-  submit(const table_write& what, const std::optional<write_name>& name, understudy::interval limit)
+  virtual void submit(const table_write& what, const std::optional<write_name>& name,
+                      interval limit, taker<key_value::written> then)
       = 0;
 
-  [[nodiscard]] virtual answer_of<key_value::lookup>
-  get(const key_value::get& what, const understudy::read_options& how, understudy::interval limit)
+  virtual void get(const key_value::get& what, const understudy::read_options& how, interval limit,
+                   taker<key_value::lookup> then)
       = 0;
-  [[nodiscard]] virtual answer_of<key_value::totals> size(const understudy::read_options& how,
-                                                          understudy::interval limit)
+  virtual void size(const understudy::read_options& how, interval limit,
+                    taker<key_value::totals> then)
       = 0;
 
   [[nodiscard]] virtual table_watcher watch(understudy::log_index from) = 0;
 
-  [[nodiscard]] virtual answer_of<understudy::session_id> open_session(understudy::interval limit)
-      = 0;
-  [[nodiscard]] virtual understudy::expected<void> close_session(understudy::session_id which,
-                                                                 understudy::interval limit)
-      = 0;
+  virtual void open_session(interval limit, taker<understudy::session_id> then) = 0;
+  virtual void close_session(understudy::session_id which, interval limit, done_taker then) = 0;
 
   [[nodiscard]] virtual understudy::node_status status() const = 0;
 };

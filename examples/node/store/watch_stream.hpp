@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,49 +36,67 @@ namespace detail {
          + "\n\n";
 }
 
-/// Returns the first index to send. A browser that reconnects repeats `from`, so its header wins.
-[[nodiscard]] inline understudy::expected<std::uint64_t> watch_begin_of(const http_request& asked,
-                                                                        service& table) {
+/// Returns the first index to send, if the request names it. A browser that reconnects repeats
+/// `from`, so its header wins.
+[[nodiscard]] inline understudy::expected<std::optional<std::uint64_t>>
+watch_begin_of(const http_request& asked) {
   if (const auto last = asked.header("Last-Event-ID"))
     return number_of("Last-Event-ID", *last).map([](std::uint64_t i) {
       return std::max(i, i + 1);
     });
   if (const auto from = asked.parameter("from"))
     return number_of("from", *from);
-  return table.size({.consistency = understudy::consistency::local}, limit_default)
-      .map([](const auto& now) { return now.receipt.index.next().value; });
+  return std::nullopt;
+}
+
+/// Returns the stream that begins with `first`, and continues with the changes from `next`.
+[[nodiscard]] inline http_answer stream_of(const table_changes& first, const table_watcher& next,
+                                           const std::string& prefix) {
+  auto more = [next, prefix, failed = std::make_shared<bool>(false)](const part_taker& take) {
+    if (*failed)
+      return take(std::nullopt);
+    next(std::chrono::seconds{1}, [=](const understudy::expected<table_changes>& batch) {
+      *failed = !batch;
+      take(batch ? events_of(*batch, prefix) : error_event(batch.error()));
+    });
+  };
+  return {.type = "text/event-stream",
+          .body = events_of(first, prefix),
+          .headers = {{"Cache-Control", "no-store"}},
+          .more = std::move(more)};
+}
+
+/// Passes the first changes to `then`, without waiting for new ones.
+inline void read_first(const table_watcher& next, const changes_taker& then) {
+  next({}, [next, then](understudy::expected<table_changes> first) {
+    if (!first && first.error().code == understudy::errc::stale)
+      next(std::chrono::milliseconds{50}, then); // the index may be from a node slightly ahead
+    else
+      then(std::move(first));
+  });
 }
 
 } // namespace detail
 
-/// Returns the stream, or an error if the node cannot begin at the requested index.
-[[nodiscard]] inline http_answer watch_stream(const http_request& asked, service& table) {
-  static constexpr std::chrono::seconds wait{1};
+/// Replies with the stream, or with an error if the node cannot begin at the requested index.
+inline void watch_stream(const http_request& asked, service& table, const http_reply& reply) {
+  const auto begin = [&table, reply,
+                      prefix = asked.parameter("prefix").value_or("")](understudy::log_index from) {
+    const auto next = table.watch(from);
+    detail::read_first(next, [=](const understudy::expected<table_changes>& first) {
+      reply(first ? detail::stream_of(*first, next, prefix) : error_answer(first.error()));
+    });
+  };
   const auto from = only_parameters(asked, {"prefix", "from"}).and_then([&] {
-    return detail::watch_begin_of(asked, table);
+    return detail::watch_begin_of(asked);
   });
   if (!from)
-    return error_answer(from.error());
-  auto next = table.watch({*from});
-  auto first = next({});
-  if (!first && first.error().code == understudy::errc::stale)
-    first = next(std::chrono::milliseconds{50}); // the index may be from a node slightly ahead
-  if (!first)
-    return error_answer(first.error());
-  const auto prefix = asked.parameter("prefix").value_or("");
-  auto more = [next = std::move(next), prefix]() mutable -> std::optional<std::string> {
-    if (!next)
-      return std::nullopt;
-    const auto batch = next(wait);
-    if (batch)
-      return detail::events_of(*batch, prefix);
-    next = nullptr;
-    return detail::error_event(batch.error());
-  };
-  return {.type = "text/event-stream",
-          .body = detail::events_of(*first, prefix),
-          .headers = {{"Cache-Control", "no-store"}},
-          .more = std::move(more)};
+    return reply(error_answer(from.error()));
+  if (*from)
+    return begin({**from});
+  table.size({.consistency = understudy::consistency::local}, limit_default, [=](const auto& now) {
+    now ? begin(now->receipt.index.next()) : reply(error_answer(now.error()));
+  });
 }
 
 } // namespace node_program

@@ -103,14 +103,6 @@ protected:
     });
   }
 
-private:
-  template <class Result, class Begin> [[nodiscard]] auto defer(Begin begin) const {
-    auto bound = [body = body_, begin = std::move(begin)](auto then) mutable {
-      begin(*body, std::move(then));
-    };
-    return deferred_call<Result, decltype(bound)>{on_, std::move(bound)};
-  }
-
   template <class Reply, class Result = Reply>
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
     if (route_)
@@ -120,6 +112,14 @@ private:
           body.call(std::move(what), deadline,
                     detail::slot_for<Reply, Result>(changes_data, std::move(then)));
         });
+  }
+
+private:
+  template <class Result, class Begin> [[nodiscard]] auto defer(Begin begin) const {
+    auto bound = [body = body_, begin = std::move(begin)](auto then) mutable {
+      begin(*body, std::move(then));
+    };
+    return deferred_call<Result, decltype(bound)>{on_, std::move(bound)};
   }
 
   std::shared_ptr<const node_body> body_;

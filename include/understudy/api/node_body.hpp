@@ -88,10 +88,11 @@ struct node_body {
                                             result_taker<leave_result> then = {}) const;
   std::future<expected<log_index>> give_order(order what, result_taker<log_index> then = {}) const;
   std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;
+  std::future<expected<cluster_survey>> survey(member_id without,
+                                               result_taker<cluster_survey> then = {}) const;
 
   std::future<expected<void>> ping() const;
   std::future<expected<forecast>> plan_if(std::vector<supposed> what) const;
-  std::future<expected<cluster_survey>> survey(member_id without) const;
   std::future<expected<bool>> safe_to_stop(member_id who) const;
   std::future<expected<std::vector<journal_line>>> journal() const;
   std::future<expected<remains>> look_at_remains() const;

@@ -247,10 +247,12 @@ node_body::plan_if(std::vector<supposed> what) const {
       *this, [what = std::move(what)](const monitor& m) { return m.what_if(what); });
 }
 
-UNDERSTUDY_SEAM std::future<expected<cluster_survey>> node_body::survey(member_id without) const {
+UNDERSTUDY_SEAM std::future<expected<cluster_survey>>
+node_body::survey(member_id without, result_taker<cluster_survey> then) const {
   return detail::ask_inside<cluster_survey>(
       *this, &member_handles::monitor, {errc::stopped, "the node is stopped"},
-      [&](auto slot) { return monitor_control{survey_from_outside{without, std::move(slot)}}; });
+      [&](auto slot) { return monitor_control{survey_from_outside{without, std::move(slot)}}; },
+      std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {
