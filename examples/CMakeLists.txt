@@ -12,7 +12,7 @@ foreach(name IN ITEMS check_history inspect play simulate)
 endforeach()
 set(cluster_demo_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
 set(node_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::boost)
-set(nodectl_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
+set(nodectl_needs ${node_needs})
 set(sqlite_store_needs SQLite::SQLite3)
 
 # The programs of tools/ are built here too, so that one directory has all programs.
@@ -48,6 +48,7 @@ endforeach()
 
 if(TARGET nodectl)
   include(node/admin/admin_table.cmake)
+  target_sources(nodectl PRIVATE nodectl/http_admin_client.cpp)
   target_link_libraries(nodectl PRIVATE node_admin_table)
 endif()
 if(TARGET node)

@@ -39,4 +39,14 @@ TEST_CASE("a fragment is refused, so that a write cannot reach a shorter key") {
   CHECK(parse_target("/kv/a%23b").value().path == "/kv/a#b");
 }
 
+TEST_CASE("each byte of a path and of a query survives its encoding") {
+  std::string all;
+  for (int byte = 0; byte < 256; ++byte)
+    all += static_cast<char>(byte);
+  const http_target sent{'/' + all, {{all, all}, {"b", ""}}};
+  const auto received = parse_target(target_text(sent)).value();
+  CHECK(received.path == sent.path);
+  CHECK(received.query == sent.query);
+}
+
 } // namespace http_target_test

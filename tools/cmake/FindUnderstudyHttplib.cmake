@@ -1,5 +1,5 @@
 # Finds cpp-httplib: the single header of its authors, or Debian's header with a library. Only the
-# programs and the tests use it. It is never installed.
+# demo, the benchmarks and the tests use it. It is never installed.
 #
 # Defines the target understudy::httplib.
 

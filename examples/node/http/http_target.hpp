@@ -2,13 +2,14 @@
 #pragma once
 
 /// \file
-/// Splits the target of a request into its path and its query (RFC 3986), and decodes them.
+/// Decodes and encodes the target of a request: its path and its query (RFC 3986).
 
 #include <understudy/core/errors.hpp>
 
 #include "http_message.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <optional>
 #include <string>
@@ -46,6 +47,20 @@ namespace detail {
   return plain;
 }
 
+/// Replaces each byte with `%XX`, except for letters, digits and `-._~/`.
+[[nodiscard]] inline std::string escaped(std::string_view plain) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string text;
+  for (const char c : plain) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || std::string_view{"-._~/"}.find(c) != std::string_view::npos)
+      text += c;
+    else
+      text += {'%', digits[byte / 16], digits[byte % 16]};
+  }
+  return text;
+}
+
 /// Removes the scheme and the host from a target in absolute form (RFC 9112, 3.2.2).
 [[nodiscard]] inline std::string_view without_origin(std::string_view target) {
   for (const std::string_view scheme : {"http://", "https://"})
@@ -79,6 +94,15 @@ namespace detail {
     target.query.emplace_back(std::move(*name), std::move(*value));
   }
   return target;
+}
+
+/// Returns the text from which `parse_target` makes `target`.
+[[nodiscard]] inline std::string target_text(const http_target& target) {
+  auto text = detail::escaped(target.path);
+  char separator = '?';
+  for (const auto& [name, value] : target.query)
+    text += std::exchange(separator, '&') + detail::escaped(name) + '=' + detail::escaped(value);
+  return text;
 }
 
 } // namespace node_program
