@@ -7,6 +7,7 @@
 #include "structures/support/structure_run.hpp"
 
 #include <array>
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <map>
@@ -19,6 +20,7 @@ namespace map_runs_test {
 
 using namespace structure_support;
 using namespace understudy::structures;
+using namespace std::chrono_literals;
 
 namespace {
 
@@ -121,6 +123,8 @@ private:
       send(at, some_erase(), note);
     else if (dice < 10)
       send(at, some_touch(), note);
+    else if (dice < 11)
+      race_a_tick(at);
     else if (dice < 15)
       send(at, some_transaction());
     else if (dice < 16)
@@ -131,6 +135,14 @@ private:
       send(at, texts::get_usage{});
     else
       send(at, some_limits(random()));
+  }
+
+  /// Uses a key between its deadline and its tick. Ticks are 10 ms apart, so an earlier deadline
+  /// delays that tick.
+  void race_a_tick(member_id at) {
+    const auto put = some_put();
+    send(at, texts::transact{{texts::put{"early", "", 1ms}, texts::put{put.key, "", 3ms}}});
+    run().schedule(6ms, [this, put] { send(any_caller(), put); });
   }
 
   void follow(const change<texts>& made) override {
