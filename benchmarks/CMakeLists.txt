@@ -9,7 +9,8 @@ set(benchmarks_of_processes large_data_bench processes_bench)
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench step_in_bench view_bench ${benchmarks_of_processes})
+  durable_bench embedded_bench in_process_bench step_in_bench structures_bench view_bench
+  ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)
@@ -39,6 +40,9 @@ foreach(benchmark IN LISTS benchmarks)
   endif()
 endforeach()
 target_link_libraries(log_bench PRIVATE SQLite::SQLite3)
+if(TARGET structures_bench)
+  target_include_directories(structures_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+endif()
 
 if(TARGET node)
   foreach(name IN LISTS benchmarks_of_processes)

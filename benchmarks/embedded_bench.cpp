@@ -65,8 +65,8 @@ void measure(benchmark::State& state, call_style call) {
   };
   const echo_process echo;
   bare_pipeline pipeline{{directory("a"), directory("b"), directory("c")}};
-  remote_follower second{options_of("second")};
-  remote_follower third{options_of("third")};
+  remote_follower<parcel_counter> second{options_of("second")};
+  remote_follower<parcel_counter> third{options_of("third")};
 
   understudy::networked_config config;
   caf::actor_system system{config};

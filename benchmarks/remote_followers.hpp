@@ -9,7 +9,6 @@
 #include <understudy/understudy.hpp>
 
 #include "checked.hpp"
-#include "parcel.hpp"
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -36,9 +35,9 @@ namespace benchmarks {
   return options;
 }
 
-/// A process with one node, which enters the cluster of its seed. Construct it before this process
-/// has threads, because it is forked.
-class remote_follower {
+/// A process with one node of `M`, which enters the cluster of its seed. Construct it before this
+/// process has threads, because it is forked.
+template <understudy::state_machine M> class remote_follower {
 public:
   explicit remote_follower(understudy::node_options options) {
     std::array<int, 2> ends{};
@@ -79,7 +78,7 @@ private:
       understudy::networked_config config;
       caf::actor_system system{config};
       options.seeds = {{id, text.data() + end + 1}};
-      const auto node = checked(understudy::spawn_node<parcel_counter>(system, std::move(options)));
+      const auto node = checked(understudy::spawn_node<M>(system, std::move(options)));
       while (true)
         ::pause();
     } catch (const std::exception& e) {
