@@ -9,7 +9,8 @@
 /// unknown request, and refuse it. A reply has only the member's bytes.
 ///
 /// One entry can change several members. Its change then has a report in place of the reply: the
-/// list of each member's commands and results.
+/// list of each member's commands and results. The report of a transaction ends with the reply to
+/// the combined machine's own command, whose bytes are already in the change.
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/bytes.hpp>
@@ -81,7 +82,11 @@ split_change(const applied_command& change) {
   }
   if (!has_tag)
     return fail(errc::undecodable, "the change of several members has no report");
-  return decode<std::vector<member_part>>(change.reply.view().subspan(report_tag.size()), "report");
+  auto parts
+      = decode<std::vector<member_part>>(change.reply.view().subspan(report_tag.size()), "report");
+  if (parts && !parts->empty() && parts->back().member == whole_machine)
+    parts->back().body = std::move(only.body);
+  return parts;
 }
 
 /// Returns a part of `whole` as the change that the member would make as a state machine by itself.

@@ -22,6 +22,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace understudy::detail {
@@ -114,9 +115,8 @@ template <class M> struct combination {
     const auto part = wire::split_address(command);
     if (part.member == wire::whole_machine) {
       transaction<M> all{machine, at, version};
-      return dispatch<bytes>(
-          typename M::commands{}, part.body.view(), "command", version,
-          [&](const auto& what) { return transact(all, what, part.body, report); });
+      return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", version,
+                             [&](const auto& what) { return transact(all, what, report); });
     }
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
       return require<Tag>(1, version).and_then([&] {
@@ -186,14 +186,13 @@ private:
     return {};
   }
 
-  /// Applies `what`, a command of `M` itself whose bytes are `body`.
+  /// Applies a command of `M` itself.
   template <class C>
-  [[nodiscard]] static expected<bytes> transact(transaction<M>& all, const C& what,
-                                                const bytes& body, bytes& report) {
+  [[nodiscard]] static expected<bytes> transact(transaction<M>& all, const C& what, bytes& report) {
     try {
       const typename C::reply result = M::apply(what, all);
       auto reply = wire::encode_layered(result, {all.version(), version_of<M>});
-      all.steps_.push_back({wire::whole_machine, body, reply});
+      all.steps_.push_back({.member = wire::whole_machine, .reply = reply});
       report = wire::encode_report(all.steps_);
       return reply;
     } catch (const refusal& refused) {
