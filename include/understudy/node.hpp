@@ -269,6 +269,9 @@ template <state_machine M>
 template <state_machine M, class Keeper = machine_keeper<M>>
 [[nodiscard]] expected<node<M>> spawn_node(caf::actor_system& system, node_options options,
                                            M machine = {}) {
+  if constexpr (requires { typename Keeper::kept_machine; })
+    static_assert(std::same_as<typename Keeper::kept_machine, M>,
+                  "the keeper is for another state machine than the node");
   auto body = start_node(system, std::move(options),
                          {.machine = make_port(std::move(machine)),
                           .handlers = machine_handlers<M>,

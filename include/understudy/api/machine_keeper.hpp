@@ -37,6 +37,7 @@ namespace understudy {
 /// data, query with `consistency::linearizable`. Only the log changes the state machine.
 template <class Keeper, state_machine M> class basic_machine_keeper : public keeper_actor {
 public:
+  using kept_machine = M;
   using keeper_actor::keeper_actor;
 
 protected:
