@@ -60,38 +60,70 @@ struct build {
 /// Returns the name of a type without its namespaces and enclosing classes.
 [[nodiscard]] UNDERSTUDY_SEAM std::string short_name(const std::type_info& type);
 
+/// Returns the end of the keys of a member's lines. The adopted member keeps its released keys.
+template <class Tag> [[nodiscard]] std::string suffix_of() {
+  return Tag::number == 0 ? "" : " of member " + std::to_string(Tag::number);
+}
+
 template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
-  if constexpr (command_of<R, M>)
-    return {"command " + short_name(typeid(R)), encode_command<M>(what)};
+  std::string name;
+  if constexpr (understudy::detail::is_member_command<R, M>
+                || understudy::detail::is_member_query<R, M>)
+    name = short_name(typeid(what.request)) + suffix_of<typename R::tag>();
   else
-    return {"query " + short_name(typeid(R)), encode_query<M>(what)};
+    name = short_name(typeid(R));
+  if constexpr (command_of<R, M>)
+    return {"command " + name, encode_command<M>(what)};
+  else
+    return {"query " + name, encode_query<M>(what)};
 }
 
 /// Adds a line for each command or query that exists in `versions.used`.
 template <template <class...> class List, class... Rs>
-void add_layouts(List<Rs...>, const std::string& kind, wire::field_versions versions,
-                 release_lines& to) {
+void add_layouts(List<Rs...>, const std::string& kind, const std::string& suffix,
+                 wire::field_versions versions, release_lines& to) {
   const layout_archive layout{versions};
-  std::size_t position = 0;
+  std::size_t place = 0;
   [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
-    ++position;
+    ++place;
     if (since_of<R> <= versions.used)
-      to.push_back({kind + " " + std::to_string(position),
+      to.push_back({kind + " " + std::to_string(place) + suffix,
                     short_name(typeid(R)) + " " + layout.describe(request) + " -> "
                         + layout.describe(typename R::reply{})});
   };
   (add(Rs{}), ...);
 }
 
+/// Adds the lines of a state machine itself, without those of its members.
+template <class M>
+void add_own_layouts([[maybe_unused]] const M& machine, const std::string& suffix,
+                     wire::field_versions versions, release_lines& to) {
+  if constexpr (!combined_machine<M>)
+    to.push_back({"state" + suffix, layout_archive{versions}.describe(machine)});
+  add_layouts(typename M::commands{}, "command", suffix, versions, to);
+  add_layouts(typename understudy::detail::queries_of<M>::type{}, "query", suffix, versions, to);
+}
+
+template <class M>
+void add_member_layouts(const M& machine, std::uint32_t version, release_lines& to) {
+  using members = understudy::detail::combination<M>;
+  members::for_each_in(version, [&]<class Tag>(Tag) {
+    const auto versions = members::template versions<Tag>::fields_in(version);
+    if (Tag::number != 0 || versions.used != version)
+      to.push_back({"version" + suffix_of<Tag>(), std::to_string(versions.used)});
+    add_own_layouts(machine.template member<Tag>(), suffix_of<Tag>(), versions, to);
+  });
+}
+
 template <class M> [[nodiscard]] release_lines layouts_of(const M& first, std::uint32_t version) {
-  const wire::field_versions versions{version, version_of<M>};
   typed_machine<M> machine{first};
   if (version > 1)
     machine.use_version(version);
-  release_lines lines{{"service", single_spaced(service_name_of<M>())},
-                      {"state", layout_archive{versions}.describe(machine.get())}};
-  add_layouts(typename M::commands{}, "command", versions, lines);
-  add_layouts(typename understudy::detail::queries_of<M>::type{}, "query", versions, lines);
+  release_lines lines{{"service", single_spaced(kind_of<M>().service)}};
+  if constexpr (combined_machine<M>)
+    add_member_layouts(machine.get(), version, lines);
+  add_own_layouts(machine.get(), combined_machine<M> ? " of the combined machine" : "",
+                  {version, version_of<M>}, lines);
   return lines;
 }
 
@@ -106,7 +138,8 @@ concept request_of = command_of<R, M> || query_of<R, M>;
 ///
 /// `first` is the state machine with which nodes start. `samples` are commands and queries, which
 /// run in their order. A sample is identified by its type and its rank among the samples of that
-/// type, so add new samples at the end.
+/// type, so add new samples at the end. `to_member` makes the sample for a member of a combined
+/// machine.
 ///
 /// Fails with `version_unsupported` and one line for each difference. Other codes report a file
 /// that cannot be read or written, or an exception of the state machine.

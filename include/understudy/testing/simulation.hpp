@@ -20,6 +20,7 @@
 /// A broken rule ends the run, so every call that lets time pass may throw `run_failed`. The
 /// exception reports the violation, the events before it, and the status of each node.
 
+#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/testing/simulator/first_machine.hpp>
@@ -42,10 +43,32 @@ public:
   /// Each node starts with a copy of `machine`.
   simulation(simulation_options options, std::uint64_t seed, M machine = {})
       : first_machine<M>{std::move(machine)},
-        simulated_run{std::move(options), seed,
-                      [this](member_id node) { return this->make_machine(node); }} {}
+        simulated_run{std::move(options), seed, maker_of(this)} {
+    if constexpr (version_of<M> > 1 || combined_machine<M>)
+      use_own_build();
+  }
 
-  [[nodiscard]] const M& machine(member_id node) { return machine_in<M>(port_of(node)); }
+  /// Makes the nodes that start from now on run another build, such as the previous release. Each
+  /// starts with a copy of `machine`.
+  template <state_machine Build> void use_other_build(Build machine = {}) {
+    use_build([first = std::move(machine)](member_id) { return make_port(first); },
+              kind_of<Build>());
+  }
+
+  /// Makes the nodes that start from now on run `M` again.
+  void use_own_build() { use_build(maker_of(this), kind_of<M>()); }
+
+  /// Returns the state machine of a node, which must run `M`.
+  [[nodiscard]] const M& machine(member_id node) {
+    const auto& port = port_of(node);
+    UNDERSTUDY_ASSERT(&port.kind() == &kind_of<M>(), "the node runs the simulation's own build");
+    return machine_in<M>(port);
+  }
+
+private:
+  [[nodiscard]] static machine_maker maker_of(const simulation* run) {
+    return [run](member_id node) { return run->make_machine(node); };
+  }
 };
 
 } // namespace understudy::testing

@@ -86,8 +86,11 @@ public:
       }
     for (const auto& own : layouts_)
       if (!own.key.starts_with("query ") && !find_line(stored, own.key))
-        differences_ += path_ + ": the file lacks `" + own.key + " = " + own.value
-                        + "`. A new command needs `since` and a new machine_version\n";
+        differences_
+            += path_ + ": the file lacks `" + own.key + " = " + own.value
+               + (own.key.starts_with("command ") ? "`. A new command needs `since`"
+                                                  : "`. A member needs a row in `versions`")
+               + " and a new machine_version\n";
     for (const auto& line : stored)
       if (is_sample(line) && differences_.empty()) // later samples would repeat the difference
         if (const auto why = thrown_by([&] { replay(line); }))

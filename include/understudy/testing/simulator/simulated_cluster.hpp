@@ -104,6 +104,13 @@ public:
     return begin_process(own, {}, {});
   }
 
+  /// Makes the nodes that start from now on run the state machines of `make`, which are of `kind`.
+  void use_build(machine_maker make, const machine_kind& kind) {
+    make_machine_ = std::move(make);
+    build = [version = kind.version](member_id, const recovered_state&) { return version; };
+    options_.forwarder.since_of = kind.since_in;
+  }
+
   /// Sets the versions of a node that starts with the data `kept`: see `build` and `protocol`.
   void choose_build(member& self, const recovered_state& kept) const {
     if (build)

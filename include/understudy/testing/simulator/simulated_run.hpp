@@ -138,6 +138,8 @@ public:
 
 protected:
   [[nodiscard]] const machine_port& port_of(member_id node);
+  /// Makes the nodes that start from now on run the state machines of `make`, which are of `kind`.
+  void use_build(machine_maker make, const machine_kind& kind);
 
 private:
   std::unique_ptr<simulated_cluster> owned_; ///< null for an existing cluster

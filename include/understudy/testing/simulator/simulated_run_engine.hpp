@@ -203,4 +203,8 @@ UNDERSTUDY_SEAM const machine_port& simulated_run::port_of(member_id node) {
   return all_->part<replica>(node).machine();
 }
 
+UNDERSTUDY_SEAM void simulated_run::use_build(machine_maker make, const machine_kind& kind) {
+  all_->use_build(std::move(make), kind);
+}
+
 } // namespace understudy::testing
