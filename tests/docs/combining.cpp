@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The code on the page docs/combining.md. It is compiled, and not run.
+
+#include <understudy/node.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/locks.hpp>
+#include <understudy/structures/map.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace combining {
+
+using texts = understudy::structures::map<std::string, std::string>;
+
+struct logins : understudy::as_member<1, texts> {};
+struct settings : understudy::as_member<2, texts> {};
+struct editors : understudy::as_member<3, understudy::structures::locks<>> {};
+
+namespace first {
+
+struct service : understudy::combined<service, logins, settings, editors> {};
+
+bool log_in(const understudy::node<service>& node, const std::string& token) {
+  const understudy::caller<texts> all_logins = node.member<logins>();
+  const auto written = all_logins.submit(texts::put{token, "ann"}).get();
+  return written.has_value();
+}
+
+} // namespace first
+
+namespace guarded {
+
+struct edit {
+  using reply = understudy::structures::written;
+  std::string key;
+  std::string value;
+  understudy::structures::fencing_token token;
+  template <class Archive> void serialize(Archive& archive) { archive(key, value, token); }
+};
+
+struct service : understudy::combined<service, logins, settings, editors> {
+  using commands = understudy::commands<edit>;
+
+  static edit::reply apply(const edit& what, transaction& all) {
+    if (!all.member<editors>().holds(what.key, what.token, all.at().stamp))
+      understudy::refuse("the token does not hold the lock of " + what.key);
+    return all.apply<settings>(texts::put{what.key, what.value});
+  }
+};
+
+understudy::expected<void> check(const edit& what) {
+  return understudy::check_command<service>(understudy::encode_command<service>(what));
+}
+
+} // namespace guarded
+
+struct inventory {
+  static constexpr std::uint32_t machine_version = 3;
+  struct restock {
+    using reply = int;
+  };
+  using commands = understudy::commands<restock>;
+  int apply(const restock&) { return ++count; }
+
+  int count = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(count); }
+};
+
+struct stock : understudy::adopted<inventory, 2> {}; // released up to version 2
+
+struct shop : understudy::combined<shop, stock, logins> {
+  static constexpr std::uint32_t machine_version = 4;
+  using versions = understudy::version_table<understudy::adds_member<3, logins>,
+                                             understudy::raises_member<4, stock, 3>>;
+};
+
+understudy::bytes restock() {
+  return understudy::encode_command<shop>(understudy::to_member<stock>(inventory::restock{}));
+}
+
+} // namespace combining
