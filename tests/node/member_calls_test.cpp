@@ -30,6 +30,7 @@ using namespace test_support::stores;
 using test_support::code;
 using test_support::patience;
 using test_support::value;
+using test_support::stores::transfer; // not the leadership transfer of the raft core
 
 namespace {
 
