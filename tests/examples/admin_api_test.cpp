@@ -420,6 +420,11 @@ TEST_CASE_FIXTURE(fixture, "each route refuses invalid parameters before it call
   CHECK(node.told.empty());
 }
 
+TEST_CASE_FIXTURE(fixture, "an admin request with a condition is refused") {
+  CHECK(ask("POST", "/admin/evict", {{"member", "bob"}}, {}, {{"If-Match", "*"}}).status == 400);
+  CHECK(node.told.empty());
+}
+
 TEST_CASE("the documentation has the admin routes and the settings of this build") {
   std::ifstream file{UNDERSTUDY_DOCS "/operating.md"};
   REQUIRE(file);

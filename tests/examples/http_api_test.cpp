@@ -321,6 +321,29 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
   CHECK(error_of(ask("DELETE", "/sessions/0-0")) == "404 session_unknown not_applied");
 }
 
+TEST_CASE_FIXTURE(fixture, "a write is refused if the node would ignore a header with a meaning") {
+  ask("PUT", "/kv/a", "1");
+  for (const std::string name :
+       {"If-Match", "if-none-match", "If-Unmodified-Since", "Content-Range", "Idempotency-Key",
+        "X-HTTP-Method-Override", "Expect", "Understudy-Sesion"}) {
+    CAPTURE(name);
+    for (const auto& refused :
+         {ask("PUT", "/kv/a", "2", {}, {{name, "*"}}),
+          ask("DELETE", "/kv/a", "", {}, {{name, "*"}}),
+          ask("POST", "/add", R"({"key": "a", "by": 1})", {}, {{name, "*"}})}) {
+      CHECK(error_of(refused) == "400 invalid_option not_applied");
+      CHECK(says(detail_of(refused), "the header " + name + ' '));
+    }
+    CHECK(ask("GET", "/kv/a", "", {}, {{name, "*"}}).body == "1");
+  }
+  const auto twice = ask("PUT", "/kv/a", "2", {},
+                         {{"Understudy-Session", session_token({5}, {17})},
+                          {"Understudy-Number", "1"},
+                          {"understudy-number", "2"}});
+  CHECK(says(detail_of(twice), "Understudy-Number is given twice"));
+  CHECK(ask("PUT", "/kv/a", "2", {}, {{"Expect", "100-continue"}, {"X-Id", "1"}}).status == 200);
+}
+
 TEST_CASE_FIXTURE(fixture, "a node that knows no cluster neither judges nor makes a session") {
   const auto token = session_token({5}, {17});
   store.now.cluster = {};

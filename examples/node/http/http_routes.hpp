@@ -6,6 +6,7 @@
 
 #include "error_answer.hpp"
 #include "http_message.hpp"
+#include "write_headers.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -35,9 +36,14 @@ find_route(const Routes& routes, const http_request& asked) {
   for (const auto& r : routes) {
     if (r.prefix ? !asked.path.starts_with(r.path) : asked.path != r.path)
       continue;
-    if (r.method == method)
-      return &r;
-    allowed += (allowed.empty() ? "" : ", ") + std::string{r.method};
+    if (r.method != method) {
+      allowed += (allowed.empty() ? "" : ", ") + std::string{r.method};
+      continue;
+    }
+    if (method != "GET")
+      if (const auto good = check_write_headers(asked); !good)
+        return tl::unexpected{error_answer(good.error())};
+    return &r;
   }
   if (allowed.empty())
     return tl::unexpected{
