@@ -115,8 +115,11 @@ private:
   }
 
   [[nodiscard]] static response as_first_event(const expected<std::string>& json) {
-    return json ? response{.type = "text/event-stream", .body = *as_event(json)}
-                : as_response(json);
+    if (!json)
+      return as_response(json);
+    response first{.type = "text/event-stream", .body = *as_event(json)};
+    first.headers.emplace_back("X-Accel-Buffering", "no"); // nginx would hold the events back
+    return first;
   }
 
   [[nodiscard]] response events() const {

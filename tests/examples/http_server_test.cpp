@@ -510,6 +510,21 @@ TEST_CASE(
   CHECK(reader.hear() == "0\r\n\r\n");
 }
 
+TEST_CASE("a passing error is an event for a caller that asks a stream for events") {
+  busy_server busy{{.connections_max = 1}};
+  busy.add_callers(1);
+  httplib::Client client{"127.0.0.1", busy.server.address().port};
+  const httplib::Headers events{{"Accept", "text/event-stream"}};
+  const auto got = client.Get("/watch", events);
+  REQUIRE(got);
+  CHECK(got->status == 200);
+  CHECK(got->get_header_value("Content-Type") == "text/event-stream");
+  CHECK(got->body.starts_with("retry: 1000\nevent: failure\ndata: {\"error\":\"overloaded\""));
+  CHECK(client.Get("/watch")->status == 503);
+  CHECK(client.Get("/kv/a", events)->status == 503);
+  CHECK(client.Get("/watch?%", events)->status == 400);
+}
+
 TEST_CASE("a reader that takes nothing loses its stream") {
   fixture brief{.limits = {.answer_max = 1s}};
   wire stuck{brief.server.address().port};

@@ -50,6 +50,7 @@ understudy_system_test(example.cluster_demo 300
 understudy_system_test(example.cluster_demo.paused 300
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_system_test(ui.browser 400 "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
+understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS cut_off_leader seed_names)

@@ -11,6 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "../http/event_stream.hpp"
 #include "../http/http_message.hpp"
 #include "../process/log.hpp"
 
@@ -83,10 +84,10 @@ private:
       text = ":\n\n"; // a comment shows that the connection still works
     take(std::move(text));
   };
-  return {.type = "text/event-stream",
-          .headers = {{"Cache-Control", "no-store"}},
-          .more = std::move(more),
-          .period = period};
+  auto stream = event_answer();
+  stream.more = std::move(more);
+  stream.period = period;
+  return stream;
 }
 
 } // namespace node_program

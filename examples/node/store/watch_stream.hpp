@@ -5,6 +5,7 @@
 /// Serves `GET /watch` as server-sent events.
 
 #include "../http/error_answer.hpp"
+#include "../http/event_stream.hpp"
 #include "../http/http_parameters.hpp"
 #include "change_json.hpp"
 #include "service.hpp"
@@ -31,11 +32,6 @@ namespace detail {
   return text + "id: " + std::to_string(batch.next.previous().value) + "\n\n";
 }
 
-[[nodiscard]] inline std::string error_event(const understudy::failure& why) {
-  return "event: failure\ndata: " + nlohmann::ordered_json::parse(error_answer(why).body).dump()
-         + "\n\n";
-}
-
 /// Returns the first index to send, if the request names it. A browser that reconnects repeats
 /// `from`, so its header wins.
 [[nodiscard]] inline understudy::expected<std::optional<std::uint64_t>>
@@ -57,13 +53,12 @@ watch_begin_of(const http_request& asked) {
       return take(std::nullopt);
     next(std::chrono::seconds{1}, [=](const understudy::expected<table_changes>& batch) {
       *failed = !batch;
-      take(batch ? events_of(*batch, prefix) : error_event(batch.error()));
+      take(batch ? events_of(*batch, prefix) : failure_event(error_answer(batch.error())));
     });
   };
-  return {.type = "text/event-stream",
-          .body = events_of(first, prefix),
-          .headers = {{"Cache-Control", "no-store"}},
-          .more = std::move(more)};
+  auto stream = event_answer(events_of(first, prefix));
+  stream.more = std::move(more);
+  return stream;
 }
 
 /// Passes the first changes to `then`, without waiting for new ones.

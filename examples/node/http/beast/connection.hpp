@@ -10,6 +10,7 @@
 #include <understudy/security/tls_context.hpp>
 
 #include "../error_answer.hpp"
+#include "../event_stream.hpp"
 #include "../http_message.hpp"
 #include "port_state.hpp"
 #include "request_reader.hpp"
@@ -227,7 +228,9 @@ private:
   /// Sends the last response. The input may continue in the middle of a request.
   void refuse(const http_answer& answer) { send_whole(answer, false); }
 
-  void send_whole(const http_answer& answer, bool keep_alive) {
+  void send_whole(const http_answer& given, bool keep_alive) {
+    const auto event = as_retry_event(request(), given);
+    const auto& answer = event ? *event : given;
     auto text = head_of(
         answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt});
     if (request().method != "HEAD")
