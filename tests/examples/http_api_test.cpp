@@ -43,11 +43,19 @@ public:
     };
     then(understudy::answered<key_value::written>{std::visit(apply, what), {at.index, 2}});
   }
-  table_watcher watch(understudy::log_index from) override {
-    asked_from = from;
-    return [this](interval, const changes_taker& then) {
-      then(unless_failing(table_changes{std::exchange(changes, {}), {index + 1}}));
+  /// A read that may wait completes in `publish`.
+  change_reader reader() override {
+    return [this](understudy::log_index from, interval wait, changes_taker then) {
+      if (wait > 0s) {
+        feed = std::move(then);
+        return;
+      }
+      asked_from = from;
+      then(unless_failing(table_changes{{}, {index + 1}}));
     };
+  }
+  void publish() {
+    std::exchange(feed, {})(unless_failing(table_changes{std::exchange(changes, {}), {index + 1}}));
   }
   void get(const key_value::get& what, const understudy::read_options& how, interval limit,
            taker<key_value::lookup> then) override {
@@ -71,6 +79,7 @@ public:
 
   key_value table;
   std::vector<understudy::change<key_value>> changes;
+  changes_taker feed;
   understudy::log_index asked_from;
   understudy::failure wanted;
   understudy::node_status now{
@@ -515,6 +524,7 @@ TEST_CASE_FIXTURE(fixture, "a watch streams the writes that changed a key with i
   ask("DELETE", "/kv/a/1");
   ask("PUT", "/kv/b");
   ask("POST", "/clear", R"({"prefix": "b"})");
+  store.publish();
   CHECK(part_now(stream).value() == R"(id: 11
 data: {"changes":[{"op":"put","key":"a/1","value":"two\nlines"}]}
 
@@ -548,9 +558,14 @@ TEST_CASE_FIXTURE(fixture, "a watch begins after the last event, at its index, o
 TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
   const auto stream = ask("GET", "/watch");
   store.wanted = {errc::history_lost};
+  store.publish();
   CHECK(part_now(stream).value().starts_with("event: failure\ndata: {\"error\":\"history_lost\""));
   CHECK_FALSE(part_now(stream));
   CHECK(ask("GET", "/watch", "", {{"from", "1"}}).status == 410);
+  store.wanted = {};
+  const auto next = ask("GET", "/watch");
+  store.publish();
+  CHECK(part_now(next) == "id: 10\n\n");
 }
 
 } // namespace http_api_test

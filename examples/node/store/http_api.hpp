@@ -148,7 +148,7 @@ private:
     });
   }
 
-  void watch(const call& c) { watch_stream(c.asked, service_, c.reply); }
+  void watch(const call& c) { watches_.answer(c.asked, c.reply); }
 
   static http_answer limits_answer(const http_request& asked,
                                    const answer_of<key_value::totals>& got) {
@@ -390,6 +390,7 @@ private:
   void list_routes(const call& c) { c.reply(list_of(routes)); }
 
   service& service_;
+  watch_streams watches_{service_};
   http_counters& counters_;
   port_dates ports_;
   std::atomic<bool> draining_ = false;

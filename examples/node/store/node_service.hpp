@@ -46,12 +46,19 @@ public:
             std::move(then)));
   }
 
-  table_watcher watch(understudy::log_index from) override {
-    return [source = node_.watch(from), &loop = loop_](interval wait, changes_taker then) mutable {
-      source.async_next(loop.executor(), wait).then([source, then = std::move(then)](auto batch) {
-        then(std::move(batch).map(
-            [&](auto changes) { return table_changes{std::move(changes), source.position()}; }));
-      });
+  change_reader reader() override {
+    return [of = node_, &loop = loop_](understudy::log_index from, interval wait,
+                                       changes_taker then) {
+      auto read = [source = of.watch(from), &loop, wait, then = std::move(then)]() mutable {
+        source.async_next(loop.executor(), wait).then([source, to = std::move(then)](auto batch) {
+          to(std::move(batch).map(
+              [&](auto changes) { return table_changes{std::move(changes), source.position()}; }));
+        });
+      };
+      if (wait > read_pause && of.status().applied < from)
+        loop.after(read_pause, std::move(read));
+      else
+        read();
     };
   }
 
@@ -68,6 +75,9 @@ public:
   understudy::node_status status() const override { return node_.status(); }
 
 private:
+  /// Pause of a reader that has caught up. Without it, each single write would cost a read.
+  static constexpr std::chrono::milliseconds read_pause{2};
+
   template <class C>
   void submit_one(const C& what, const std::optional<write_name>& name, interval limit,
                   taker<key_value::written> then) {

@@ -43,8 +43,9 @@ struct table_changes {
 
 using changes_taker = std::function<void(understudy::expected<table_changes>)>;
 
-/// Passes the next changes to `then`, or none after `wait`. It may outlive its `service`.
-using table_watcher = std::function<void(understudy::interval wait, changes_taker then)>;
+/// Passes changes from an index on to `then`, or none after `wait`. It may outlive its `service`.
+using change_reader = std::function<void(understudy::log_index from, understudy::interval wait,
+                                         changes_taker then)>;
 
 template <class T> using answer_of = understudy::expected<understudy::answered<T>>;
 
@@ -73,7 +74,7 @@ public:
                     taker<key_value::totals> then)
       = 0;
 
-  [[nodiscard]] virtual table_watcher watch(understudy::log_index from) = 0;
+  [[nodiscard]] virtual change_reader reader() = 0;
 
   virtual void open_session(interval limit, taker<understudy::session_id> then) = 0;
   virtual void close_session(understudy::session_id which, interval limit, done_taker then) = 0;
