@@ -63,10 +63,12 @@ TEST_CASE_FIXTURE(node_fixture, "a page refuses unknown paths, and its events en
 }
 
 TEST_CASE_FIXTURE(node_fixture, "an asynchronous page has the paths of the other page") {
-  const async_page shown{found().async({})};
+  const auto one = found();
+  wait(one, [](const node_status& s) { return s.ready; });
+  const async_page shown{one.async({})};
   const auto get = [&](const char* path) {
     const auto got = std::make_shared<std::promise<page::response>>();
-    shown.get(path, [got](page::response one) { got->set_value(std::move(one)); });
+    shown.get(path, [got](page::response reply) { got->set_value(std::move(reply)); });
     return got->get_future().get();
   };
   CHECK(json::parse(get("/state").body).at("members").size() == 1);
