@@ -46,6 +46,36 @@ template <class T, class Begin> [[nodiscard]] auto as_deferred(executor on, Begi
       on ? std::make_shared<const executor>(std::move(on)) : nullptr, std::move(adapted)};
 }
 
+template <class Structure>
+[[nodiscard]] lease_source lease_source_of(const caller<Structure>& from) {
+  const auto read
+      = [from, changes = from.watch({})](std::optional<log_index> anew, const executor& on,
+                                         result_taker<std::vector<holder_id>> then) mutable {
+          if (anew)
+            changes = from.watch(*anew);
+          changes.async_next(on).then([then = std::move(then)](const auto& batch) {
+            then(batch.map(granted_in<Structure>));
+          });
+        };
+  return {read, from.ended()};
+}
+
+/// Sends the command for `call`. Passes its reply to `keep`, and then to `then`. Both run on `on`.
+template <class Structure, class Request, class Keep>
+void submit_lease_call(const caller<Structure>& from, const Request& request, holder_id who,
+                       const lease_call& call, const executor& on,
+                       const result_taker<lease_reply>& then, Keep keep) {
+  send_command<Structure>(request, who, call, [&](const auto& what) {
+    from.async(on).submit_with_receipt(what, call.deadline).then([then, keep](auto result) {
+      if (!result)
+        return then(tl::unexpected{std::move(result.error())});
+      const auto position = as_lease_reply(result->value, result->receipt.index);
+      keep(result->value);
+      then(position);
+    });
+  });
+}
+
 /// The part of an order that sends the commands of `Structure`, and ends the wait with a `Result`.
 template <class Structure, class Request, class Result> class typed_order : public lease_order {
 public:
@@ -69,15 +99,7 @@ protected:
   template <class Keep>
   void submit(holder_id who, const lease_call& call, const executor& on,
               const result_taker<lease_reply>& then, Keep keep) {
-    send_command<Structure>(request_, who, call, [&](const auto& what) {
-      caller_.async(on).submit_with_receipt(what, call.deadline).then([then, keep](auto result) {
-        if (!result)
-          return then(tl::unexpected{std::move(result.error())});
-        const auto position = as_lease_reply(result->value, result->receipt.index);
-        keep(result->value);
-        then(position);
-      });
-    });
+    submit_lease_call(caller_, request_, who, call, on, then, keep);
   }
 
 private:
@@ -95,7 +117,7 @@ public:
   template <class Order, class Structure>
   [[nodiscard]] static lease_calls of(caf::actor_system& system, const caller<Structure>& from) {
     const auto owner
-        = std::make_shared<const actor_owner>(system.spawn<contender_actor>(source_of(from)));
+        = std::make_shared<const actor_owner>(system.spawn<contender_actor>(lease_source_of(from)));
     return {system, [owner, from](const Request& request, const std::stop_token& stop,
                                   const result_taker<Result>& then) {
               if (auto bad = check(request))
@@ -192,20 +214,6 @@ private:
   /// The state machine checks the other fields.
   [[nodiscard]] static complaint check(const Request& request) {
     return check_duration("lease", request.lease, std::chrono::milliseconds{1});
-  }
-
-  template <class Structure>
-  [[nodiscard]] static lease_source source_of(const caller<Structure>& from) {
-    const auto read
-        = [from, changes = from.watch({})](std::optional<log_index> anew, const executor& on,
-                                           result_taker<std::vector<holder_id>> then) mutable {
-            if (anew)
-              changes = from.watch(*anew);
-            changes.async_next(on).then([then = std::move(then)](const auto& batch) {
-              then(batch.map(granted_in<Structure>));
-            });
-          };
-    return {read, from.ended()};
   }
 
   caf::actor_system* system_;

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs an actor on one node at a time. docs/structures.md is the manual.
+///
+/// \code
+///   const auto scheduler = spawn_singleton(system, node, {.key = "scheduler"},
+///       [&](singleton_lease lease) { return system.spawn(schedule, lease); });
+/// \endcode
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/public_messages.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/coordination/lease_calls.hpp>
+#include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/coordination/singleton_manager.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/node.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/structures/checks.hpp>
+#include <understudy/structures/lease_request.hpp>
+#include <understudy/structures/locks.hpp>
+
+#include <chrono>
+#include <concepts>
+#include <future>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::structures {
+
+template <class Key = std::string> struct singleton_options {
+  Key key = {}; ///< of the lock. It is equal on all nodes
+  /// Time for which a dead node blocks the singleton. At least 100 ms, and well above the time of
+  /// an election, because the actor is killed if its lease is not renewed.
+  interval lease = std::chrono::seconds{10};
+  /// Time for the actor to end after its exit message. Then it is killed, and its lease expires.
+  interval stop_limit = std::chrono::seconds{5};
+  /// Time after the end of the actor until its node waits for the lease again. It doubles with each
+  /// run that is shorter than `pause_max`. At least 1 ms.
+  interval pause_min = std::chrono::milliseconds{100};
+  interval pause_max = std::chrono::seconds{30};
+  std::string label = {}; ///< describes the holder in the reply to `describe`; default: node's name
+  log_sink log = log_to_stderr; ///< takes warnings, such as a failure of the actor; may be empty
+};
+
+/// One node's part in a singleton. Copies are handles of that part and of the node. The part stops
+/// when its last handle is destroyed. Thread-safe.
+class singleton {
+public:
+  /// Made by `spawn_singleton`.
+  singleton(const caf::actor& manager, std::shared_future<expected<void>> ended)
+      : manager_{new caf::actor{manager},
+                 [](const caf::actor* last) {
+                   stop(*last);
+                   delete last;
+                 }},
+        ended_{std::move(ended)} {}
+
+  /// Stops the actor if it runs here, and then releases the lease. `leave` and `shut_down` of the
+  /// node do that too. Waiting for the future is optional.
+  std::shared_future<expected<void>> stop() const {
+    stop(*manager_);
+    return ended_;
+  }
+
+  /// Returns the future that is set when this node's part has stopped. After a failure the lease
+  /// passes on at its deadline, and the actor may still be in a handler: `timed_out` after
+  /// `stop_limit`, `outcome_unknown` if the release got no reply, `stopped` if the node ended
+  /// first.
+  [[nodiscard]] std::shared_future<expected<void>> ended() const { return ended_; }
+
+private:
+  static void stop(const caf::actor& manager) {
+    post_from_outside(forget_type(manager), node_leaves{});
+  }
+
+  std::shared_ptr<const caf::actor> manager_;
+  std::shared_future<expected<void>> ended_;
+};
+
+namespace detail {
+
+/// Time that a leave grants to the release, after `stop_limit`.
+inline constexpr interval release_limit = std::chrono::seconds{2};
+
+template <class Key> [[nodiscard]] complaint check(const singleton_options<Key>& o) {
+  using namespace std::chrono_literals;
+  for (auto bad :
+       {check_duration("lease", o.lease, 100ms), check_duration("stop_limit", o.stop_limit),
+        check_duration("pause_min", o.pause_min, 1ms),
+        check_duration("pause_max", o.pause_max, o.pause_min)})
+    if (bad)
+      return bad;
+  return locks<Key>::check(typename locks<Key>::acquire{
+      .key = o.key, .holder = {1}, .lease = o.lease, .label = o.label});
+}
+
+template <class M, class Key, class Spawn>
+[[nodiscard]] expected<singleton> start_singleton(caf::actor_system& system, const node<M>& host,
+                                                  const caller<locks<Key>>& calls,
+                                                  singleton_options<Key> options, Spawn spawn) {
+  const auto name = host.status().name;
+  if (options.label.empty())
+    options.label = name;
+  if (auto bad = check(options))
+    return fail(errc::invalid_option, std::move(*bad));
+  const lock_request<Key> request{
+      .key = options.key, .lease = options.lease, .label = options.label};
+  auto prefix = log_prefix(name) + "singleton";
+  if constexpr (std::convertible_to<Key, std::string_view>)
+    prefix.append(" ").append(options.key);
+
+  singleton_job job{{options.lease, options.stop_limit, options.pause_min, options.pause_max},
+                    lease_source_of(calls)};
+  job.send = [calls, request](holder_id who, const lease_call& call, const executor& on,
+                              const result_taker<lease_reply>& then) {
+    submit_lease_call(calls, request, who, call, on, then, [](const auto&) {});
+  };
+  job.spawn = [spawn = std::move(spawn)](singleton_lease lease) mutable {
+    return caf::actor_cast<caf::actor>(spawn(std::move(lease)));
+  };
+  job.warn = [log = options.log, prefix](std::string_view text) {
+    if (log)
+      log(prefix + ": " + std::string{text});
+  };
+  job.result = std::make_shared<result_slot<void>>(failure{errc::stopped, "its actor was killed"});
+  auto ended = job.result->future().share();
+  const auto manager = system.spawn<singleton_manager, caf::detached>(std::move(job));
+  host.before_leave(manager, options.stop_limit + release_limit);
+  return singleton{manager, std::move(ended)};
+}
+
+} // namespace detail
+
+/// Lets `host` take its turn to run an actor. Call it on every node that may run the actor.
+///
+/// `spawn(singleton_lease)` returns a new actor, typed or not. The singleton's own thread calls it
+/// each time the node has got the lease. If the actor ends for any reason, the lease passes to the
+/// next node in line. Fails with `invalid_option`.
+template <class Key, std::invocable<singleton_lease> Spawn>
+[[nodiscard]] expected<singleton> spawn_singleton(caf::actor_system& system,
+                                                  const node<locks<Key>>& host,
+                                                  singleton_options<Key> options, Spawn spawn) {
+  return detail::start_singleton(system, host, host, std::move(options), std::move(spawn));
+}
+
+/// `spawn_singleton` for a combined machine, whose member `Tag` has the locks.
+template <class Tag, class M, std::invocable<singleton_lease> Spawn>
+[[nodiscard]] expected<singleton>
+spawn_singleton(caf::actor_system& system, const node<M>& host,
+                singleton_options<typename Tag::machine::key_type> options, Spawn spawn) {
+  return detail::start_singleton(system, host, host.template member<Tag>(), std::move(options),
+                                 std::move(spawn));
+}
+
+} // namespace understudy::structures
