@@ -2,7 +2,8 @@
 
 include(compatibility/outputs.cmake)
 understudy_glob(examples ../examples *.cpp service/*.cpp)
-list(REMOVE_ITEM examples cluster_demo.cpp node.cpp nodectl.cpp) # these need arguments
+# These need arguments.
+list(REMOVE_ITEM examples cluster_demo.cpp job_service.cpp node.cpp nodectl.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   if(TARGET ${name})
