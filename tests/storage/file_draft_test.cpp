@@ -34,16 +34,9 @@ bytes image_of(std::size_t size) {
   return bytes{text};
 }
 
-store_write entries(std::uint64_t first, std::uint64_t last) {
-  store_write what;
-  for (auto i = first; i <= last; ++i)
-    what.entries.push_back(i == 1 ? entry_of(1, 1, made_of({7}, {7})) : entry_of(i, 1, "x"));
-  return what;
-}
-
 /// A store with 100 entries, whose images have pieces of 64 bytes.
 struct bench {
-  bench() { REQUIRE(write(entries(1, 100))); }
+  bench() { REQUIRE(write(write_of_entries(1, 100))); }
 
   expected<void> write(const store_write& what) {
     return store.write(what).and_then([&] { return store.sync(); });
@@ -126,7 +119,7 @@ TEST_CASE("a drafted snapshot overtakes entries that wait for the space that it 
   bench b;
   const auto made = b.draft(99, image_of(500)).value();
   b.disk->limit_room(b.disk->bytes_taken());
-  REQUIRE(b.write(entries(101, 140)).error().code == errc::storage_full);
+  REQUIRE(b.write(write_of_entries(101, 140)).error().code == errc::storage_full);
   REQUIRE(b.store.write({.base = made}));
   CHECK(b.files(".new") == 0);
   static_cast<void>(b.store.take_runs()); // they keep the removed segments open

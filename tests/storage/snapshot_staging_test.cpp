@@ -33,18 +33,11 @@ std::shared_ptr<const snapshot> image_at(std::uint64_t index, std::size_t size =
   return made;
 }
 
-store_write entries(std::uint64_t first, std::uint64_t last) {
-  store_write what;
-  for (auto i = first; i <= last; ++i)
-    what.entries.push_back(i == 1 ? entry_of(1, 1, made_of({7}, {7})) : entry_of(i, 1, "x"));
-  return what;
-}
-
 struct bench {
   std::shared_ptr<faulty_disk> disk = std::make_shared<faulty_disk>();
   durable_store store = open_store(disk).value();
 
-  bench() { write(entries(1, 40)); }
+  bench() { write(write_of_entries(1, 40)); }
 
   void write(const store_write& what) {
     REQUIRE(store.write(what));
@@ -125,7 +118,7 @@ TEST_CASE("files that are staged bear the cluster's name, though it was not know
   auto disk = std::make_shared<faulty_disk>();
   auto store = open_store(disk).value();
   const auto stage = store.stager();
-  REQUIRE(store.write(entries(1, 10)));
+  REQUIRE(store.write(write_of_entries(1, 10)));
   REQUIRE(store.sync());
   REQUIRE(stage(*image_at(8)));
   REQUIRE(store.write({.base = image_at(8)}));
@@ -143,10 +136,10 @@ TEST_CASE("on a full disk what was staged gives way to the log, and the log cont
   };
   SUBCASE("where the log needs a segment before the snapshot gets its name") {
     bench b;
-    b.write(entries(41, 200));
+    b.write(write_of_entries(41, 200));
     b.disk->limit_room(room_taken(b.disk) + 7'000);
     REQUIRE(b.store.stager()(*image_at(199)));
-    REQUIRE(b.store.write(entries(201, 220)));
+    REQUIRE(b.store.write(write_of_entries(201, 220)));
     static_cast<void>(b.store.sync());
     REQUIRE(b.store.write({.base = image_at(199)}));
     CHECK(b.store.sync());
@@ -169,7 +162,7 @@ TEST_CASE("a store says that it left a snapshot out, until one is there") {
   SUBCASE("that was staged, and gave way to the log") {
     b.disk->limit_room(room + 6'000);
     REQUIRE(b.store.stager()(*image_at(30)));
-    REQUIRE(b.store.write(entries(41, 60)));
+    REQUIRE(b.store.write(write_of_entries(41, 60)));
     REQUIRE(b.store.sync());
     CHECK(b.snapshots().empty());
   }
@@ -189,14 +182,14 @@ TEST_CASE("a large snapshot is written while the log continues") {
     return durable_store::open(std::move(held), store_owner).value();
   };
   auto store = open();
-  REQUIRE(store.write(entries(1, 40)));
+  REQUIRE(store.write(write_of_entries(1, 40)));
   REQUIRE(store.sync());
   const auto large = image_at(30, std::size_t{20} << 20);
   expected<void> staged;
   std::thread elsewhere{[&, stage = store.stager()] { staged = stage(*large); }};
   std::uint64_t last = 40;
   for (; last < 240; ++last) {
-    REQUIRE(store.write(entries(last + 1, last + 1)));
+    REQUIRE(store.write(write_of_entries(last + 1, last + 1)));
     REQUIRE(store.sync());
   }
   elsewhere.join();

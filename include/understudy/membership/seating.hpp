@@ -15,7 +15,6 @@
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>

@@ -84,4 +84,12 @@ struct recorded_run {
   std::vector<run_point> points; ///< by the number of operations done
 };
 
+/// Returns a write of the entries from `first` to `last`. Entry 1 is a configuration.
+[[nodiscard]] inline store_write write_of_entries(std::uint64_t first, std::uint64_t last) {
+  store_write what;
+  for (auto i = first; i <= last; ++i)
+    what.entries.push_back(i == 1 ? entry_of(1, 1, made_of({7}, {7})) : entry_of(i, 1, "x"));
+  return what;
+}
+
 } // namespace support
