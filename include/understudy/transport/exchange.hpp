@@ -296,6 +296,8 @@ private:
       sockets_.change(a.to, a.on ? socket_change::read : socket_change::halt);
     for (const auto id : out.close)
       sockets_.change(id, socket_change::close);
+    if (shared_->closed) // this node drops all data, so every peer seems silent
+      out.complaints.clear();
     for (const auto& text : out.complaints) {
       const auto own = shared_->board.read();
       post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
