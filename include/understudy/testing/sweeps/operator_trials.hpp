@@ -121,8 +121,13 @@ private:
     return seen.newest.index == seen.committed.index && !seen.newest.content->joint() && plan
            && is_at_rest(plan->reason)
            && std::ranges::none_of(seen.newest.content->members, [this](const member& m) {
-                return m.status == standing::leaving && run_.runs(m.id);
+                return m.status == standing::leaving && is_at_work(m.id);
               });
+  }
+
+  /// Returns false after a leave has ended. A real process then stops, but a simulated one runs on.
+  [[nodiscard]] bool is_at_work(member_id id) {
+    return run_.runs(id) && run_.part<monitor>(id).status().leaving != leave_step::ended;
   }
 
   [[nodiscard]] const configuration& newest() {
