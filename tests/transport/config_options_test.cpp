@@ -8,7 +8,6 @@
 #include "support/scratch.hpp"
 
 #include <chrono>
-#include <iostream>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -31,6 +30,8 @@ struct parsed : networked_config {
                                              : "[understudy]\n" + lines + "\n"};
     REQUIRE_FALSE(parse(std::move(arguments), file));
   }
+
+  [[nodiscard]] std::string help() const { return custom_options_.help_text(); }
 
   std::string own_name;
 };
@@ -63,11 +64,7 @@ TEST_CASE("the command line overrides the file, which overrides the program's de
 }
 
 TEST_CASE("--help shows the options") {
-  const std::ostringstream text;
-  auto* const before = std::cout.rdbuf(text.rdbuf());
-  const parsed config{{"--help"}};
-  std::cout.rdbuf(before);
-  CHECK(text.str().find("--understudy.seeds=") != std::string::npos);
+  CHECK(parsed{{"--name=shop"}}.help().find("--understudy.seeds=") != std::string::npos);
 }
 
 TEST_CASE("an error names the option as the user wrote it") {
@@ -88,11 +85,9 @@ TEST_CASE("an error names the option as the user wrote it") {
   CHECK(error_of({"--understudy.listen=0.0.0.0:1", "--understudy.advertise=127.0.0.1:1"})
             .find("understudy.insecure")
         != std::string::npos);
-#if !UNDERSTUDY_CAF_1 // CAF 1.x reports them itself
   CHECK(error_of({}, "heartbeat=50")
         == "understudy.heartbeat must be a time such as 50ms, and is 50");
   CHECK(error_of({}, "expect=-1").starts_with("understudy.expect must be a whole number"));
-#endif
 }
 
 TEST_CASE("nodes and clients start with these options") {

@@ -194,7 +194,9 @@ TEST_CASE("a broker of the application can wait for a call") {
 }
 
 TEST_CASE("networked_config sets none of CAF's options") {
-  CHECK(networked_config{}.content == config{}.content);
+  config plain;
+  plain.load<caf::io::middleman>(); // on CAF 1.x this stores the module's defaults
+  CHECK(networked_config{}.content == plain.content);
 }
 
 TEST_CASE("a node with a network starts and stops a thousand times and leaves nothing behind") {

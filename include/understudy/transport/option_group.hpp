@@ -6,6 +6,8 @@
 
 #include <understudy/api/caf_version.hpp>
 
+#include <caf/string_algorithms.hpp>
+
 #include <concepts>
 #include <string>
 #include <string_view>
@@ -26,8 +28,15 @@ public:
 #if UNDERSTUDY_CAF_1
   explicit option_declarer(caf::actor_system_config& config) : all_{config.custom_options()} {}
 
+  /// CAF 1.x reads `a:1,b:2` as a dictionary. So the option keeps any value as it is, and
+  /// `option_reader` converts it.
   template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
-    all_.add(caf::make_config_option<T>(option_group, name, help));
+    static const auto lenient = [] {
+      auto meta = *caf::detail::option_meta_state_instance<T>();
+      meta.sync = [](void*, caf::config_value&) { return caf::error{}; };
+      return meta;
+    }();
+    all_.add(caf::config_option{option_group, name, help, &lenient});
   }
 #else
   explicit option_declarer(caf::actor_system_config& config)
@@ -72,6 +81,8 @@ public:
     if (found == unread_.end())
       return;
 #if UNDERSTUDY_CAF_1
+    if constexpr (std::same_as<T, std::vector<std::string>>)
+      split_at_commas(found->second);
     const auto typed = caf::get_as<T>(found->second);
 #else
     const auto typed = caf::get_if<T>(&std::as_const(found->second));
@@ -93,6 +104,18 @@ public:
   }
 
 private:
+#if UNDERSTUDY_CAF_1
+  /// Makes a list of a text from the command line, unless it has CAF's syntax `["a", "b"]`.
+  static void split_at_commas(caf::config_value& value) {
+    const auto* text = caf::get_if<std::string>(&value);
+    if (!text || text->starts_with("[\""))
+      return;
+    std::vector<std::string> items;
+    caf::split(items, *text, ',', false);
+    value = items;
+  }
+#endif
+
   template <class T> [[nodiscard]] static const char* kind_of() {
     if constexpr (std::same_as<T, bool>)
       return "true or false";
