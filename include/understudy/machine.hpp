@@ -155,7 +155,7 @@ template <class... Rs> struct listed {
 
   /// The position of `R`, or the size of the list if `R` is missing.
   template <class R>
-  static constexpr std::size_t place = [] {
+  static constexpr std::size_t position = [] {
     std::size_t at = 0;
     static_cast<void>(((std::same_as<R, Rs> || (++at, false)) || ...));
     return at;
@@ -176,9 +176,9 @@ template <class... Rs> struct listed {
 
   static constexpr std::array<std::uint32_t, size> versions() { return {since_of<Rs>...}; }
 
-  static std::string name_at(std::size_t place) {
+  static std::string name_at(std::size_t position) {
     const std::array<const std::type_info*, size> types{&typeid(Rs)...};
-    return place < size ? readable_name(*types[place]) : "an unknown command";
+    return position < size ? readable_name(*types[position]) : "an unknown command";
   }
 };
 
@@ -278,7 +278,7 @@ concept query_of
 /// Encodes a command for the log, as its position in the list and its bytes.
 template <state_machine M, command_of<M> C>
 [[nodiscard]] bytes encode_command(const C& what, bytes_pool* pool = nullptr) {
-  constexpr std::size_t tag = detail::commands_traits<M>::template place<C>;
+  constexpr std::size_t tag = detail::commands_traits<M>::template position<C>;
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else
@@ -287,7 +287,7 @@ template <state_machine M, command_of<M> C>
 
 /// Encodes a query, as its position in the list and its bytes.
 template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const Q& what) {
-  constexpr std::size_t tag = detail::queries_traits<M>::template place<Q>;
+  constexpr std::size_t tag = detail::queries_traits<M>::template position<Q>;
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else

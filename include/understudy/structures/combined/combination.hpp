@@ -71,8 +71,8 @@ template <class M> struct combination {
   }
 
   template <class R> [[nodiscard]] static bytes encode(const R& what) {
-    constexpr auto tag = command_of<R, M> ? commands_traits<M>::template place<R>
-                                          : queries_traits<M>::template place<R>;
+    constexpr auto tag = command_of<R, M> ? commands_traits<M>::template position<R>
+                                          : queries_traits<M>::template position<R>;
     return wire::address_request(wire::whole_machine,
                                  wire::encode_request(tag, what, version_of<M>));
   }
