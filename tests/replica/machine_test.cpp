@@ -311,7 +311,7 @@ TEST_CASE("every tag that a list can be long enough for is read as it was writte
     REQUIRE(parts->tag == tag);
     REQUIRE(parts->body.size() == 1);
   }
-  const auto beyond = wire::encode(cereal::make_size_tag(std::size_t{detail::tags_max}));
+  const auto beyond = wire::encode(cereal::make_size_tag(std::size_t{wire::versioned_tag}));
   CHECK_FALSE(wire::split_request(beyond.view()));
 }
 
