@@ -20,8 +20,8 @@ namespace combined_test {
 using namespace understudy;
 using namespace std::chrono_literals;
 using namespace test_support::stores;
-using test_support::stores::transfer; // not the leadership transfer of the raft core
 using doctest::Contains;
+using test_support::stores::transfer; // not the leadership transfer of the raft core
 
 namespace {
 
