@@ -39,6 +39,10 @@ foreach(room IN LISTS optimized)
   target_compile_options(test_${room} PRIVATE ${understudy_optimization})
 endforeach()
 
+if(TARGET test_actors AND UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
+  set_tests_properties(api.caf_fallback PROPERTIES DISABLED ON) # only CAF 0.17 needs the fallback
+endif()
+
 # These tests run whole clusters in one thread, in real time. They need a processor of their own.
 # Their cost makes them start first, so that other tests use the second processor meanwhile.
 if(TARGET test_transport)
