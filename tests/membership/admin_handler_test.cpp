@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "drill.hpp"
+#include "support/zoned.hpp"
 
 #include <string>
 
@@ -272,6 +273,14 @@ TEST_CASE("orders read like sentences") {
   CHECK(describe(declare_versions{{1}, 1, 2}, {})
         == "record that member 1 knows version 2 of the state machine");
   CHECK(describe(use_machine_version{2}, {}) == "use version 2 of the state machine");
+}
+
+TEST_CASE("only a member itself declares its zone, and the journal gets no invalid name") {
+  const auto now = test_support::zoned("ABC");
+  CHECK(judge(declare_zone{{2}, "east"}, {2}, {1}, now));
+  CHECK(judge(declare_zone{{2}, "east"}, {3}, {1}, now).error().code == errc::invalid_option);
+  CHECK(describe(prefer_leader_zone{"east"}, now) == "prefer a leader in zone east");
+  CHECK(describe(prefer_leader_zone{"a\nb"}, now).find('\n') == std::string::npos);
 }
 
 } // namespace admin_handler_test

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "drill.hpp"
+#include "support/zoned.hpp"
 
 #include <memory>
 #include <vector>
@@ -322,6 +323,13 @@ TEST_CASE("a leader of an older release receives a change of settings as their r
   CHECK(b.content().rules == settings{.sessions_max = 7});
   CHECK(std::ranges::count_if(b.sent, is_order)
         == std::ranges::count_if(b.sent, replaces_settings));
+}
+
+TEST_CASE("Z8: a leader of an older release receives no request about zones") {
+  auto roster = test_support::zoned("AB");
+  roster.members[0].protocol_version = zones_since - 1;
+  CHECK(order_for({1}, prefer_leader_zone{"a"}, roster).error().code == errc::version_unsupported);
+  CHECK(order_for({2}, prefer_leader_zone{"a"}, roster));
 }
 
 } // namespace orders_test

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "group.hpp"
+#include "support/zoned.hpp"
 
 #include <memory>
 #include <sstream>
@@ -349,6 +350,46 @@ TEST_CASE("reasons print their names") {
   CHECK(out.str()
         == "settled change under_way uncommitted awaits_claimants awaits_pair keeps_floor "
            "no_majority last_member ");
+}
+
+TEST_CASE("Z1: a listener that has caught up restores the spread, one seat at a time") {
+  auto in = all_ready(test_support::zoned("AAAbc"), {3});
+  of(in, 4).asked = false;
+  CHECK(bare(plan(in)) == to({1, 3, 4}));
+  of(in, 4).caught_up = false;
+  CHECK(bare(plan(in)) == idle(plan_reason::awaits_spread));
+  of(in, 4).passed_over = true;
+  CHECK(bare(plan(in)) == to({1, 3, 5}));
+  of(in, 5).passed_over = true;
+  CHECK(bare(plan(in)) == idle(plan_reason::settled));
+}
+
+TEST_CASE("no healthy voter loses its seat while another voter is silent or marked") {
+  auto now = test_support::zoned("AABc");
+  auto in = all_ready(now);
+  silence(in, 3);
+  CHECK(bare(plan(in)) == idle(plan_reason::awaits_spread));
+  at(now, 3).status = standing::leaving;
+  CHECK(bare(plan(all_ready(now))) == to({1, 2, 4}));
+}
+
+TEST_CASE("Z3: a zone that is held back replaces no healthy voter, and blocks no other zone") {
+  auto in = all_ready(test_support::zoned("AABcd"));
+  of(in, 4).held_back = true;
+  CHECK(bare(plan(in)) == to({1, 3, 5}));
+  of(in, 5).held_back = true;
+  CHECK(bare(plan(in)) == idle(plan_reason::awaits_zone));
+}
+
+TEST_CASE("a claimant without a partner restores the spread of the smaller group") {
+  auto in = all_ready(test_support::zoned("AABca", 5));
+  of(in, 5) = {.id = {5}, .passed_over = true};
+  CHECK(bare(plan(in)) == to({1, 3, 4}));
+}
+
+TEST_CASE("fewer seats keep the spread, whichever voter leads") {
+  CHECK(bare(plan(all_ready(test_support::zoned("ABCBA"), {5}))) == to({2, 3, 5}));
+  CHECK(bare(plan(all_ready(test_support::zoned("AABBC"), {1}))) == to({1, 3, 5}));
 }
 
 } // namespace plan_test

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "drill.hpp"
+#include "support/zoned.hpp"
 
 #include <memory>
 
@@ -150,6 +151,15 @@ TEST_CASE("a forecast works in the middle of the batch that makes a node the lea
   second.on(view, {}, out);
   CHECK(second.what_if({{{3}, fate::dies}}).value().voters == ids({1, 2, 3}));
   CHECK_FALSE(second.safe_to_stop({3}).value());
+}
+
+TEST_CASE("Z7: a forecast reports whether its voters survive the loss of a zone") {
+  plan_input in{.self = {1},
+                .newest = std::make_shared<const configuration>(test_support::zoned("ABCa"))};
+  for (const auto& m : in.newest->members)
+    in.outlooks.push_back({.id = m.id, .asked = true, .caught_up = true, .in_contact = true});
+  CHECK(plan_if(in, {{{1}, fate::leaves}}).zones.value().survives);
+  CHECK(plan_if(in, {{{2}, fate::dies}}).zones.value().remedy == "start a node in a third zone");
 }
 
 } // namespace whatif_test

@@ -731,4 +731,23 @@ TEST_CASE("the reply to an earlier ping does not count as new contact") {
   CHECK(both.a.it.answers() == reply);
 }
 
+TEST_CASE("Z8: a node's zone reaches only the peers whose version has zones") {
+  const member self{.id = {2}, .name = "n2", .zone = "east"};
+  for (const auto version : {zones_since - 1, zones_since}) {
+    auto peer = node(1);
+    peer.protocol_max = version;
+    end a{peer};
+    end b{node(2), {}, side::acceptor};
+    exchange(a, b);
+    CHECK(b.it.send(enter_request{.newcomer = self}));
+    CHECK(b.it.send(founding_report{.self = self}));
+    exchange(a, b);
+    auto received = self;
+    received.zone = version < zones_since ? "" : "east";
+    REQUIRE(a.messages.size() == 2);
+    CHECK(a.messages[0].get<enter_request>().newcomer == received);
+    CHECK(a.messages[1].get<founding_report>().self == received);
+  }
+}
+
 } // namespace connection_test

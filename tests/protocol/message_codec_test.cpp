@@ -7,6 +7,7 @@
 
 #include "protocol/support/samples.hpp"
 #include "support/same_content.hpp"
+#include "support/zoned.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -273,6 +274,26 @@ TEST_CASE("the messages of version 6 keep their bytes") {
   check_golden("version_6_messages.txt", protocol_samples::messages_of_version_6());
   for (const auto& m : protocol_samples::messages_of_version_6())
     CHECK(protocol::version_of(kind_of(m)) == 6);
+}
+
+TEST_CASE("the zones of version 6 keep their bytes") {
+  auto in = test_support::zoned("AB");
+  in.leader_zone = "b";
+  in.zone_failures = {{"c", 2, {interval{3}}}};
+  const enter_reply reply{.roster = {{4}, std::make_shared<const configuration>(in)}};
+  check_golden("version_6_zones.txt",
+               std::vector<peer_message>{reply, enter_request{.newcomer = in.members[0]},
+                                         founding_report{.self = in.members[1]},
+                                         order_request{{5}, declare_zone{{6}, "d"}},
+                                         order_request{{7}, prefer_leader_zone{"e"}}});
+  CHECK(*there_and_back(reply).roster.content == in);
+}
+
+TEST_CASE("zones are refused in a configuration of an older version, and if they are empty") {
+  auto in = test_support::zoned("AB");
+  in.protocol_version = 1;
+  CHECK_FALSE(wire::decode<configuration>(wire::encode(in).view()));
+  CHECK_FALSE(decode({frame_kind_of<enter_request>, wire::encode(enter_request{}, std::string{})}));
 }
 
 } // namespace message_codec_test

@@ -323,4 +323,22 @@ TEST_CASE("the new cluster keeps the protocol version in use, which its founder 
   CHECK(in_use(founder).error().code == errc::version_unsupported);
 }
 
+TEST_CASE("the new cluster has its founder's zone if the version allows, and the leader's zone") {
+  auto placed = founder;
+  placed.protocol_version = zones_since;
+  placed.zone = "east";
+  old_log log;
+  const auto first
+      = [&] { return *refound(log.left, placed, {55}, make_port<diary>())->base->members.content; };
+  CHECK_FALSE(first().mentions_zones());
+  auto members = *log.left.members().content;
+  members.protocol_version = zones_since;
+  members.leader_zone = "west";
+  members.zone_failures = {{"east", 3}};
+  log.add(std::make_shared<const configuration>(members));
+  CHECK(first().members[0].zone == "east");
+  CHECK(first().leader_zone == "west");
+  CHECK(first().zone_failures.empty());
+}
+
 } // namespace refounding_test

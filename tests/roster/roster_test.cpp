@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include "support/zoned.hpp"
+
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -362,6 +364,35 @@ TEST_CASE("a protocol version is used once every member knows it, and for good")
     m.protocol_version = protocol_newest + 1;
   CHECK(code_of(apply(base, use_protocol_version{protocol_newest + 1}, {10}))
         == errc::version_unsupported);
+}
+
+TEST_CASE("Z8: the roster has no zones until the cluster uses a protocol version with them") {
+  auto in = test_support::zoned("A");
+  in.protocol_version = 1;
+  CHECK(complaints(in).size() == 1);
+  fit_to_protocol(in);
+  const enter_member newcomer{{.id = {2}, .protocol_version = zones_since, .zone = "east"}};
+  CHECK_FALSE(apply(in, newcomer, {2})->mentions_zones());
+  CHECK(apply(in, declare_zone{{1}, "east"}, {2}).error().code == errc::version_not_in_use);
+  CHECK(apply(in, prefer_leader_zone{"east"}, {2}).error().code == errc::version_not_in_use);
+
+  in = apply(in, use_protocol_version{zones_since}, {2}).value();
+  CHECK(apply(in, newcomer, {3})->members[1].zone == "east");
+  CHECK(apply(in, declare_zone{{1}, "east"}, {3})->members[0].zone == "east");
+  CHECK(apply(in, prefer_leader_zone{"east"}, {3})->leader_zone == "east");
+}
+
+TEST_CASE("the name of a zone has at most 63 visible ASCII characters") {
+  const auto in = test_support::zoned("A");
+  CHECK(validate_zone("eu-west-1a/rack:7"));
+  CHECK(validate_zone(std::string(63, 'z')));
+  for (const auto& zone :
+       std::vector<std::string>{std::string(64, 'z'), "a b", "a\n", "\xc3\xa4"}) {
+    const member newcomer{.id = {2}, .protocol_version = zones_since, .zone = zone};
+    for (const auto& change : std::vector<roster_change>{
+             enter_member{newcomer}, declare_zone{{1}, zone}, prefer_leader_zone{zone}})
+      CHECK(apply(in, change, {2}).error().detail.starts_with("zone must "));
+  }
 }
 
 } // namespace roster_test

@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include "support/zoned.hpp"
+
 #include <memory>
 #include <sstream>
 #include <thread>
@@ -214,6 +216,23 @@ TEST_CASE("a status is one line") {
   text << board.read();
   CHECK(text.str().starts_with("d temporary_listener, rank 4 of 4, term 3, leader a, log 12/10/9, "
                                "lag 1, voters a b c, not a voter: rank 4 of 4"));
+}
+
+TEST_CASE("Z7: the status reports the risk of a zone's loss, and the leader counts contact") {
+  status_board board{{1}};
+  write(board, view_of(four()));
+  CHECK_FALSE(board.read().zones);
+  board.update([](status_notes& notes) { notes.zone = "a"; });
+  CHECK(board.read().zones.value().detail == "the cluster ignores zones");
+
+  auto view = view_of(std::make_shared<const configuration>(test_support::zoned("ABC")));
+  write(board, view);
+  CHECK(board.read().zones.value().survives);
+  CHECK(board.read().members[1].zone == "b");
+  view.leads = true;
+  view.peers = {{.id = {2}, .in_contact = true}, {.id = {3}}};
+  write(board, view);
+  CHECK(board.read().zones.value().remedy == "restart or replace 3");
 }
 
 } // namespace status_test

@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include "support/zoned.hpp"
+
 #include <set>
 #include <utility>
 #include <vector>
@@ -113,6 +115,18 @@ TEST_CASE("marks stay, and a member stays the process that it was") {
   to = from;
   to.members[0].start = 9;
   CHECK(wrong_roster_change(from, to, {}));
+}
+
+TEST_CASE("a voter with a rank loses its seat only in one swap that improves the spread") {
+  const auto is_wrong = [](const char* from, const char* to) {
+    auto joint = test_support::zoned(to);
+    joint.outgoing = test_support::zoned(from).voters;
+    return wrong_voter_change(test_support::zoned(from), joint).has_value();
+  };
+  CHECK_FALSE(is_wrong("AABc", "AaBC"));
+  CHECK(is_wrong("AABc", "AAbC"));
+  CHECK(is_wrong("AABb", "AaBB"));
+  CHECK(is_wrong("AAAbc", "AaaBC"));
 }
 
 } // namespace membership_rules_test

@@ -10,6 +10,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -48,6 +49,13 @@ public:
   /// Transfers leadership to the voter `to`, by default to the voter with the newest log.
   auto transfer_leadership(member_id to = {}) const {
     return send_to_leader(understudy::transfer_leadership{to});
+  }
+
+  /// Names the zone that the leader should be in; an empty name allows any zone. A leader in
+  /// another zone hands over to a voter there. Fails with `version_not_in_use` before the cluster
+  /// uses protocol version 6.
+  auto prefer_leader_zone(std::string zone) const {
+    return send_to_leader(understudy::prefer_leader_zone{std::move(zone)});
   }
 
   /// Changes the named settings, as in `amend_settings({{"max_voters", 7}})`. Concurrent changes of

@@ -86,6 +86,10 @@ struct node_options {
   /// Maximum time for which the views of `node::reader` trail the state machine, from 1 ms to 1
   /// minute. Only a busy node needs it. With much data, a shorter time slows the writes.
   interval view_lag = std::chrono::milliseconds{100};
+
+  /// The zone, rack or data center of this node: at most 63 visible ASCII characters. The cluster
+  /// spreads its voters over the zones. All nodes without a zone count as one zone.
+  std::string zone = {};
 };
 
 } // namespace understudy

@@ -10,9 +10,12 @@
 #include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/settings.hpp>
+#include <understudy/core/time.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +46,9 @@ struct member {
   bool durable = false;               ///< restarts under this id with its log
   std::uint32_t protocol_version = 1; ///< newest that its build supports
   std::uint32_t machine_version = 1;  ///< newest that its build supports (core/machine_version.hpp)
+  /// The members of one zone may fail together; empty: none is named. `serialize` omits the zone,
+  /// because older releases lack it. A configuration or a message encodes it at its end.
+  std::string zone = {};
 
   friend bool operator==(const member&, const member&) = default;
 
@@ -69,6 +75,17 @@ struct departure {
   template <class Archive> void serialize(Archive& archive) { archive(who, at); }
 };
 
+/// The recent failures of a zone (roster/zone_failures.hpp).
+struct zone_failure {
+  std::string zone = {};
+  std::uint32_t count = 0;
+  log_time last = {};
+
+  friend bool operator==(const zone_failure&, const zone_failure&) = default;
+
+  template <class Archive> void serialize(Archive& archive) { archive(zone, count, last); }
+};
+
 /// The content of a configuration entry. It takes effect as soon as it is in a node's log,
 /// committed or not (thesis §4.1). Truncating the entry undoes it.
 struct configuration {
@@ -90,14 +107,26 @@ struct configuration {
   /// Every member supports it, and it never decreases.
   std::uint32_t protocol_version = 1;
 
+  std::string leader_zone = {};                 ///< the leader should be in it; empty: in any
+  std::vector<zone_failure> zone_failures = {}; ///< the zone that failed last is at the end
+
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
+
+  /// Returns true if any field names a zone. That needs protocol version `zones_since`.
+  [[nodiscard]] bool mentions_zones() const {
+    return !leader_zone.empty() || !zone_failures.empty()
+           || std::ranges::any_of(members, [](const member& m) { return !m.zone.empty(); });
+  }
 
   friend bool operator==(const configuration&, const configuration&) = default;
 
   template <class Archive> void save(Archive& archive) const {
     archive(cluster);
-    rules.write(archive, {machine_version, protocol_version});
+    const versions_in_use versions{machine_version, protocol_version, mentions_zones()};
+    rules.write(archive, versions);
     archive(members, voters, outgoing, departed, forgotten);
+    if (versions.has_zones)
+      serialize_zones(archive, *this);
   }
   template <class Archive> void load(Archive& archive) {
     archive(cluster);
@@ -105,6 +134,26 @@ struct configuration {
     machine_version = versions.machine;
     protocol_version = versions.protocol;
     archive(members, voters, outgoing, departed, forgotten);
+    drop_zones();
+    if (versions.has_zones)
+      serialize_zones(archive, *this);
+    if (versions.has_zones != mentions_zones())
+      throw std::range_error{"announces zones, but names none"};
+  }
+
+  /// Clears all fields that name a zone.
+  void drop_zones() {
+    for (auto& m : members)
+      m.zone.clear();
+    leader_zone.clear();
+    zone_failures.clear();
+  }
+
+private:
+  static void serialize_zones(auto& archive, auto& self) {
+    for (auto& m : self.members)
+      archive(m.zone);
+    archive(self.leader_zone, self.zone_failures);
   }
 };
 

@@ -224,6 +224,7 @@ struct core_view {
   bool disk_fails = false;          ///< this node's disk is full or hangs
   bool evicted_by_operator = false; ///< by the last committed roster that lists this node
   incoming_snapshot incoming = {};
+  instant founded_at = {}; ///< leading: the time on this node's clock at which log time was 0
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------

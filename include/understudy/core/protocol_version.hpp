@@ -25,6 +25,8 @@ inline constexpr std::uint32_t protocol_in_use_since = 6;
 inline constexpr std::uint32_t amendments_since = 6;
 /// The first version in which a stored reply has the index of its command.
 inline constexpr std::uint32_t reply_indexes_since = 6;
+/// The first version whose configurations and requests to enter have zones.
+inline constexpr std::uint32_t zones_since = 6;
 /// The first version with the entry `resume_session`.
 inline constexpr std::uint32_t resumed_sessions_since = 6;
 

@@ -7,8 +7,10 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/protocol_version.hpp>
+#include <understudy/core/time.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -28,6 +30,9 @@ struct mark_member {
   /// An operator requested the mark. The member is also pinned, which distinguishes this mark from
   /// an automatic mark. Only the leader sets this field. It is not part of an admin request.
   bool by_operator = false;
+  /// The log time at which the leader found that the member has failed. Only the leader sets this
+  /// field. It is not part of an admin request.
+  std::optional<log_time> failed_at = {};
 
   void fields(auto visit) { visit(who, status); }
 };
@@ -95,10 +100,26 @@ struct use_protocol_version {
   void fields(auto visit) { visit(version); }
 };
 
+/// Records the zone in which a member runs now.
+struct declare_zone {
+  member_id who = {};
+  std::string zone = {};
+
+  void fields(auto visit) { visit(who, zone); }
+};
+
+/// Names the zone that the leader should be in. An empty name allows any zone.
+struct prefer_leader_zone {
+  std::string zone = {};
+
+  void fields(auto visit) { visit(zone); }
+};
+
 /// Any change of a configuration that keeps the voters.
-using roster_change = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules,
-                                   declare_versions, use_machine_version, reinstate_member,
-                                   move_member, use_protocol_version, amend_rules>;
+using roster_change
+    = std::variant<enter_member, mark_member, pin_member, drop_member, set_rules, declare_versions,
+                   use_machine_version, reinstate_member, move_member, use_protocol_version,
+                   amend_rules, declare_zone, prefer_leader_zone>;
 
 /// Transfers leadership to `to`, if it is caught up (thesis §3.10). Without `to`, the leader
 /// chooses the voter with the newest log.
@@ -110,8 +131,8 @@ struct transfer_leadership {
 
 /// An admin request to the leader, from an operator at any node or from a node itself. The order of
 /// the alternatives and their `fields` are part of the wire format: append only.
-using order
-    = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
-                   declare_versions, use_machine_version, use_protocol_version, amend_rules>;
+using order = std::variant<mark_member, pin_member, drop_member, set_rules, transfer_leadership,
+                           declare_versions, use_machine_version, use_protocol_version, amend_rules,
+                           declare_zone, prefer_leader_zone>;
 
 } // namespace understudy

@@ -37,6 +37,7 @@ struct setting_value {
 struct versions_in_use {
   std::uint32_t machine = 1;
   std::uint32_t protocol = 1;
+  bool has_zones = false; ///< the configuration ends with its zones
 
   friend bool operator==(versions_in_use, versions_in_use) = default;
 };
@@ -65,7 +66,7 @@ struct settings {
   /// must be positive.
   ///
   /// `format` is the first format of the encoding that has the setting. A new row takes a format
-  /// above all other rows and above `protocol_format`. Its default must keep the behavior of
+  /// above all other rows and above `zones_format`. Its default must keep the behavior of
   /// earlier releases, and never changes.
   static constexpr void for_each_row(auto row) {
     // format, name, field, help, minimum, maximum
@@ -112,6 +113,7 @@ struct settings {
     serialize_fields(archive, *this, format, versions);
     if (versions.machine == 0 || versions.protocol > protocol_newest
         || versions.protocol != protocol_to_use(versions.protocol)
+        || (versions.has_zones && versions.protocol < zones_since)
         || (format != unused_format && format != oldest_format(versions)))
       throw std::range_error{"has settings in an invalid format, or in that of a newer release"};
     return versions;
@@ -126,13 +128,15 @@ private:
   static constexpr int unused_format = 1;   ///< adds no field; only old releases write it
   static constexpr int version_format = 3;  ///< adds the version of the state machine
   static constexpr int protocol_format = 4; ///< adds the version of the protocol
+  static constexpr int zones_format = 5;    ///< adds `has_zones`
 
   /// Returns the oldest format that has every value which differs from its default. So only a
   /// release that supports these values can read them.
   [[nodiscard]] std::uint8_t oldest_format(versions_in_use versions) const {
-    int oldest = versions.protocol != 1  ? protocol_format
-                 : versions.machine != 1 ? version_format
-                                         : 0;
+    int oldest = versions.has_zones       ? zones_format
+                 : versions.protocol != 1 ? protocol_format
+                 : versions.machine != 1  ? version_format
+                                          : 0;
     for_each_row([&](int format, auto, auto field, auto...) {
       if (this->*field != settings{}.*field)
         oldest = std::max(oldest, format);
@@ -154,6 +158,8 @@ private:
         archive(versions.machine);
       if (next == protocol_format)
         archive(versions.protocol);
+      if (next == zones_format)
+        archive(versions.has_zones);
     }
   }
 };

@@ -66,6 +66,17 @@ struct order_text {
   std::string operator()(const use_protocol_version& v) const {
     return "use version " + std::to_string(v.version) + " of the protocol";
   }
+  std::string operator()(const declare_zone& z) const {
+    return "record that " + label_of(now, z.who) + " is in " + checked_label(z.zone);
+  }
+  std::string operator()(const prefer_leader_zone& z) const {
+    return "prefer a leader in " + (z.zone.empty() ? "any zone" : checked_label(z.zone));
+  }
+
+  /// The journal gets the text before the request is validated.
+  static std::string checked_label(const std::string& zone) {
+    return validate_zone(zone) ? zone_label(zone) : "a zone with an invalid name";
+  }
 };
 
 } // namespace detail
@@ -77,8 +88,8 @@ struct order_text {
 
 /// Returns the roster change that executes an admin request; none for a transfer.
 [[nodiscard]] inline std::optional<roster_change> roster_change_of(const order& what) {
-  if (const auto* m = std::get_if<mark_member>(&what); m && m->status == standing::evicted)
-    return mark_member{m->who, m->status, true};
+  if (const auto* m = std::get_if<mark_member>(&what))
+    return mark_member{m->who, m->status, m->status == standing::evicted};
   return std::visit(
       [](const auto& one) -> std::optional<roster_change> {
         if constexpr (std::is_convertible_v<decltype(one), roster_change>)
@@ -114,6 +125,8 @@ struct order_text {
   if (const auto* v = std::get_if<declare_versions>(&what); v && v->who != from)
     return fail(errc::invalid_option,
                 "only " + label_of(now, v->who) + " can declare the versions that its build knows");
+  if (const auto* z = std::get_if<declare_zone>(&what); z && z->who != from)
+    return fail(errc::invalid_option, "only " + label_of(now, z->who) + " can declare its zone");
   if (const auto* d = std::get_if<drop_member>(&what)) {
     const auto* who = find(now, d->who);
     if (who && d->who != from && who->status != standing::evicted)

@@ -134,11 +134,12 @@ private:
     const auto id = slot_.begin(s.tickets, base);
     if (successor)
       replacement_.requested(id, who, planned, s);
-    s.out.tell(change_roster{.what = mark_member{who, standing::evicted},
-                             .id = id,
-                             .if_ready = found.successor,
-                             .base = base,
-                             .successor = successor});
+    s.out.tell(change_roster{
+        .what = mark_member{.who = who, .status = standing::evicted, .failed_at = s.log_now()},
+        .id = id,
+        .if_ready = found.successor,
+        .base = base,
+        .successor = successor});
     requested_ = {who, s.label(who) + " " + found.why};
   }
 

@@ -83,6 +83,7 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     next.protocol_version
         = std::min(next.protocol_version, protocol_to_use(added.protocol_version));
   }
+  fit_to_protocol(next);
   for (const auto& seated : seats(next).members)
     if (seated.claim == claim::voter)
       next.voters.push_back(seated.id);

@@ -3,9 +3,11 @@
 
 #include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/zone_survival.hpp>
 #include <understudy/membership/plan_result.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace understudy {
@@ -27,10 +29,11 @@ struct supposed {
 
 /// The predicted voters, if nothing else happens and ready members stay ready.
 struct forecast {
-  std::vector<plan_result> steps = {}; ///< the successive results of plan()
-  std::vector<member_id> voters = {};  ///< after the last step
-  bool majority = false;               ///< a majority of `voters` replies
-  bool complete = false;               ///< all seats are taken, and a member is in line
+  std::vector<plan_result> steps = {};     ///< the successive results of plan()
+  std::vector<member_id> voters = {};      ///< after the last step
+  bool majority = false;                   ///< a majority of `voters` replies
+  bool complete = false;                   ///< all seats are taken, and a member is in line
+  std::optional<zone_survival> zones = {}; ///< for `voters`; none if no member names a zone
 };
 
 } // namespace understudy

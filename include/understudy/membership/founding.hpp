@@ -43,6 +43,7 @@ namespace understudy {
   first.voters = {options.self.id};
   first.machine_version = options.self.machine_version;
   first.protocol_version = protocol_to_use(options.self.protocol_version);
+  fit_to_protocol(first);
   return first;
 }
 

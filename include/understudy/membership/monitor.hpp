@@ -19,6 +19,7 @@
 #include <understudy/membership/founding_together.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/leader_probe.hpp>
+#include <understudy/membership/leader_zone.hpp>
 #include <understudy/membership/leadership.hpp>
 #include <understudy/membership/leaving.hpp>
 #include <understudy/membership/monitor_context.hpp>
@@ -289,6 +290,8 @@ public:
       if (leadership_)
         leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
       version_watch_.pump(s, requests_);
+      if (!leaver_.has_begun())
+        leader_zone_.pump(s);
       divergences_.pump(s);
     }
     if (is_member() || entering_.accepted())
@@ -488,6 +491,7 @@ private:
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;
+  leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
   ticket_sequence tickets_;
   own_mark mark_;

@@ -57,6 +57,9 @@ struct monitor_context {
     return view.newest.content ? *view.newest.content : none;
   }
 
+  /// Returns the present log time; only on the leader.
+  [[nodiscard]] log_time log_now() const { return {now - view.founded_at}; }
+
   [[nodiscard]] std::string label(member_id id) const { return label_of(roster(), id); }
 
   void note(decision what, member_id who, std::string text, std::string summary = {}) {

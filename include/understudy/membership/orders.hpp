@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,20 +26,33 @@
 
 namespace understudy {
 
+/// Returns the first protocol version whose leaders take `what`.
+[[nodiscard]] inline std::uint32_t protocol_needed_for(const order& what) {
+  if (std::holds_alternative<amend_rules>(what))
+    return amendments_since;
+  if (std::holds_alternative<use_protocol_version>(what))
+    return protocol_in_use_since;
+  if (std::holds_alternative<declare_zone>(what)
+      || std::holds_alternative<prefer_leader_zone>(what))
+    return zones_since;
+  return 1;
+}
+
 /// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`. An older
 /// leader can only replace all settings, so an amendment starts from those in `roster`.
 [[nodiscard]] inline expected<order> order_for(member_id leader, const order& what,
                                                const configuration& roster) {
-  const auto* amendment = std::get_if<amend_rules>(&what);
-  if (!amendment && !std::holds_alternative<use_protocol_version>(what))
+  const auto needed = protocol_needed_for(what);
+  if (needed == 1)
     return what;
   const auto* shown = find(roster, leader);
   if (!shown)
     return fail(errc::no_leader, "this node has no roster with the leader yet: try again");
-  if (shown->protocol_version >= (amendment ? amendments_since : protocol_in_use_since))
+  if (shown->protocol_version >= needed)
     return what;
+  const auto* amendment = std::get_if<amend_rules>(&what);
   if (!amendment)
-    return tl::unexpected{lacks_protocol(roster, *shown, protocol_in_use_since)};
+    return tl::unexpected{lacks_protocol(roster, *shown, needed)};
   return amended(roster.rules, amendment->values).map([](const settings& all) {
     return order{set_rules{all}};
   });

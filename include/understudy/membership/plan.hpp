@@ -9,7 +9,7 @@
 /// returns the largest safe step from the current voters to the intended ones:
 ///
 /// - A seat goes only to a member that holds the data (M4) and replies (M3, M5).
-/// - A healthy voter in line keeps its seat.
+/// - A healthy voter in line keeps its seat, unless its zone has too many (roster/spread.hpp).
 /// - The group grows to odd sizes only.
 /// - The group keeps `min_voters` votes if no successor is ready (M10, M11).
 ///
@@ -22,6 +22,7 @@
 #include <understudy/membership/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/spread.hpp>
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
@@ -43,6 +44,7 @@ struct outlook {
   bool in_contact = false;  ///< as in `peer_progress`
   bool passed_over = false; ///< claims a seat, but missed `catch_up_limit`
   bool overdue = false;     ///< leaving for longer than its time limit
+  bool held_back = false;   ///< its zone has to wait (roster/zone_failures.hpp)
 };
 
 /// The input of plan().
@@ -73,6 +75,7 @@ public:
     keep_for_claimants();
     keep_for_floor();
     trim_to_limit();
+    restore_spread();
     if (next_.empty())
       return {plan_reason::last_member, {}, "no voter would be left"};
     if (std::ranges::is_permutation(next_, now_.voters))
@@ -135,18 +138,37 @@ private:
     keeps_floor_ = next_.size() > without;
   }
 
-  /// Removes voters above the limit: the last in line first, and the leader last. Also sorts the
-  /// voters in join order.
+  /// Removes voters above the limit. Also sorts the voters in join order.
   void trim_to_limit() {
+    sort_by_join_order();
+    while (next_.size() > seats_max())
+      std::erase(next_, most_dispensable(now_, next_, input_.self));
+  }
+
+  /// Moves one seat to a zone that has too few, if no other change is due or expected. All voters
+  /// must reply, because the listener is better used to replace a voter that has failed.
+  void restore_spread() {
+    if (!vacant_.empty() || !offers_.waiting.empty() || next_ != sitting_)
+      return;
+    auto line = spread_claimants(now_);
+    std::erase_if(line, [&](member_id id) { return outlook_of(id).passed_over; });
+    if (line.empty())
+      return;
+    const auto first
+        = std::ranges::find_if(line, [&](member_id id) { return !outlook_of(id).held_back; });
+    spreader_ = outlook_of(first == line.end() ? line.front() : *first);
+    if (spreader_.held_back || !spreader_.caught_up || contacts(next_) < next_.size())
+      return;
+    std::ranges::replace(next_, most_dispensable(now_, next_, input_.self), spreader_.id);
+    sort_by_join_order();
+  }
+
+  void sort_by_join_order() {
     std::vector<member_id> ordered;
     for (const auto& m : now_.members)
       if (is_among(next_, m.id))
         ordered.push_back(m.id);
     next_ = std::move(ordered);
-    while (next_.size() > seats_max()) {
-      const bool leader = next_.back() == input_.self && next_.size() > 1;
-      next_.erase(next_.end() - (leader ? 2 : 1));
-    }
   }
 
   /// Returns the largest odd number of voters up to `max_voters`. With one more voter, the group
@@ -154,6 +176,8 @@ private:
   [[nodiscard]] std::uint32_t seats_max() const { return (now_.rules.max_voters - 1) / 2 * 2 + 1; }
 
   [[nodiscard]] plan_reason why_unchanged() const {
+    if (spreader_.id)
+      return spreader_.held_back ? plan_reason::awaits_zone : plan_reason::awaits_spread;
     if (offers_.unpaired)
       return plan_reason::awaits_pair;
     if (offers_.incoming.size() < need_)
@@ -170,7 +194,8 @@ private:
                .caught_up = !input_.self_unfit,
                .in_contact = true,
                .passed_over = input_.self_unfit,
-               .overdue = known.overdue};
+               .overdue = known.overdue,
+               .held_back = known.held_back};
     return known;
   }
 
@@ -213,6 +238,10 @@ private:
     list("waiting for", offers_.waiting);
     list("passed over", passed);
     list("to replace", vacant_);
+    if (spreader_.id)
+      list(zone_label(zone_of(now_, spreader_.id)) + " has too few voters, and "
+               + (spreader_.held_back ? "has failed too often to seat" : "offers"),
+           {spreader_.id});
     return text;
   }
 
@@ -223,6 +252,7 @@ private:
   std::size_t need_ = 0;           ///< open seats
   seat_offers offers_ = {};
   bool keeps_floor_ = false;
+  outlook spreader_ = {}; ///< the listener that is next to restore the spread, if any
   std::vector<member_id> next_ = {};
 };
 

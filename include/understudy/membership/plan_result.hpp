@@ -22,6 +22,8 @@ enum class plan_reason : std::uint8_t {
   keeps_floor = 6,      ///< an evicted member keeps its vote, to maintain `min_voters`
   no_majority = 7,      ///< too few of the old or the new voters are in contact
   last_member = 8,      ///< no voter would be left
+  awaits_spread = 9,    ///< a zone has too few voters, until its listener and all voters are ready
+  awaits_zone = 10,     ///< a zone has too few voters, and waits because it has failed repeatedly
 };
 
 [[nodiscard]] constexpr std::string_view to_string(plan_reason reason) {
@@ -44,6 +46,10 @@ enum class plan_reason : std::uint8_t {
     return "no_majority";
   case plan_reason::last_member:
     return "last_member";
+  case plan_reason::awaits_spread:
+    return "awaits_spread";
+  case plan_reason::awaits_zone:
+    return "awaits_zone";
   }
   return "unlisted";
 }
@@ -55,7 +61,8 @@ inline std::ostream& operator<<(std::ostream& out, plan_reason r) {
 /// Returns true if the plan has nothing left to do at present.
 [[nodiscard]] constexpr bool is_at_rest(plan_reason reason) {
   return reason == plan_reason::settled || reason == plan_reason::awaits_pair
-         || reason == plan_reason::keeps_floor || reason == plan_reason::last_member;
+         || reason == plan_reason::keeps_floor || reason == plan_reason::last_member
+         || reason == plan_reason::awaits_zone;
 }
 
 /// The result of plan().

@@ -12,7 +12,9 @@
 #include <understudy/membership/reminders.hpp>
 #include <understudy/membership/sentences.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/spread.hpp>
 #include <understudy/roster/succession.hpp>
+#include <understudy/roster/zone_failures.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -137,7 +139,29 @@ private:
     return found != claims_.end() && now - found->since >= options_->catch_up_limit;
   }
 
-  /// Updates `claims_`: the members that may take an open seat, and those passed over.
+  /// Returns the time until which the zone of `who` must not replace a healthy voter.
+  [[nodiscard]] static instant held_until(const member& who, const core_view& view) {
+    return view.founded_at + held_back_until(*view.newest.content, who.zone).since_founding;
+  }
+
+  /// Updates `invited_`: the first listener that may restore the spread, and those passed over.
+  void invite_for_spread(monitor_context& s) {
+    invited_.clear();
+    const auto& known = *s.view.committed.content;
+    for (const auto id : spread_claimants(known)) {
+      if (const auto until = held_until(*find(known, id), s.view); s.now < until) {
+        s.out.wake(until);
+        continue;
+      }
+      if (id == s.self) // the leader needs no replication, and the plan knows if it is fit
+        continue;
+      invited_.push_back(id);
+      if (!passed_over(id, s.now))
+        return;
+    }
+  }
+
+  /// Updates `claims_`: the members that may take a seat, and those passed over.
   void refresh_claims(monitor_context& s) {
     const auto passed = [&](member_id id) { return passed_over(id, s.now); };
     for (auto& c : claims_) {
@@ -151,12 +175,14 @@ private:
                    + ", so the next in line may take the seat");
     }
     const auto& known = *s.view.committed.content;
-    const auto may = claimants(known, passed);
+    auto may = claimants(known, passed);
+    invite_for_spread(s);
+    may.insert(may.end(), invited_.begin(), invited_.end());
     const bool open = open_seats(known) > 0;
     std::erase_if(claims_, [&](const claimant& c) {
       const auto* who = find(known, c.id);
       const bool stands = who && in_line(*who) && !detail::is_among(known.voters, c.id);
-      return !open || !stands || (!detail::is_among(may, c.id) && !passed(c.id));
+      return !detail::is_among(may, c.id) && !(open && stands && passed(c.id));
     });
     for (auto id : may)
       if (std::ranges::find(claims_, id, &claimant::id) == claims_.end())
@@ -182,15 +208,17 @@ private:
     });
   }
 
-  /// Tells the core which members to bring up to date: those that asked and may still get a seat.
+  /// Tells the core which members to bring up to date: those that asked and may still get a seat,
+  /// the `substitutes`, and those that may restore the spread.
   void track(const std::vector<member_id>& substitutes, bool is_timing, outbox& out) {
     std::erase_if(asked_, [&](member_id id) {
       return std::ranges::find(claims_, id, &claimant::id) == claims_.end();
     });
     auto all = asked_;
-    for (auto id : substitutes)
-      if (!detail::is_among(all, id))
-        all.push_back(id);
+    for (const auto* unasked : {&substitutes, &std::as_const(invited_)})
+      for (auto id : *unasked)
+        if (!detail::is_among(all, id))
+          all.push_back(id);
     if (tracked_ && tracked_->claimants == all && tracked_->asking == asked_
         && tracked_->times_a_member == is_timing)
       return;
@@ -229,13 +257,15 @@ private:
                              .caught_up = peer && peer->caught_up,
                              .in_contact = peer && peer->in_contact,
                              .passed_over = passed_over(m.id, now),
-                             .overdue = leaving && is_overdue(*leaving, now)});
+                             .overdue = leaving && is_overdue(*leaving, now),
+                             .held_back = now < held_until(m, view)});
     }
     return in;
   }
 
   std::shared_ptr<const monitor_options> options_;
-  std::vector<member_id> asked_ = {}; ///< in the order of their requests
+  std::vector<member_id> asked_ = {};   ///< in the order of their requests
+  std::vector<member_id> invited_ = {}; ///< these do not ask, because no seat is open
   std::vector<claimant> claims_ = {};
   std::optional<track_members> tracked_ = {}; ///< the last lists sent to the core
   std::optional<instant> since_ = {};         ///< start of this leadership

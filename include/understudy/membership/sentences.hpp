@@ -48,6 +48,10 @@ namespace understudy {
     return "A listener waits for a second one, so that the number of voters stays odd.";
   case plan_reason::keeps_floor:
     return "An evicted member keeps its seat, because the group needs min_voters.";
+  case plan_reason::awaits_spread:
+    return "A zone has too few voters until its listener has caught up and all voters reply.";
+  case plan_reason::awaits_zone:
+    return "A zone has to wait for its seat, because it has failed repeatedly.";
   case plan_reason::no_majority:
   case plan_reason::last_member:
     return "The voters cannot change, because " + plan.detail + ".";

@@ -13,32 +13,52 @@
 
 namespace understudy {
 
-/// Updates the roster with the versions that this node's build supports. A durable node may restart
-/// with a newer or older build. Until the roster shows that, the cluster relies on wrong versions.
+/// Updates the roster with the versions that this node's build supports, and with its zone. A
+/// durable node may restart with another build or zone. Until the roster shows that, the cluster
+/// relies on wrong values.
 class version_watch {
 public:
   explicit version_watch(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// Declares the versions if they differ. The committed configuration must list this node. A build
-  /// that is too old for the version in use sends nothing, because the leader would always refuse.
+  /// Declares the values that differ. The committed configuration must list this node.
   void pump(monitor_context s, admin_sender& requests) {
-    const auto& own = options_->self;
     const auto& known = *s.view.committed.content;
+    declare_build(known, requests, s);
+    declare_own_zone(known, requests, s);
+  }
+
+private:
+  /// A build that is too old for the version in use sends nothing, because the leader would always
+  /// refuse.
+  void declare_build(const configuration& known, admin_sender& requests, monitor_context& s) {
+    const auto& own = options_->self;
     const auto& shown = *find(known, s.self);
     if (own.machine_version < known.machine_version
         || (shown.protocol_version == own.protocol_version
             && shown.machine_version == own.machine_version)
         || own.protocol_version < known.protocol_version)
       return order_.withdraw(requests);
-    static_cast<void>(
-        order_.pump(declare_versions{own.id, own.protocol_version, own.machine_version},
-                    s.now + options_->order_patience, options_->seat_retry, requests, s));
+    repeat(order_, declare_versions{own.id, own.protocol_version, own.machine_version}, requests,
+           s);
   }
 
-private:
+  /// The roster has no zones until the cluster uses a protocol version with them.
+  void declare_own_zone(const configuration& known, admin_sender& requests, monitor_context& s) {
+    const auto& own = options_->self;
+    if (known.protocol_version < zones_since || zone_of(known, own.id) == own.zone)
+      return zone_order_.withdraw(requests);
+    repeat(zone_order_, declare_zone{own.id, own.zone}, requests, s);
+  }
+
+  void repeat(own_order& slot, order what, admin_sender& requests, monitor_context& s) const {
+    static_cast<void>(slot.pump(std::move(what), s.now + options_->order_patience,
+                                options_->seat_retry, requests, s));
+  }
+
   std::shared_ptr<const monitor_options> options_;
   own_order order_ = {};
+  own_order zone_order_ = {};
 };
 
 } // namespace understudy

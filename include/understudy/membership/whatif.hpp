@@ -10,6 +10,7 @@
 #include <understudy/membership/plan.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
+#include <understudy/roster/survival.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -74,8 +75,9 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
       content = finish_joint(begin_joint(content, last.voters).value());
   }
   result.voters = content.voters;
-  const auto living = std::ranges::count_if(content.voters,
-                                            [&](member_id id) { return detail::answers(in, id); });
+  const auto answers = [&](member_id id) { return detail::answers(in, id); };
+  const auto living = std::ranges::count_if(content.voters, answers);
+  result.zones = survival_of(content, answers);
   result.majority = 2 * static_cast<std::size_t>(living) > content.voters.size();
   result.complete = open_seats(content) == 0 && seats(content).count > 0;
   return result;

@@ -116,6 +116,8 @@ public:
   bool send(frame what) {
     if (ended_ || version() < version_of(what.kind))
       return false;
+    if (version() < zones_since)
+      what = without_zone(std::move(what));
     return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
   }
 

@@ -437,7 +437,8 @@ private:
             .founding = summary.founding,
             .disk_fails = state_.durable.is_full() || state_.disk_stalls(now),
             .evicted_by_operator = state_.is_evicted_by_operator(),
-            .incoming = intake_.incoming()};
+            .incoming = intake_.incoming(),
+            .founded_at = leader ? leader->founded_at() : instant{}};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {

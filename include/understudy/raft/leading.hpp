@@ -223,6 +223,9 @@ public:
   /// Returns the index of the first entry of this leader's term.
   [[nodiscard]] log_index first_index() const { return first_index_; }
 
+  /// Returns the time on this node's clock at which log time was 0.
+  [[nodiscard]] instant founded_at() const { return since_ - time_base_.since_founding; }
+
   /// Returns true if the lease holds, so that reads need no round.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
     return lease_.holds(state, replication_, reads_, now);

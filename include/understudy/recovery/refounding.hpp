@@ -106,7 +106,7 @@ struct null_sink final : wire::byte_sink {
 
 /// Returns the state with which the founder of the new cluster starts, as if it had recovered from
 /// a crash. `machine` is a new state machine. `cluster` is a random id. The new cluster keeps the
-/// settings and the versions of the old one.
+/// settings, the versions and the leader's zone of the old one.
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
 /// `version_unsupported` if the founder lacks a version that the cluster used.
@@ -151,13 +151,15 @@ refound(const remains& from, member founder, cluster_id cluster,
     add(close_session{id});
   founder.entered = at.next();
   founder.status = standing::present;
-  const auto first = std::make_shared<const configuration>(
-      configuration{.cluster = cluster,
-                    .rules = old->rules,
-                    .members = {founder},
-                    .voters = {founder.id},
-                    .machine_version = old->machine_version,
-                    .protocol_version = old->protocol_version});
+  configuration content{.cluster = cluster,
+                        .rules = old->rules,
+                        .members = {founder},
+                        .voters = {founder.id},
+                        .machine_version = old->machine_version,
+                        .protocol_version = old->protocol_version,
+                        .leader_zone = old->leader_zone};
+  fit_to_protocol(content);
+  const auto first = std::make_shared<const configuration>(std::move(content));
   add(configuration_ptr{first});
   apply_entries end{std::move(last)};
   outbox out;

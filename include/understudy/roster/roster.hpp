@@ -13,11 +13,13 @@
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/roster/settings.hpp>
+#include <understudy/roster/zone_failures.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -31,11 +33,44 @@ inline constexpr std::size_t members_limit = 1'024;
 inline constexpr std::size_t departed_limit = 64;
 /// Maximum length of a member's name or address in bytes.
 inline constexpr std::size_t member_text_limit = 255;
+/// Maximum length of the name of a zone in bytes.
+inline constexpr std::size_t zone_name_limit = 63;
 
 /// Returns the member with this id, or null.
 [[nodiscard]] inline const member* find(const configuration& in, member_id id) {
   const auto found = std::ranges::find(in.members, id, &member::id);
   return found == in.members.end() ? nullptr : &*found;
+}
+
+/// Returns the zone of a member; empty if it has none, or is not in the roster.
+[[nodiscard]] inline std::string_view zone_of(const configuration& in, member_id id) {
+  const auto* who = find(in, id);
+  return who ? std::string_view{who->zone} : std::string_view{};
+}
+
+/// Returns a text such as `zone east`, for use in a sentence.
+[[nodiscard]] inline std::string zone_label(std::string_view zone) {
+  return zone.empty() ? "the unnamed zone" : "zone " + std::string{zone};
+}
+
+/// Fails with `invalid_option` unless `zone` is a valid name of a zone, or empty.
+[[nodiscard]] inline expected<void> validate_zone(std::string_view zone) {
+  if (zone.size() > zone_name_limit)
+    return fail(errc::invalid_option, "zone must have at most " + std::to_string(zone_name_limit)
+                                          + " bytes, and has " + std::to_string(zone.size()));
+  if (const auto wrong = std::ranges::find_if(zone, [](char c) { return c <= ' ' || c > '~'; });
+      wrong != zone.end())
+    return fail(errc::invalid_option, "zone must consist of visible ASCII characters, but byte "
+                                          + std::to_string(wrong - zone.begin() + 1) + " is "
+                                          + std::to_string(static_cast<unsigned char>(*wrong)));
+  return {};
+}
+
+/// Removes the zones from a configuration whose protocol version lacks them. The members declare
+/// their zones once the cluster uses a newer version.
+inline void fit_to_protocol(configuration& in) {
+  if (in.protocol_version < zones_since)
+    in.drop_zones();
 }
 
 /// Returns true if `in` records that `id` has left the roster.
@@ -93,7 +128,17 @@ namespace detail {
                 "address must have at most 255 bytes, and has " + std::to_string(m.address.size()));
   if (m.protocol_version == 0 || m.machine_version == 0)
     return fail(errc::invalid_option, "protocol_version and machine_version must not be 0");
-  return {};
+  return validate_zone(m.zone);
+}
+
+/// Returns an error if a change cannot put `zone` into the configuration.
+[[nodiscard]] inline expected<void> can_name(const configuration& in, std::string_view zone) {
+  if (in.protocol_version >= zones_since)
+    return validate_zone(zone);
+  return fail(errc::version_not_in_use, "zones need version " + std::to_string(zones_since)
+                                            + " of the protocol, but the cluster uses version "
+                                            + std::to_string(in.protocol_version)
+                                            + ": raise the version first");
 }
 
 /// Returns an error if a build that knows `version` is too old for the state machine in use.
@@ -147,6 +192,7 @@ namespace detail {
   entered.status = standing::present;
   if (entered.entered == log_index{})
     entered.entered = at;
+  fit_to_protocol(next);
   return next;
 }
 
@@ -166,6 +212,8 @@ namespace detail {
   if (what.status < (*who)->status)
     return fail(errc::invalid_option,
                 "the mark of " + label_of(next, what.who) + " cannot be removed");
+  if (what.failed_at)
+    count_zone_failure(next, **who, *what.failed_at);
   (*who)->status = what.status;
   (*who)->pinned = (*who)->pinned || what.by_operator;
   return next;
@@ -302,6 +350,26 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   return next;
 }
 
+[[nodiscard]] inline expected<configuration> changed(configuration next, const declare_zone& what,
+                                                     log_index) {
+  auto who = subject(next, what.who);
+  if (!who)
+    return tl::unexpected{who.error()};
+  if (auto good = can_name(next, what.zone); !good)
+    return tl::unexpected{good.error()};
+  (*who)->zone = what.zone;
+  return next;
+}
+
+/// The zone needs no member, because it may be away.
+[[nodiscard]] inline expected<configuration> changed(configuration next,
+                                                     const prefer_leader_zone& what, log_index) {
+  if (auto good = can_name(next, what.zone); !good)
+    return tl::unexpected{good.error()};
+  next.leader_zone = what.zone;
+  return next;
+}
+
 } // namespace detail
 
 /// Returns `base` with the change `what`, appended at index `at`.
@@ -313,6 +381,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 /// - `removed`: the member is not in the roster, or has left it.
 /// - `overloaded`: the roster is full.
 /// - `version_unsupported`: the member's build is too old.
+/// - `version_not_in_use`: the protocol version in use lacks zones.
 /// - `invalid_option`: the change would remove a mark or drop a voter, the settings are invalid, or
 ///   a version is older than the one in use.
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
@@ -396,6 +465,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                     + " of the state machine, which is in use");
   if (in.machine_version == 0)
     found.push_back("machine_version must not be 0");
+  if (in.protocol_version < zones_since && in.mentions_zones())
+    found.push_back("zones are named, but the protocol version in use lacks them");
   if (in.voters.empty())
     found.push_back("the configuration has no voters");
   for (const auto* half : {&in.voters, &in.outgoing}) {

@@ -7,6 +7,9 @@
 /// Every node computes the same result from the same committed entry, without messages. A claim is
 /// not yet a seat, because the configuration determines the voters. The planner
 /// (membership/plan.hpp) reconciles the voters with the claims.
+///
+/// The first member of each zone ranks before the second member of any zone, and so on. Among
+/// equals the join order decides. Without zones, the rank is the join order.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -14,9 +17,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <ostream>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -52,10 +57,43 @@ inline std::ostream& operator<<(std::ostream& out, claim c) {
   return m.status == standing::present && !m.pinned;
 }
 
+/// Returns true if a member of `roster` names a zone.
+[[nodiscard]] inline bool has_zones(std::span<const member> roster) {
+  return std::ranges::any_of(roster, [](const member& m) { return !m.zone.empty(); });
+}
+
+/// Returns the members in line by rank, as if the roster had only those for which `counts(id)` is
+/// true.
+template <class Predicate>
+[[nodiscard]] std::vector<const member*> line_of(std::span<const member> roster, Predicate counts) {
+  std::map<std::string_view, std::size_t> earlier_in_zone;
+  std::vector<std::pair<std::size_t, const member*>> placed;
+  for (const auto& m : roster)
+    if (in_line(m) && counts(m.id))
+      placed.emplace_back(earlier_in_zone[m.zone]++, &m);
+  std::ranges::sort(placed); // the addresses ascend in join order
+  std::vector<const member*> line;
+  line.reserve(placed.size());
+  for (const auto& [place, who] : placed)
+    line.push_back(who);
+  return line;
+}
+
+/// Returns all members in line by rank.
+[[nodiscard]] inline std::vector<const member*> line_of(std::span<const member> roster) {
+  return line_of(roster, [](member_id) { return true; });
+}
+
+/// Returns the number of seats for `count` members in line: odd, or 0.
+[[nodiscard]] constexpr std::size_t seats_for(std::size_t count, std::uint32_t max_voters) {
+  const auto claims = std::min<std::size_t>(count, max_voters);
+  return claims > 0 && claims % 2 == 0 ? claims - 1 : claims;
+}
+
 /// One member's rank and claim.
 struct member_claim {
   member_id id = {};
-  std::size_t rank = 0; ///< from 1, in join order; 0: no rank
+  std::size_t rank = 0; ///< from 1; 0: no rank
   enum claim claim = claim::none;
 
   friend bool operator==(const member_claim&, const member_claim&) = default;
@@ -70,11 +108,10 @@ struct seating {
 
   /// Returns the members that have a rank, in rank order.
   [[nodiscard]] std::vector<member_id> order() const {
-    std::vector<member_id> line;
-    line.reserve(count);
+    std::vector<member_id> line(count);
     for (const auto& p : members)
       if (p.rank != 0)
-        line.push_back(p.id);
+        line[p.rank - 1] = p.id;
     return line;
   }
 
@@ -106,22 +143,27 @@ private:
   seating result;
   result.count = static_cast<std::size_t>(std::ranges::count_if(roster, in_line));
   result.claims = std::min<std::size_t>(result.count, max_voters);
-  const bool even = result.claims > 0 && result.claims % 2 == 0;
-  result.seats = result.claims - (even ? 1 : 0);
+  result.seats = seats_for(result.count, max_voters);
 
   result.members.reserve(roster.size());
+  for (const auto& m : roster)
+    result.members.push_back(
+        {.id = m.id, .claim = m.status == standing::present ? claim::listener : claim::none});
   std::size_t rank = 0;
-  for (const auto& m : roster) {
-    member_claim p{.id = m.id};
-    if (in_line(m)) {
-      p.rank = ++rank;
-      p.claim = rank <= result.seats    ? claim::voter
-                : rank <= result.claims ? claim::temporary_listener
-                                        : claim::listener;
-    } else if (m.status == standing::present) {
-      p.claim = claim::listener;
-    }
-    result.members.push_back(p);
+  const auto rank_next = [&](const member& m) {
+    auto& p = result.members[static_cast<std::size_t>(&m - roster.data())];
+    p.rank = ++rank;
+    p.claim = rank <= result.seats    ? claim::voter
+              : rank <= result.claims ? claim::temporary_listener
+                                      : claim::listener;
+  };
+  if (has_zones(roster)) {
+    for (const auto* m : line_of(roster))
+      rank_next(*m);
+  } else { // gives the same ranks without allocations, for the only voter's check of each batch
+    for (const auto& m : roster)
+      if (in_line(m))
+        rank_next(m);
   }
   return result;
 }

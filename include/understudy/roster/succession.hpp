@@ -10,6 +10,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/spread.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -35,6 +36,32 @@ namespace detail {
   return result;
 }
 
+/// Returns the members among the first `seat_count` of `line` for which `votes(id)` is false.
+///
+/// The voters need not be the first of their zones, so such a member's zone may already have its
+/// share of the seats. The member is then left out, if another zone lacks a seat.
+template <class Predicate>
+[[nodiscard]] std::vector<member_id> unseated(std::vector<const member*> line,
+                                              std::size_t seat_count, Predicate votes) {
+  zone_tally taken;
+  for (const auto* m : line)
+    if (votes(m->id))
+      taken.add(m->zone);
+  line.resize(std::min(line.size(), seat_count));
+  zone_tally share;
+  for (const auto* m : line)
+    share.add(m->zone);
+  std::erase_if(line, [&](const member* m) { return votes(m->id); });
+  const auto has_share = [&](const member* m) { return taken.in(m->zone) >= share.in(m->zone); };
+  if (!std::ranges::all_of(line, has_share))
+    std::erase_if(line, has_share);
+  std::vector<member_id> result;
+  result.reserve(line.size());
+  for (const auto* m : line)
+    result.push_back(m->id);
+  return result;
+}
+
 } // namespace detail
 
 // -- next for a seat -----------------------------------------------------------------------------
@@ -49,24 +76,15 @@ namespace detail {
 /// Returns the members without a vote that may take an open seat, by rank; none if no seat is open.
 ///
 /// Members for which `passed_over(id)` returns true keep their rank, but the next in line may ask
-/// for the seat. A claimant that never catches up therefore does not block the seat.
+/// for the seat. A claimant that never catches up therefore does not block the seat. Its place
+/// within its zone goes to the next member of that zone.
 template <class Predicate>
 [[nodiscard]] std::vector<member_id> claimants(const configuration& in, Predicate passed_over) {
-  std::vector<member_id> result;
   if (open_seats(in) == 0)
-    return result;
-  const auto seating = seats(in);
-  std::size_t rank = 0;
-  for (auto id : seating.order()) {
-    const bool votes = detail::is_among(in.voters, id);
-    if (!votes && passed_over(id))
-      continue;
-    if (++rank > seating.seats)
-      break;
-    if (!votes)
-      result.push_back(id);
-  }
-  return result;
+    return {};
+  const auto votes = [&](member_id id) { return detail::is_among(in.voters, id); };
+  const auto counts = [&](member_id id) { return votes(id) || !passed_over(id); };
+  return detail::unseated(line_of(in.members, counts), seats(in).seats, votes);
 }
 
 /// Returns the claimants with no member passed over. Every node computes the same list.
@@ -123,12 +141,10 @@ template <class PassedOver, class Ready>
 /// the current voters.
 [[nodiscard]] inline member_id understudy_of(const configuration& ranks,
                                              const configuration& in_force, member_id leader) {
-  auto left = ranks.members;
-  std::erase_if(left, [&](const member& m) { return m.id == leader; });
-  for (const auto& p : seats(left, ranks.rules.max_voters).members)
-    if (p.claim == claim::voter && !has_vote(in_force, p.id))
-      return p.id;
-  return {};
+  const auto line = line_of(ranks.members, [&](member_id id) { return id != leader; });
+  const auto next = detail::unseated(line, seats_for(line.size(), ranks.rules.max_voters),
+                                     [&](member_id id) { return has_vote(in_force, id); });
+  return next.empty() ? member_id{} : next.front();
 }
 
 /// Returns a human-readable reason why `id` does not vote, as far as the configuration shows it;
@@ -149,6 +165,8 @@ template <class PassedOver, class Ready>
   const auto at
       = "rank " + std::to_string(seating.rank_of(id)) + " of " + std::to_string(seating.count);
   const auto limit = std::to_string(in.rules.max_voters);
+  if (const auto next = spread_claimants(in); !next.empty() && next.front() == id)
+    return at + ": is next for a seat, because " + zone_label(who->zone) + " has too few voters";
   switch (seating.claim_of(id)) {
   case claim::listener:
     return at + ": at most " + limit + " may vote";
@@ -157,8 +175,11 @@ template <class PassedOver, class Ready>
                ? at + ": at most " + limit + " may vote, and an even group is no safer"
                : at + ": the count is even, so it votes once another node enters";
   case claim::voter:
-    return open_seats(in) == 0 ? at + ": all " + std::to_string(seating.seats) + " seats are taken"
-                               : at + ": takes a seat once it has caught up";
+    if (open_seats(in) == 0)
+      return at + ": all " + std::to_string(seating.seats) + " seats are taken";
+    return detail::is_among(claimants(in), id)
+               ? at + ": takes a seat once it has caught up"
+               : at + ": " + zone_label(who->zone) + " has its share of the seats";
   case claim::none:
     break;
   }
@@ -166,6 +187,11 @@ template <class PassedOver, class Ready>
 }
 
 // -- next for leadership (thesis §3.10) ----------------------------------------------------------
+
+/// Returns true if an operator has named a zone for the leader, and `id` is in it.
+[[nodiscard]] inline bool is_in_leader_zone(const configuration& in, member_id id) {
+  return !in.leader_zone.empty() && zone_of(in, id) == in.leader_zone;
+}
 
 /// Returns true if `peer` votes, replies, and has a running state machine.
 [[nodiscard]] inline bool can_lead_soon(const configuration& in, const peer_progress& peer) {
@@ -194,16 +220,19 @@ template <class Predicate>
 } // namespace detail
 
 /// Returns the successor of a leader that can wait, or none. Only voters in line qualify, and
-/// voters that are caught up come first.
+/// voters that are caught up come first. Among those that have loaded their data, it prefers the
+/// configuration's `leader_zone`.
 [[nodiscard]] inline member_id best_successor(const core_view& view, member_id self) {
+  const auto& in = *view.newest.content;
   std::vector<peer_progress> line;
-  for (auto id : detail::sitting(*view.newest.content)) {
+  for (auto id : detail::sitting(in)) {
     const auto peer = std::ranges::find(view.peers, id, &peer_progress::id);
     if (id != self && peer != view.peers.end())
       line.push_back(*peer);
   }
-  return detail::fittest(*view.newest.content, std::move(line),
-                         [](const peer_progress& p) { return p.caught_up; });
+  return detail::fittest(in, std::move(line), [&](const peer_progress& p) {
+    return std::tuple{p.caught_up, !p.loading, is_in_leader_zone(in, p.id)};
+  });
 }
 
 /// Returns the successor of a leader that must step down, or none. Marked and pinned voters

@@ -107,7 +107,8 @@ struct node_start {
           .name = o.name,
           .start = random.next(),
           .durable = o.store || !o.directory.empty(),
-          .machine_version = machine_version};
+          .machine_version = machine_version,
+          .zone = o.zone};
 }
 
 /// Opens the node's network and sets its address. `voters` check the starts of a node that resumes.

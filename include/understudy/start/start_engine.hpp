@@ -156,8 +156,10 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   auto shared = std::make_shared<node_context>(
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
   shared->views = lives->views();
-  shared->board.begin(self.id,
-                      {.begun = system.clock().now(), .name = self.name, .pages = options.pages});
+  shared->board.begin(self.id, {.begun = system.clock().now(),
+                                .name = self.name,
+                                .pages = options.pages,
+                                .zone = self.zone});
   shared->exits.then([lives] { lives->ended(); });
   node_actors all{system, shared, {.on_event = options.on_event, .log = options.log}};
   for (auto& who : lives->take_subscribers())

@@ -81,6 +81,18 @@ using seconds = std::chrono::duration<double>;
   });
 }
 
+[[nodiscard]] inline samples voters_by_zone(status s) {
+  if (!s.zones)
+    return {};
+  std::map<std::string_view, std::int64_t> counts;
+  for (const auto& m : s.members)
+    counts[m.zone] += std::ranges::count(s.voters, m.id);
+  samples all;
+  for (const auto& [zone, count] : counts)
+    all.push_back({{zone}, count});
+  return all;
+}
+
 /// The `usual` reasons start at 0, because Prometheus's `rate` misses the first value of a series.
 [[nodiscard]] inline samples by_reason(const error_counts& counts,
                                        std::initializer_list<errc> usual) {
@@ -156,6 +168,11 @@ struct table {
       {"understudy_voters_changing", gauge, "",
        "1 while a change of the configuration is in progress",
        [](status s) -> samples { return s.changing; }},
+      {"understudy_zone_voters{zone}", gauge, "nodes",
+       "voters in each zone, as known to this node; only if zones are named", voters_by_zone},
+      {"understudy_zone_at_risk", gauge, "",
+       "1 if zones are named, and the loss of one would leave no majority",
+       [](status s) -> samples { return s.zones && !s.zones->survives; }},
       {"understudy_copies", gauge, "nodes",
        "nodes that hold a write when it is acknowledged; only on the leader",
        [](status s) -> samples { return s.copies; }},

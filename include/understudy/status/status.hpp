@@ -13,6 +13,7 @@
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/zone_survival.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
@@ -70,6 +71,7 @@ struct member_status {
   /// Entries of the leader's log that the member has not confirmed. Set only on the leader, for the
   /// members that it replicates to.
   std::optional<std::uint64_t> lag = {};
+  std::string zone = {}; ///< as in the roster; empty: none
 };
 
 /// The counters of a node's components since its start. The counters of the puller and of the
@@ -140,6 +142,11 @@ struct node_status {
   /// The members that have applied entries differently, each until it leaves the roster.
   std::vector<divergence> divergences = {};
   snapshot_progress catch_up = {};
+  std::string zone = {};        ///< as in this node's options
+  std::string leader_zone = {}; ///< the zone that the leader should be in; empty: any
+  /// The effect of the loss of a zone; none if no zone is named. Only the leader leaves out the
+  /// voters that do not reply.
+  std::optional<zone_survival> zones = {};
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

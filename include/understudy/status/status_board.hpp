@@ -21,6 +21,7 @@
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
+#include <understudy/roster/survival.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
@@ -74,6 +75,7 @@ struct status_notes {
   page_urls pages = {};
   /// A function, because the application reloads certificates without notifying the node.
   std::function<std::vector<certificate_dates>()> certificates = {};
+  std::string zone = {};
 };
 
 namespace detail {
@@ -90,7 +92,8 @@ inline void add_members(node_status& s, const core_view& core) {
                       .status = m.status,
                       .pinned = m.pinned,
                       .protocol_version = m.protocol_version,
-                      .machine_version = m.machine_version};
+                      .machine_version = m.machine_version,
+                      .zone = m.zone};
     if (const auto peer = std::ranges::find(core.peers, m.id, &peer_progress::id);
         peer != core.peers.end()) {
       row.match = peer->match;
@@ -99,6 +102,16 @@ inline void add_members(node_status& s, const core_view& core) {
     }
     s.members.push_back(std::move(row));
   }
+}
+
+/// Adds the effect of the loss of a zone. The members must have been added.
+inline void add_zones(node_status& s, const core_view& core) {
+  const auto& roster = *core.committed.content;
+  s.leader_zone = roster.leader_zone;
+  s.zones = survival_of(
+      roster, [&](member_id id) { return !core.leads || id == s.id || s.member(id)->in_contact; });
+  if (!s.zone.empty() && roster.protocol_version < zones_since)
+    s.zones = survival_without_protocol();
 }
 
 /// Records the commit index at the time when a leader first commits an entry of its own term.
@@ -119,7 +132,7 @@ inline void note_leadership(status_notes& notes) {
 /// Builds a status from the notes. Values that follow from the roster are computed on each call.
 [[nodiscard]] inline node_status as_status(member_id self, const status_notes& notes) {
   const auto& core = notes.core;
-  node_status s{.id = self, .name = notes.name};
+  node_status s{.id = self, .name = notes.name, .zone = notes.zone};
   s.role = role_of(core, self, true);
   s.term = core.term;
   s.leader = core.leads ? self : core.leader;
@@ -176,6 +189,7 @@ inline void note_leadership(status_notes& notes) {
   if (!has_vote(core.newest.content ? *core.newest.content : roster, self))
     s.why_not_voter = why_not_voter(roster, self);
   add_members(s, core);
+  add_zones(s, core);
   const auto* own = find(roster, self);
   s.ready = own && own->status == standing::present && s.leader && !s.cut_off
             && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed

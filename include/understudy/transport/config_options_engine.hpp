@@ -29,6 +29,7 @@ struct configured {
 
   template <class Visit> void each_option(Visit& option) {
     option("name", node.name, "name of this node");
+    option("zone", node.zone, "zone, rack or data center of this node");
     option("found", node.found, "found a cluster, unless a seed belongs to one");
     option("expect", node.expect, "number of nodes that found a cluster together");
     option("seeds", seeds, "HOST:PORT of other nodes");
@@ -127,7 +128,7 @@ load_configured(const security::tls_files& files) {
       !o.directory.empty() && (::stat(o.directory.c_str(), &about) != 0 || !S_ISDIR(about.st_mode)))
     return wrong_option("directory", o.directory + " is not a directory");
   monitor_options entry;
-  entry.self = {.id = {1}, .name = o.name};
+  entry.self = {.id = {1}, .name = o.name, .zone = o.zone};
   entry.found = o.found;
   entry.expect = o.expect;
   entry.contacts.resize(o.seeds.size());
@@ -138,6 +139,7 @@ load_configured(const security::tls_files& files) {
     found.insert(found.end(), more.begin(), more.end());
   return one_failure(found).map_error([](failure why) {
     return as_written(std::move(why), {{"self: name", "name"},
+                                       {"self: zone", "zone"},
                                        {"contacts", "seeds"},
                                        {"found", "found"},
                                        {"expect", "expect"},

@@ -37,6 +37,9 @@ button, input, select, figure, dialog { max-width: 100%; padding: .6rem .8rem; f
 button { cursor: pointer; }
 :focus-visible { outline: 3px solid var(--vote); outline-offset: 2px; }
 #nodes { grid-template-columns: repeat(auto-fill, minmax(9.2rem, 1fr)); }
+.zone { grid-column: 1 / -1; margin-bottom: -.3rem; color: var(--soft); }
+#survival { margin: 0; }
+#survival::first-letter { text-transform: uppercase; }
 .node { display: flex; flex-direction: column; align-items: start; width: 100%; height: 100%;
   text-align: left; border-top: .3rem solid var(--seat, var(--line)); }
 .node.voter { --seat: var(--vote); }
@@ -62,7 +65,8 @@ dialog::backdrop { background: #0009; }
 </form>
 <main hidden>
   <p id="summary" role="status"></p>
-  <h2>Nodes, in join order</h2>
+  <p id="survival" role="status"></p>
+  <h2 id="order"></h2>
   <ol id="nodes" class="grid"></ol>
   <p id="forecast" role="status"></p>
   <section id="admin" hidden>

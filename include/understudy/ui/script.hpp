@@ -44,14 +44,37 @@ function fateOf(m) {
   return m.votes ? ['stops voting', 'bad'] : ['steps in', 'good'];
 }
 
+const hasZones = () => state.members.some(m => m.zone);
+const zoneName = zone => zone ? 'zone ' + zone : 'the unnamed zone';
+
+function zoneHeading(zone, members) {
+  const id = 'zone-' + zone;
+  const item = $(id) ?? Object.assign(document.createElement('li'), {id, className: 'zone'});
+  const voters = members.filter(m => m.votes).length;
+  show(item, `${zone || 'No zone'}: ${voters} of ${members.length} vote`
+    + (zone && zone === state.zones.leader ? ', preferred for the leader' : ''));
+  return item;
+}
+
 // Keeps each node's button, so that it keeps the keyboard focus.
-function drawNodes() {
-  for (const item of [...$('nodes').children]) if (!member(item.id)) item.remove();
-  state.members.forEach((m, place) => {
-    const item = $(m.id) ?? Object.assign(instance('node'), {id: m.id});
+function arrangeNodes() {
+  const items = [...new Set(state.members.map(m => m.zone))].sort().flatMap(zone => {
+    const members = state.members.filter(m => m.zone === zone);
+    return [...hasZones() ? [zoneHeading(zone, members)] : [],
+      ...members.map(m => $(m.id) ?? Object.assign(instance('node'), {id: m.id}))];
+  });
+  for (const item of [...$('nodes').children]) if (!items.includes(item)) item.remove();
+  items.forEach((item, place) => {
     const there = $('nodes').children[place] ?? null;
     if (there !== item) $('nodes').insertBefore(item, there);
-    const card = item.firstChild, part = name => card.querySelector('.' + name);
+  });
+}
+
+function drawNodes() {
+  show($('order'), hasZones() ? 'Nodes, by zone' : 'Nodes, in join order');
+  arrangeNodes();
+  state.members.forEach(m => {
+    const card = $(m.id).firstChild, part = name => card.querySelector('.' + name);
     card.className = `node ${m.votes ? 'voter' : ''} ${m.role}`;
     card.classList.toggle('gains', fateOf(m)[1] === 'good');
     card.setAttribute('aria-pressed', m.id === chosen);
@@ -182,14 +205,19 @@ function summary() {
 function draw() {
   if (!member(chosen)) chosen = forecast = undefined;
   const line = state.members.filter(m => !m.votes);
-  const next = line.find(m => m.rank && mayServe(m));
+  const ready = line.filter(m => m.rank && mayServe(m));
+  const isNext = m => m === ready.find(other => other.zone === m.zone);
+  const prospect = m => !isNext(m) ? 'does not vote'
+    : hasZones() ? 'is next in ' + zoneName(m.zone) : 'steps in next';
   document.querySelector('main').hidden = false;
   show($('summary'), ...summary());
+  show($('survival'), state.zones ? state.zones.text + '.' : '',
+    state.zones?.survives ? 'good' : 'bad');
   drawNodes();
   show($('forecast'), ...describeForecast());
   charts.forEach(drawChart);
-  fill($('line'), 'b', [...next ? [] : [['No listener', 'is ready to step in.']], ...line.map(m =>
-    [m.name, `${m === next ? 'steps in next' : 'does not vote'} (${m.why_not_voter}).`])]);
+  fill($('line'), 'b', [...ready.length ? [] : [['No listener', 'is ready to step in.']],
+    ...line.map(m => [m.name, `${prospect(m)} (${m.why_not_voter}).`])]);
   fill($('decisions'), 'time',
     state.decisions.map(d => [new Date(1000 * d.time).toLocaleTimeString(), d.text]));
   $('admin').hidden = !state.admin;

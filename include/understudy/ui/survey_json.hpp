@@ -55,6 +55,7 @@ using json = nlohmann::ordered_json;
           {"role", to_string(role_of(m, all))},
           {"votes", std::ranges::count(all.own.voters, m.id) > 0},
           {"rank", m.rank},
+          {"zone", m.zone},
           {"pinned", m.pinned},
           {"machine_version", m.machine_version},
           {"replies", replies},
@@ -95,6 +96,10 @@ using json = nlohmann::ordered_json;
              {"admin", admin},
              {"members", json::array()},
              {"decisions", json::array()}};
+  if (own.zones)
+    state["zones"] = {{"survives", own.zones->survives},
+                      {"text", own.zones->text()},
+                      {"leader", own.leader_zone}};
   for (const auto& row : setting_table)
     state["settings"][std::string{row.name}] = row.value_in(own.rules);
   for (const auto& m : own.members)

@@ -10,6 +10,7 @@
 /// | `nodes N` | `a` founds a cluster, then `b`, `c` ... enter one after the other |
 /// | `found NAME [seeds NODE...]` | starts a node with `found` set |
 /// | `enter NAME... [seeds NODE...]` | starts nodes together; default seeds: all running nodes |
+/// | `zone ZONE NAME...` | sets the zone in which nodes of these names start from now on |
 /// | `client NAME...` | adds clients |
 /// | `crash`, `restart NODE...` | with `durable=1` `a` restarts as `a`, otherwise as `a.2` |
 /// | `wipe NODE...` | deletes the disk of a crashed node, which restarts as a new node |
@@ -37,6 +38,7 @@
 /// | `query NODE as NAME` | sends a linearizable query |
 /// | `evict`, `pin`, `unpin`, `transfer NODE at NODE` | sends an admin request to the second node |
 /// | `settings NAME=VALUE... at NODE` | changes the settings of the cluster |
+/// | `prefer ZONE at NODE` | names the zone that the leader should be in |
 /// | `change voters NODE... at NODE` | changes the voters without the leader's plan |
 ///
 /// | time and checks | |
@@ -140,6 +142,14 @@ inline void enter(script_words& words, script_state& on) {
       throw bad_script{name + " has no seed, because no node is running"};
     on.add(on.run().enter(name, seeds));
   }
+}
+
+inline void set_zone(script_words& words, script_state& on) {
+  const auto zone = words.take("a zone");
+  if (const auto good = validate_zone(zone); !good)
+    throw bad_script{good.error().detail};
+  for (const auto& name : words.take_list("a name"))
+    on.run().zones[name] = zone;
 }
 
 inline void add_clients(script_words& words, script_state& on) {
@@ -256,6 +266,10 @@ inline void transfer(script_words& words, script_state& on) {
   give_order(words, on, transfer_leadership{.to = to});
 }
 
+inline void prefer(script_words& words, script_state& on) {
+  give_order(words, on, prefer_leader_zone{words.take("a zone")});
+}
+
 inline void change_settings(script_words& words, script_state& on) {
   auto changed = words;
   while (!words.done() && words.peek() != "at")
@@ -334,6 +348,7 @@ inline constexpr command_row command_rows[]{
     {"nodes", start_nodes},
     {"found", found},
     {"enter", enter},
+    {"zone", set_zone},
     {"client", add_clients},
     {"crash", each<&typed_cluster<tally>::crash>},
     {"restart", restart},
@@ -364,6 +379,7 @@ inline constexpr command_row command_rows[]{
     {"pin", pin<true>},
     {"unpin", pin<false>},
     {"transfer", transfer},
+    {"prefer", prefer},
     {"settings", change_settings},
     {"change", change_voters_at},
     {"remember", remember},

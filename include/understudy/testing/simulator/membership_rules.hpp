@@ -41,7 +41,7 @@ namespace detail {
   return nullptr;
 }
 
-/// Returns the members that have a rank, in rank order.
+/// Returns the members that have a rank, in join order.
 [[nodiscard]] inline std::vector<member_id> ranked(const configuration& in) {
   std::vector<member_id> order;
   for (const auto& m : in.members)
@@ -55,6 +55,30 @@ namespace detail {
                                             const configuration& in) {
   const auto claims = std::min<std::size_t>(order.size(), in.rules.max_voters);
   return claims % 2 == 0 && claims > 0 ? claims - 1 : claims;
+}
+
+/// Returns the number of voters in `zone`.
+[[nodiscard]] inline std::size_t voters_in(const configuration& in, const std::string& zone) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      in.members, [&](const member& m) { return m.zone == zone && contains(in.voters, m.id); }));
+}
+
+/// Returns true if the zone of `voter` has at least two voters more than the zone of `listener`.
+[[nodiscard]] inline bool is_crowding(const configuration& in, member_id voter,
+                                      member_id listener) {
+  return voters_in(in, look_up(in, voter)->zone) >= voters_in(in, look_up(in, listener)->zone) + 2;
+}
+
+/// Returns true if one listener replaces one voter from a zone that crowds it, and all have ranks.
+[[nodiscard]] inline bool improves_spread(const configuration& from,
+                                          const std::vector<member_id>& voters) {
+  auto gone = from.voters;
+  auto added = voters;
+  std::erase_if(gone, [&](member_id id) { return contains(voters, id); });
+  std::erase_if(added, [&](member_id id) { return contains(from.voters, id); });
+  const auto has_rank = [order = ranked(from)](member_id id) { return contains(order, id); };
+  return gone.size() == 1 && added.size() == 1 && has_rank(gone[0])
+         && std::ranges::all_of(voters, has_rank) && is_crowding(from, gone[0], added[0]);
 }
 
 } // namespace detail
@@ -91,6 +115,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   for (const auto& m : in.members)
     if (m.protocol_version < in.protocol_version)
       return "a member does not know the protocol version in use";
+  if (in.protocol_version < zones_since && in.mentions_zones())
+    return "the configuration has zones, which older releases cannot read";
   for (const auto* half : {&in.voters, &in.outgoing}) {
     std::set<member_id> once;
     for (const auto id : *half)
@@ -112,6 +138,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     return "the voters change without a joint configuration";
   if (to.voters.size() > to.rules.max_voters)
     return "there are more voters than max_voters";
+  if (detail::improves_spread(from, to.voters))
+    return std::nullopt;
 
   const auto order = detail::ranked(from);
   const auto seats = detail::seat_count(order, from);

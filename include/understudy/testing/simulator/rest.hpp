@@ -93,6 +93,31 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   return {};
 }
 
+/// Describes what the zones still call for: a declaration, a swap or another leader. Empty if they
+/// call for nothing (L9).
+[[nodiscard]] inline std::string zones_amiss(simulated_cluster& run, const configuration& in) {
+  for (const auto& m : in.members)
+    if (in.protocol_version >= zones_since && run.runs(m.id)
+        && m.zone != run.life_of(m.id).self.zone)
+      return run.name_of(m.id) + " is shown in another zone";
+  auto line = detail::ranked(in);
+  std::erase_if(line, [&](member_id id) { return !run.runs(id); });
+  const auto is_preferred = [&](member_id id) {
+    const auto* who = detail::look_up(in, id);
+    return who && !in.leader_zone.empty() && who->zone == in.leader_zone;
+  };
+  for (const auto voter : line) {
+    if (!detail::contains(in.voters, voter))
+      continue;
+    if (is_preferred(voter) && !is_preferred(run.leader()))
+      return run.name_of(voter) + " votes in the leader's zone, but does not lead";
+    for (const auto other : line)
+      if (!detail::contains(in.voters, other) && detail::is_crowding(in, voter, other))
+        return run.name_of(other) + " should have the seat of " + run.name_of(voter);
+  }
+  return {};
+}
+
 /// Returns the number of seats that running nodes should still take (L4).
 [[nodiscard]] inline std::size_t seats_missing(simulated_cluster& run, const configuration& in) {
   auto order = detail::ranked(in);
@@ -149,7 +174,8 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
     if (run.part<monitor>(id).status().leaving == leave_step::ended)
       return run.name_of(id) + " has left, but still runs";
   }
-  return seats_amiss(run, in);
+  auto wrong = seats_amiss(run, in);
+  return wrong.empty() ? zones_amiss(run, in) : wrong;
 }
 
 } // namespace understudy::testing

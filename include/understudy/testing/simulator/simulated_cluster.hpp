@@ -76,6 +76,9 @@ public:
   /// Returns the newest protocol version that a starting node knows. If unset, it knows all.
   std::function<std::uint32_t(const member&)> protocol = {};
 
+  /// The zones of the nodes that start from now on, by their names.
+  std::map<std::string, std::string> zones = {};
+
   // -- nodes and clients -----------------------------------------------------------------------
 
   /// Starts a node that founds a cluster.
@@ -111,11 +114,13 @@ public:
     options_.forwarder.since_of = kind.since_in;
   }
 
-  /// Sets the versions of a node that starts with the data `kept`: see `build` and `protocol`.
+  /// Sets the versions and the zone of a node that starts with the data `kept`.
   void choose_build(member& self, const recovered_state& kept) const {
     if (build)
       self.machine_version = build(self.id, kept);
     self.protocol_version = protocol ? protocol(self) : protocol_newest;
+    if (const auto found = zones.find(self.name); found != zones.end())
+      self.zone = found->second;
   }
 
   /// Starts a caller outside the cluster. It is notified of every node that starts later, unless

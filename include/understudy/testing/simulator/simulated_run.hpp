@@ -50,6 +50,8 @@ public:
   member_id expect(const std::string& name, const std::vector<std::string>& names);
   /// Starts a node that enters the cluster of `contacts`. The default is all running nodes.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {});
+  /// Sets the zone in which nodes of this name start from now on.
+  void set_zone(const std::string& name, std::string zone);
   /// Starts a caller outside the cluster.
   member_id add_client(const std::string& name);
   /// Ends a node's process. The node loses its memory and a random part of its unsynced writes.

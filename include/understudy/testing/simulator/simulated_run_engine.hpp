@@ -54,6 +54,10 @@ UNDERSTUDY_SEAM member_id simulated_run::restart(member_id node) {
   return all_->restart(node);
 }
 
+UNDERSTUDY_SEAM void simulated_run::set_zone(const std::string& name, std::string zone) {
+  all_->zones[name] = std::move(zone);
+}
+
 UNDERSTUDY_SEAM void simulated_run::wipe(member_id node) {
   all_->wipe(node);
 }

@@ -41,16 +41,19 @@ enum class fault : std::uint8_t {
   full_disk = 21,      ///< one or all disks are full for a while
   update = 22,         ///< a node restarts as another build, or the cluster uses a newer version
   stop = 23,           ///< one or more nodes stop in order, and restart later
+  lose_zone = 24,      ///< all nodes of a zone are cut off or end, and return later
+  rezone = 25,         ///< a node gets another zone for its next start, or the leader does
 };
 
-inline constexpr std::size_t fault_count = 24;
+inline constexpr std::size_t fault_count = 26;
 
 [[nodiscard]] constexpr std::string_view to_string(fault what) {
   constexpr std::array<std::string_view, fault_count> names{
       "crash",          "pause",     "one_way_cut",    "split",     "bridge",      "mesh",
       "isolate_leader", "swizzle",   "flap",           "slow_link", "bad_weather", "clock_rate",
       "clock_jump",     "stall",     "broken_machine", "leave",     "order",       "fair_weather",
-      "heal",           "power_cut", "broken_link",    "full_disk", "update",      "stop"};
+      "heal",           "power_cut", "broken_link",    "full_disk", "update",      "stop",
+      "lose_zone",      "rezone"};
   return names[static_cast<std::size_t>(what)];
 }
 

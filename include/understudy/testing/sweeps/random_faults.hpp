@@ -18,6 +18,7 @@
 #include <understudy/testing/sweeps/random_links.hpp>
 #include <understudy/testing/sweeps/random_operator.hpp>
 #include <understudy/testing/sweeps/random_updates.hpp>
+#include <understudy/testing/sweeps/random_zones.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 
 #include <algorithm>
@@ -39,7 +40,8 @@ public:
       : plan_{plan}, run_{run}, dice_{run, plan.options.core.election_timeout_max, random},
         links_{plan, run, dice_}, operator_{run, random.fork("operator")},
         updates_{plan.faults[fault::update] > 0, run, random.fork("updates"),
-                 [this](member_id id) { return can_lose(id); }} {
+                 [this](member_id id) { return can_lose(id); }},
+        zones_{plan, run, random.fork("zones")} {
     run_.may_end = operator_.may_go = [this](member_id id) { return can_lose(id); };
     run_.replace = [this](member_id id) { start_again(id); };
     run_.prepare = [this](member_id id, tally& machine) {
@@ -164,6 +166,8 @@ public:
     return updates_.is_misrepresented(shown);
   }
 
+  [[nodiscard]] const random_zones& zones() const { return zones_; }
+
   /// Returns the number of injected faults of each kind.
   [[nodiscard]] const fault_table& done() const { return done_; }
   [[nodiscard]] std::uint64_t voter_changes_struck() const { return voter_changes_struck_; }
@@ -199,6 +203,12 @@ private:
       return update();
     case fault::stop:
       return stop_some();
+    case fault::lose_zone:
+      return zones_.is_used() && lose_zone();
+    case fault::rezone:
+      if (zones_.is_used())
+        zones_.rezone(dice_.somebody());
+      return zones_.is_used();
     default:
       return links_.befall(what);
     }
@@ -232,6 +242,24 @@ private:
     else
       end_all(victims, 1);
     return !victims.empty();
+  }
+
+  /// Cuts a zone off, and often crashes those of its nodes that the cluster can lose. In half of
+  /// the cases the zone stays away for long enough to be evicted.
+  bool lose_zone() {
+    const auto zone = zones_.split_at(dice_.somebody());
+    const bool crashes = dice_.random().chance(0.5);
+    auto away = dice_.some_time();
+    if (dice_.random().chance(0.5))
+      away += plan_.options.rules.evict_after();
+    for (const auto id : zone.inside) {
+      links_.cut_off(id, zone.outside, away);
+      if (crashes && (run_.keeps_log(id) || can_lose(id))) {
+        run_.crash(id);
+        dice_.later(away, [this, id] { start_again(id); });
+      }
+    }
+    return true;
   }
 
   /// Stalls the victims' disks, and then crashes all victims at once while writes are queued.
@@ -399,6 +427,7 @@ private:
   random_links links_;
   random_operator operator_;
   random_updates updates_;
+  random_zones zones_;
   std::map<member_id, std::vector<member_id>> contacts_; ///< the contacts each node started with
   std::map<member_id, bool> broken_;                     ///< true if the state machine throws
   std::set<member_id> stopping_;                         ///< cleanly stopping, to restart later

@@ -83,6 +83,14 @@ public:
       }
   }
 
+  /// Cuts the links between `node` and `others` in both directions for `time`.
+  void cut_off(member_id node, const std::vector<member_id>& others, interval time) {
+    for (const auto other : others) {
+      cut_for(time, node, other);
+      cut_for(time, other, node);
+    }
+  }
+
   /// Restores the initial state of the network.
   void stop() {
     set_weather(false);

@@ -19,12 +19,14 @@
 #include <understudy/testing/sweeps/random_recovery.hpp>
 #include <understudy/testing/sweeps/random_trials.hpp>
 #include <understudy/testing/sweeps/random_watchers.hpp>
+#include <understudy/testing/sweeps/random_zones.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 #include <understudy/testing/sweeps/run_summary.hpp>
 #include <understudy/testing/wired/troubles.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -165,7 +167,7 @@ private:
     };
     for (int rounds = 0; !wait_for(over, enough(rounds)); ++rounds) {
       if (rounds == rounds_max)
-        run_.fail_run("L2", unfinished());
+        run_.fail_run(awaits_only_zones() ? "L9" : "L2", unfinished());
       faults_.lend_a_hand();
       // An evicted or dead member may be needed until it has a successor.
       if (rounds > 1)
@@ -253,6 +255,8 @@ private:
 
   /// Runs the trials that the plan selects. Most take a part of the cluster away (L3, L4).
   void stand_trials() {
+    if (!ended() && faults_.zones().is_used())
+      lose_zones();
     if (!ended() && plan_.thins_out)
       thin_out();
     if (!ended() && plan_.replaces)
@@ -274,6 +278,47 @@ private:
     if (!ended() && plan_.obeys)
       obey();
   }
+
+  /// Cuts off one or two zones in turn, if the cluster should survive that. The other nodes must
+  /// serve meanwhile (L9). The later trials expect a leader that stays, so any zone may lead.
+  void lose_zones() {
+    run_.give_order(run_.leader(), prefer_leader_zone{});
+    run_.run_for(patience());
+    converge();
+    for (auto left = random_.between(1, 2); left > 0 && !ended() && check_spread(); --left) {
+      const auto zone = faults_.zones().split_at(random_.pick(in_force().voters));
+      const auto evict_after = in_force().rules.evict_after();
+      run_.partition({zone.inside, zone.outside});
+      load_.ask(zone.outside);
+      if (!wait_for([this] { return load_.unserved().empty(); }, std::chrono::minutes{1}))
+        run_.fail_run("L9", load_.unserved() + ", after the loss of one zone");
+      run_.run_for(random_.between(interval{0}, 3 * evict_after));
+      run_.partition({});
+      run_.run_for(patience()); // a cut-off node may be evicted until it is in contact again
+      ++zones_lost_;
+      converge();
+    }
+    if (!ended())
+      check_spread();
+  }
+
+  /// Checks that the voters survive the loss of any zone, if any choice of as many voters does
+  /// (L9). Returns true if they do, and all members run.
+  bool check_spread() {
+    const auto& in = in_force();
+    if (!std::ranges::all_of(in.members, [this](const member& m) { return run_.runs(m.id); }))
+      return false;
+    if (!survives_any_zone(in) && could_survive_any_zone(in))
+      run_.fail_run("L9",
+                    "the loss of a zone stops the cluster, but other voters would survive it");
+    return survives_any_zone(in);
+  }
+
+  [[nodiscard]] bool awaits_only_zones() {
+    return run_.leader() && unfinished() == zones_amiss(run_, in_force());
+  }
+
+  [[nodiscard]] const configuration& in_force() { return *run_.look(run_.leader()).newest.content; }
 
   /// Carries out admin requests, and then loses the evicted nodes and one voter (L6).
   void obey() {
@@ -348,7 +393,7 @@ private:
       return std::to_string(run_.open_calls()) + " calls are open";
     if (auto wrong = unrest(run_); !wrong.empty())
       return wrong;
-    const auto& in = *run_.look(run_.leader()).newest.content;
+    const auto& in = in_force();
     if (!detail::contains(in.voters, run_.leader())
         && std::ranges::all_of(in.voters, [this](member_id id) { return run_.runs(id); }))
       return run_.name_of(run_.leader()) + " has no vote, but has not handed the leadership back";
@@ -375,6 +420,7 @@ private:
     load_.add_to(s);
     s.trials = trials_.done();
     s.trials.switched_off = operator_.switched_off();
+    s.trials.zones_lost = zones_lost_;
     s.locks = locks_.done();
     s.locks += watchers_.done();
     s.recovery = recovery_.done();
@@ -399,6 +445,7 @@ private:
   random_watchers watchers_;
   random_recovery recovery_;
   copy_counters copies_;
+  std::uint64_t zones_lost_ = 0;
 };
 
 } // namespace understudy::testing

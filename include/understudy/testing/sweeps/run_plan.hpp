@@ -49,6 +49,7 @@ struct run_plan {
   double duplicate = 0;
   double straggle = 0;
   guest_maker guest = {}; ///< if set, provides the state machine and further callers
+  std::size_t zones = 0;  ///< number of zones in which nodes start; 0: no node names one
 
   /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {
@@ -75,7 +76,8 @@ struct run_plan {
            + ", drop " + std::to_string(static_cast<int>(drop * 100)) + "%, trouble " + ms(trouble)
            + (locks ? ", locks" : "")
            + (disasters == 0 ? "" : ", " + std::to_string(disasters) + " disasters")
-           + (copies ? ", copies" : "");
+           + (copies ? ", copies" : "")
+           + (zones == 0 ? "" : ", " + std::to_string(zones) + " zones");
   }
 };
 
@@ -254,6 +256,15 @@ inline void draw_extras(run_plan& plan, random_stream random) {
   plan.copies = random.chance(0.2);
 }
 
+/// Places the nodes of some larger clusters in zones, mostly in three.
+inline void draw_zones(run_plan& plan, random_stream random) {
+  if (plan.nodes < 4 || !random.chance(0.4))
+    return;
+  plan.zones = random.chance(0.6) ? 3 : random.between<std::size_t>(2, 5);
+  plan.faults[fault::lose_zone] = random.between(0u, 4u);
+  plan.faults[fault::rezone] = random.between(0u, 2u);
+}
+
 } // namespace detail
 
 /// Returns the plan of a seed.
@@ -287,6 +298,7 @@ inline void draw_extras(run_plan& plan, random_stream random) {
   detail::draw_updates(plan, random.fork("updates"));
   detail::draw_founders(plan, random.fork("founders"));
   detail::draw_extras(plan, random.fork("extras"));
+  detail::draw_zones(plan, random.fork("zones"));
   return plan;
 }
 

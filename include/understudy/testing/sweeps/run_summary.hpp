@@ -91,6 +91,7 @@ namespace detail {
           {"founders refused", s.trials.founders_refused},
           {"separate clusters", s.trials.strangers},
           {"nodes switched off", s.trials.switched_off},
+          {"zones outlived", s.trials.zones_lost},
           {"stopped nodes restarted", s.hands.machine_stopped},
           {"evicted nodes restarted", s.hands.sent_away},
           {"isolated nodes restarted", s.hands.left_alone},

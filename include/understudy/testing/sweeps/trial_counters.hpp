@@ -20,6 +20,7 @@ struct trial_counters {
   /// Time that the slowest replacement took beyond `evict_after`, in thousandths of the longest
   /// election timeout.
   std::uint64_t slowest_step_in = 0;
+  std::uint64_t zones_lost = 0; ///< zones without which the other nodes kept serving
 
   trial_counters& operator+=(const trial_counters& other) {
     meshes += other.meshes;
@@ -31,6 +32,7 @@ struct trial_counters {
     strangers += other.strangers;
     founders_refused += other.founders_refused;
     switched_off += other.switched_off;
+    zones_lost += other.zones_lost;
     slowest_step_in = std::max(slowest_step_in, other.slowest_step_in);
     return *this;
   }

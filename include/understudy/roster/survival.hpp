@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Determines whether a cluster survives the loss of any zone, and the remedy if it does not.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/protocol_version.hpp>
+#include <understudy/core/zone_survival.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/roster/seats.hpp>
+#include <understudy/roster/spread.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace understudy {
+
+namespace detail {
+
+/// Returns the number of `voters` that remain without their largest zone.
+[[nodiscard]] inline std::size_t left_without_a_zone(const configuration& in,
+                                                     const std::vector<member_id>& voters) {
+  const zone_tally tally{in, voters};
+  return voters.size() - tally.in(tally.largest());
+}
+
+/// Returns the remedy for voters of which one zone has at least half.
+[[nodiscard]] inline std::string remedy_for_spread(const configuration& in) {
+  const auto seating = seats(in);
+  const zone_tally members{in, seating.order()};
+  if (members.size() < 3)
+    return members.size() == 2 ? "start a node in a third zone" : "start nodes in two more zones";
+  if (seating.seats < 3)
+    return "raise max_voters to 3";
+  const auto outside = seating.count - members.in(members.largest());
+  if (2 * outside > std::max(seating.seats, in.voters.size()))
+    return "wait until a listener outside " + zone_label(zone_tally{in, in.voters}.largest())
+           + " has a seat";
+  return "start more nodes outside " + zone_label(members.largest()) + ", or lower max_voters to "
+         + std::to_string(2 * outside - 1);
+}
+
+} // namespace detail
+
+/// Returns the effect of the loss of a zone; none if no member names a zone. A voter counts only if
+/// `replies(id)` is true.
+template <class Predicate>
+[[nodiscard]] std::optional<zone_survival> survival_of(const configuration& in, Predicate replies) {
+  if (!has_zones(in.members))
+    return std::nullopt;
+  std::vector<member_id> replying;
+  std::string silent;
+  for (const auto id : in.voters)
+    if (replies(id))
+      replying.push_back(id);
+    else
+      silent += (silent.empty() ? "" : ", ") + name_among(in.members, id);
+  const auto left = detail::left_without_a_zone(in, replying);
+  if (2 * left > in.voters.size())
+    return zone_survival{true, "the loss of any zone leaves a majority"};
+  const bool is_spread = 2 * detail::left_without_a_zone(in, in.voters) > in.voters.size();
+  return zone_survival{false,
+                       "the loss of " + zone_label(zone_tally{in, replying}.largest()) + " leaves "
+                           + std::to_string(left) + " of " + std::to_string(in.voters.size())
+                           + " voters",
+                       is_spread ? "restart or replace " + silent : detail::remedy_for_spread(in)};
+}
+
+/// Returns the report of a node that names a zone, in a cluster whose protocol version lacks zones.
+[[nodiscard]] inline zone_survival survival_without_protocol() {
+  return {false, "the cluster ignores zones",
+          "update all nodes, and use version " + std::to_string(zones_since) + " of the protocol"};
+}
+
+} // namespace understudy
