@@ -78,6 +78,12 @@ public:
         detail::numbered_request<M>(id, what), true, deadline);
   }
 
+  /// See `node::keep_session`.
+  auto keep_session(session_id which, interval expiry = {}, interval deadline = {}) const {
+    return this->template call<std::monostate>(
+        request_body{understudy::keep_session{which, expiry}}, true, deadline);
+  }
+
   /// See `node::close_session`.
   auto close_session(session_id which, interval deadline = {}) const {
     return this->template call<std::monostate>(request_body{understudy::close_session{which}}, true,
@@ -170,6 +176,15 @@ public:
   submit_as(const command_id& id, const C& what, interval deadline = {}) const {
     return this->template call<typename C::reply, answered<typename C::reply>>(
         detail::numbered_request<M>(id, what), true, deadline);
+  }
+
+  /// Restarts the idle time of a session, as a command does. With `expiry`, up to one day, the
+  /// session ends after that idle time instead of `session_expiry_ms`. Fails with `session_unknown`
+  /// if it has ended, and with `version_not_in_use` before protocol version 6.
+  future_of<std::monostate> keep_session(session_id which, interval expiry = {},
+                                         interval deadline = {}) const {
+    return this->template call<std::monostate>(
+        request_body{understudy::keep_session{which, expiry}}, true, deadline);
   }
 
   /// Ends a session before it expires.

@@ -158,7 +158,7 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .accepts_offline = allows_offline<M>,
             .can_freeze = freezable<M>,
             .calls_check = has_any_check<M>(typename M::commands{}),
-            .reads_time = reads_time<M>,
+            .reads_time = reads_time<M> && ticks_when_idle<M>,
             .follows_sessions = follows_sessions<M>,
             .time_step = time_step_of<M>(),
             .since_in = since_in<M>,

@@ -790,4 +790,19 @@ TEST_CASE("a restarted node replaces its session once the cluster uses protocol 
   CHECK(s.silent());
 }
 
+TEST_CASE("keep_session leaves a node only once the cluster uses protocol version 6") {
+  fixture s;
+  const keep_session keeping{{80}, 5s};
+  auto roster = *placed(6, {{.id = self, .entered = {4}}}).content;
+  s.view({.term = {3}, .leader = a, .committed = {{6}, std::make_shared<configuration>(roster)}});
+  s.call(1, keeping);
+  CHECK(code_of(s.answer_to(1)) == errc::version_not_in_use);
+  CHECK(s.silent());
+
+  roster.protocol_version = 6;
+  s.view({.term = {3}, .leader = a, .committed = {{7}, std::make_shared<configuration>(roster)}});
+  s.call(2, keeping);
+  CHECK(s.forwarded(a).body == request_body{keeping});
+}
+
 } // namespace forwarder_test

@@ -138,6 +138,19 @@ TEST_CASE_FIXTURE(node_fixture, "a client's watcher finds the node with a longer
   CHECK(replies(roaming, 3) == std::vector{1, 2, 3});
 }
 
+TEST_CASE_FIXTURE(node_fixture,
+                  "a node's watcher can read the leader's history if its own is lost") {
+  const auto leader = add({.found = true});
+  const auto forgetful = add({.seeds = {leader}, .watch_bytes = 4'000});
+  for (int i = 0; i < 3; ++i)
+    value(leader.submit(inventory::restock{std::string(5'000, 'x'), 1}));
+  wait(forgetful,
+       [end = leader.status().commit](const node_status& s) { return s.applied >= end; });
+  CHECK(forgetful.watch({}).next().get().error().code == errc::history_lost);
+  auto helped = forgetful.watch({}, history_source::also_leader);
+  CHECK(replies(helped, 3) == std::vector{1, 2, 3});
+}
+
 TEST_CASE_FIXTURE(node_fixture, "a change that is larger than a reply arrives whole") {
   add({.found = true, .rules = {.command_bytes_max = 4 << 20}});
   auto open = nodes[0].watch({}).next(patience);

@@ -70,6 +70,19 @@ struct declares_locks : had_locks {
   static constexpr std::uint32_t sessions_since = 2;
 };
 
+struct reads_clock : adds_locks {
+  struct now {
+    using reply = log_time;
+    template <class Archive> void serialize(Archive&) {}
+  };
+  using queries = understudy::queries<now>;
+  [[nodiscard]] log_time query(const now&, read_at at) const { return at.stamp; }
+};
+
+struct reads_deadlines : reads_clock {
+  static constexpr bool idle_ticks = false;
+};
+
 /// Returns the number of changes that the end of a session publishes while `version` is in use.
 template <class M> int ends_published(std::uint32_t version) {
   int published = 0;
@@ -129,6 +142,41 @@ TEST_CASE("watchers learn of ended sessions only once the version with end_sessi
   CHECK(ends_published<had_locks>(1) == 1);
   CHECK(ends_published<declares_locks>(1) == 0);
   CHECK(ends_published<declares_locks>(2) == 1);
+}
+
+TEST_CASE_FIXTURE(fixture, "a tick serves the sessions or the deadlines, the earlier ones first") {
+  apply(configuration_ptr{std::make_shared<const configuration>(
+            configuration{.cluster = {1}, .protocol_version = 6})},
+        0s);
+  apply(open_session{}, 0s);
+  apply(keep_session{{1}, 300ms}, 0s);
+  apply(keep_session{{3}, 500ms}, 0s);
+  set({400ms, 1});
+  CHECK(tick_at() == log_time{300ms});
+  const auto& ended = machine_in<alarms>(state.machine()).ended;
+  apply(no_op{}, 450ms);
+  CHECK(ended == std::vector{session_id{1}});
+  CHECK(tick_at() == log_time{450ms});
+  apply(no_op{}, 600ms);
+  CHECK(std::holds_alternative<expired<alarms>>(seen.back().what));
+  CHECK(ended.size() == 1);
+  apply(no_op{}, 610ms);
+  CHECK(ended.size() == 2);
+  CHECK_FALSE(tick_at());
+  CHECK(seen.size() == 4);
+}
+
+TEST_CASE("a state machine that reads the time can do without the ticks of an idle cluster") {
+  const auto ticks = []<class M>(M machine) {
+    replica state{make_port(machine)};
+    apply_entries log{std::vector<entry>{{{1}, {1}, {}, share(no_op{})}}};
+    outbox out;
+    state.on(log, {}, out);
+    state.settle({}, out);
+    return out.notices.back().template get<applied_through>().tick_at.has_value();
+  };
+  CHECK(ticks(reads_clock{}));
+  CHECK_FALSE(ticks(reads_deadlines{}));
 }
 
 } // namespace machine_time_test

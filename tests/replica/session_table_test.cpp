@@ -619,4 +619,37 @@ TEST_CASE("a member's resumed session closes the previous one, and ends with the
   CHECK(table.take_ended() == std::vector<session_id>{{8}});
 }
 
+TEST_CASE("a session with its own expiry ends after that idle time, also after a snapshot") {
+  using namespace std::chrono_literals;
+  auto roster = roster_of({1});
+  driver d;
+  d.table.follow(roster, {});
+  for (const std::uint64_t id : {7u, 8u, 9u})
+    REQUIRE(d.table.open({id}, {}));
+  CHECK(code_of(d.table.keep({{7}, 5s}, {})) == errc::version_not_in_use);
+  roster.protocol_version = 6;
+  d.table.follow(roster, {});
+  CHECK(code_of(d.table.keep({{1}, 5s}, {})) == errc::rejected);
+  CHECK(code_of(d.table.keep({{7}, -1s}, {})) == errc::rejected);
+  CHECK(code_of(d.table.keep({{7}, 25h}, {})) == errc::rejected);
+  CHECK_FALSE(d.table.due());
+
+  CHECK(d.table.keep({{7}, 5s}, at_ms(1'000)));
+  CHECK(d.table.keep({{8}, 1h}, at_ms(1'000)));
+  CHECK(d.table.keep({{7}}, at_ms(2'000)));
+  CHECK(d.table.due() == at_ms(7'000));
+  CHECK(d.run(request({7}, 1), "done", 3'000));
+
+  auto table = wire::decode<session_table>(wire::encode(d.table).view(), "sessions").value();
+  table.expire_due(at_ms(7'999));
+  CHECK(table.take_ended().empty());
+  table.expire_due(at_ms(8'000));
+  CHECK(table.take_ended() == std::vector<session_id>{{7}});
+  CHECK(code_of(table.keep({{7}}, at_ms(8'000))) == errc::session_unknown);
+  table.expire({30min});
+  CHECK(table.take_ended() == std::vector<session_id>{{9}});
+  CHECK(table.resume({{1}, {8}}, {30min}));
+  CHECK_FALSE(table.due());
+}
+
 } // namespace session_table_test

@@ -101,7 +101,10 @@ public:
 
   /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
   /// `receipt.index.next()`.
-  [[nodiscard]] watcher<M> watch(log_index from) const { return {body_, from, route_}; }
+  [[nodiscard]] watcher<M> watch(log_index from,
+                                 history_source source = history_source::own_node) const {
+    return {body_, from, route_, source};
+  }
 
   /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the
   /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or

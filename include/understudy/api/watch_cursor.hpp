@@ -8,6 +8,7 @@
 #include <understudy/core/seam.hpp>
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -17,6 +18,12 @@ namespace understudy {
 namespace wire {
 class watch_reader;
 } // namespace wire
+
+/// The nodes whose history the watcher of a node reads. A client's watcher tries all nodes.
+enum class history_source : std::uint8_t {
+  own_node,    ///< costs the leader nothing
+  also_leader, ///< the leader serves the changes that the own node has lost
+};
 
 /// The position of a `watcher`, and its requests. Thread-safe.
 class watch_cursor : public std::enable_shared_from_this<watch_cursor> {
@@ -29,7 +36,7 @@ public:
 
   /// With `route`, the reader receives only the changes of that member.
   watch_cursor(const std::shared_ptr<const node_body>& body, log_index from,
-               detail::member_route route = {});
+               detail::member_route route = {}, history_source source = history_source::own_node);
   watch_cursor(const watch_cursor&) = delete;
   watch_cursor& operator=(const watch_cursor&) = delete;
   ~watch_cursor();
@@ -45,8 +52,8 @@ public:
   [[nodiscard]] log_index position() const { return position_; }
 
 private:
-  void ask(instant until, reader to);
-  void take(expected<reply>&& result, instant until, reader to);
+  void ask(instant until, reader to, bool at_leader = false);
+  void take(expected<reply>&& result, instant until, reader to, bool at_leader);
   /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
   [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);
   /// Passes the changes of one entry to `to`. Returns their number.
@@ -56,6 +63,7 @@ private:
   const std::shared_ptr<node_context> shared_;
   caf::actor_system& system_;
   const detail::member_route route_;
+  const history_source source_;
   const std::unique_ptr<wire::watch_reader> replies_;
   std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads
   std::atomic<bool> busy_ = false;

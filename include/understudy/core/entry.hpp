@@ -9,6 +9,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -82,9 +83,19 @@ struct resume_session {
   friend bool operator==(resume_session, resume_session) = default;
 };
 
+/// Restarts the idle time of a portable session, and may give it its own expiry. Needs
+/// `kept_sessions_since` (core/protocol_version.hpp).
+struct keep_session {
+  static constexpr interval expiry_max = std::chrono::days{1};
+
+  session_id session = {};
+  interval expiry{0}; ///< idle time after which the session ends. 0: unchanged
+  friend bool operator==(keep_session, keep_session) = default;
+};
+
 /// The content of an entry. The order is part of the wire format: append only.
 using payload = std::variant<no_op, command, configuration_ptr, open_session, close_session, settle,
-                             expire_sessions, resume_session>;
+                             expire_sessions, resume_session, keep_session>;
 
 /// One entry. Copies are cheap, because they share the payload.
 struct entry {

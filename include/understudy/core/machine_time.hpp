@@ -9,6 +9,7 @@
 ///   R expire(applied_at);                   // handles that deadline, and removes it
 ///   R end_session(session_id, applied_at);  // releases all that the session holds
 ///   static constexpr interval time_step = 100ms;
+///   static constexpr bool idle_ticks = false; // queries need the time only before a deadline
 ///   static constexpr std::uint32_t sessions_since = 2; // the version that added `end_session`
 /// \endcode
 ///
@@ -48,6 +49,15 @@ concept follows_sessions
     = requires(M machine, session_id id, const applied_at at) { machine.end_session(id, at); };
 
 namespace detail {
+
+/// True unless `M` declares that its queries need the time only while a deadline is pending.
+template <class M>
+inline constexpr bool ticks_when_idle = [] {
+  if constexpr (requires { M::idle_ticks; })
+    return static_cast<bool>(M::idle_ticks);
+  else
+    return true;
+}();
 
 /// The type in which watchers receive a result of `expire` or `end_session`.
 template <class R>

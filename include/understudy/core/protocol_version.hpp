@@ -29,6 +29,8 @@ inline constexpr std::uint32_t reply_indexes_since = 6;
 inline constexpr std::uint32_t zones_since = 6;
 /// The first version with the entry `resume_session`.
 inline constexpr std::uint32_t resumed_sessions_since = 6;
+/// The first version with the entry `keep_session`, and with the expiry of sessions in snapshots.
+inline constexpr std::uint32_t kept_sessions_since = 6;
 
 /// The first version whose sources take `pull_more`. Other members need not know it.
 inline constexpr std::uint32_t pull_streams_since = 6;

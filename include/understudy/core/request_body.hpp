@@ -37,8 +37,8 @@ struct query {
 };
 
 /// The kinds of request that a node takes.
-using request_body
-    = std::variant<command, query, open_session, close_session, settle, resume_session>;
+using request_body = std::variant<command, query, open_session, close_session, settle,
+                                  resume_session, keep_session>;
 
 /// The result of a successful request.
 struct reply {

@@ -262,6 +262,16 @@ private:
     return committed && committed->protocol_version >= resumed_sessions_since;
   }
 
+  /// Returns why `keep_session` cannot enter the log; `errc::none` if every member can apply it.
+  [[nodiscard]] failure cannot_keep_sessions() const {
+    const auto& committed = view().committed.content;
+    if (!committed)
+      return {errc::no_leader, "this node does not know the protocol version of its cluster yet"};
+    if (committed->protocol_version < kept_sessions_since)
+      return {errc::version_not_in_use, "keeping a session needs protocol version 6"};
+    return {};
+  }
+
   void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
       return calls_.refuse(c, errc::stopped, "");
@@ -269,6 +279,9 @@ private:
       return refuse_anothers_session(c);
     if (std::holds_alternative<resume_session>(c.body) && !resumes_sessions())
       return calls_.refuse(c, errc::busy, "this node does not use protocol version 6 yet");
+    if (std::holds_alternative<keep_session>(c.body))
+      if (auto why = cannot_keep_sessions(); why.code != errc::none)
+        return calls_.refuse(c, why.code, std::move(why.detail));
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));

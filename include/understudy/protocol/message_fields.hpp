@@ -99,6 +99,9 @@ template <class Archive> void serialize(Archive& archive, settle& s) {
 template <class Archive> void serialize(Archive& archive, resume_session& r) {
   archive(r.session, r.successor);
 }
+template <class Archive> void serialize(Archive& archive, keep_session& k) {
+  archive(k.session, k.expiry);
+}
 
 namespace detail {
 

@@ -30,6 +30,7 @@
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -233,6 +234,8 @@ public:
 private:
   static constexpr std::uint32_t image_version = 1;
   static constexpr std::uint64_t beside_state_bytes_max = 16 << 20;
+  /// Time between the ticks before the end of a session, if the state machine has no `time_step`.
+  static constexpr interval session_step = std::chrono::seconds{1};
 
   /// The consistency of the state machine with the log.
   enum class trust : std::uint8_t {
@@ -315,6 +318,10 @@ private:
     return sessions_.resume(r, e.stamp);
   }
 
+  expected<bytes> carry_out(const keep_session& k, const entry& e, outbox&) {
+    return sessions_.keep(k, e.stamp);
+  }
+
   expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox&) {
     return sessions_.settle(s, e.stamp);
   }
@@ -325,6 +332,10 @@ private:
   }
 
   expected<bytes> carry_out(const no_op&, const entry& e, outbox& out) {
+    if (ends_sessions(e.stamp)) {
+      sessions_.expire_due(e.stamp);
+      return {};
+    }
     notify("expire", {.cause = change_cause::deadline}, e, out, [&](const applied_at& at) {
       auto results = machine_->expire(at);
       if (results)
@@ -332,6 +343,16 @@ private:
       return results;
     });
     return {};
+  }
+
+  /// Returns true if a tick at `now` is for the sessions. Watchers take one change from an entry,
+  /// so a tick serves either them or the state machine. The earlier deadline comes first.
+  [[nodiscard]] bool ends_sessions(log_time now) const {
+    const auto session = sessions_.due();
+    if (!session || *session > now)
+      return false;
+    std::optional<log_time> machine;
+    return !thrown_by([&] { machine = machine_->due(); }) && (!machine || *session <= *machine);
   }
 
   /// Watchers learn of ended sessions from the version on that has `end_session`. An older watcher
@@ -372,7 +393,7 @@ private:
     on_applied_(change);
   }
 
-  /// Returns the time at which the state machine needs a `no_op`. Ticks before a deadline store the
+  /// Returns the time at which the replica needs a `no_op`. Ticks before a deadline store the
   /// time that has passed, because a new leader continues from the last entry.
   [[nodiscard]] std::optional<log_time> next_tick() const {
     if (failed_)
@@ -380,10 +401,12 @@ private:
     std::optional<log_time> due;
     if (thrown_by([&] { due = machine_->due(); }))
       return stamp_; // the tick repeats the call, and stops all nodes at the same entry
+    if (const auto session = sessions_.due())
+      due = std::min(due.value_or(*session), *session);
     const auto& kind = machine_->kind();
     if (!due && !kind.reads_time && !(kind.follows_sessions && sessions_.any_portable()))
       return std::nullopt;
-    const auto latest = stamp_ + kind.time_step;
+    const auto latest = stamp_ + (kind.time_step > interval{0} ? kind.time_step : session_step);
     return std::clamp(due.value_or(latest), stamp_, latest);
   }
 

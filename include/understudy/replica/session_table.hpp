@@ -10,7 +10,8 @@
 /// A session's id is the index of the entry that opened it. The configuration that admits a node
 /// opens that node's session, and the configuration that removes the node closes it. A client opens
 /// and closes a portable session. An `expire_sessions` entry closes idle portable sessions. A
-/// closed session applies no commands, but still serves `settle` for a while.
+/// session with its own expiry ends at a tick instead. A closed session applies no commands, but
+/// still serves `settle` for a while.
 ///
 /// A node that restarts does not know which numbers it has used. So it opens a portable session,
 /// and makes that its own with `resume_session`. A member always has exactly one open session.
@@ -20,6 +21,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/machine_time.hpp>
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/replica/reply_window.hpp>
 #include <understudy/wire/codec.hpp>
@@ -47,7 +49,9 @@ struct session_record {
   bool open = true;
   log_time touched = {}; ///< time of the latest request, or of closing
   reply_window replies = {};
+  interval expiry{0}; ///< of an open portable session. 0: the setting `session_expiry_ms`
 
+  /// Leaves out `expiry`, which older snapshots lack.
   template <class Archive> void serialize(Archive& archive) {
     archive(what, open, touched, replies);
   }
@@ -119,7 +123,7 @@ public:
       return fail(errc::session_unknown);
     auto& s = found->second;
     if (s.open)
-      s.touched = std::max(s.touched, stamp);
+      renew(asked.session, s, stamp);
     if (asked.number < s.replies.below())
       return fail(errc::already_answered);
     if (const auto* stored = s.replies.find(asked.number))
@@ -138,6 +142,24 @@ public:
       return fail(errc::too_many_sessions);
     insert(id, session_record::kind::portable, stamp);
     return wire::encode(id);
+  }
+
+  /// Restarts the idle time of a portable session, and sets its own expiry. Idempotent.
+  [[nodiscard]] expected<bytes> keep(const keep_session& asked, log_time stamp) {
+    if (protocol_ < kept_sessions_since)
+      return fail(errc::version_not_in_use, "the cluster does not use protocol version 6 yet");
+    if (asked.expiry < interval{0} || asked.expiry > keep_session::expiry_max)
+      return fail(errc::rejected, "the expiry of a session must be from 0 to one day");
+    const auto found = sessions_.find(asked.session);
+    if (found == sessions_.end() || !found->second.open)
+      return fail(errc::session_unknown);
+    auto& s = found->second;
+    if (s.what == session_record::kind::node)
+      return fail(errc::rejected, "a node's own session does not expire");
+    renew(asked.session, s, stamp);
+    if (asked.expiry > interval{0})
+      set_expiry(asked.session, s, asked.expiry);
+    return bytes{};
   }
 
   /// Closes a portable session. Idempotent.
@@ -167,17 +189,31 @@ public:
     if (found->second.what == session_record::kind::node)
       return fail(errc::rejected, "the session belongs to another node");
     found->second.what = session_record::kind::node;
+    set_expiry(found->first, found->second, {});
     const auto previous = std::exchange(member->second, asked.successor);
     shut(previous, sessions_.at(previous), stamp);
     return bytes{};
   }
 
-  /// Closes every portable session without a request for `session_expiry_ms`, and forgets those
-  /// that were closed that long ago.
+  /// Returns the earliest time at which a session with its own expiry ends.
+  [[nodiscard]] std::optional<log_time> due() const {
+    return deadlines_.empty() ? std::nullopt : std::optional{deadlines_.begin()->first};
+  }
+
+  /// Closes the sessions whose own expiry has passed, at most `expiries_per_entry`.
+  void expire_due(log_time now) {
+    for (auto left = expiries_per_entry; left > 0 && due() && *due() <= now; --left) {
+      const auto id = deadlines_.begin()->second;
+      shut(id, sessions_.at(id), now);
+    }
+  }
+
+  /// Closes every other portable session without a request for `session_expiry_ms`, and forgets
+  /// those that were closed that long ago.
   void expire(log_time now) {
     std::vector<session_id> idle;
     for (const auto& [id, s] : sessions_)
-      if (s.open && s.what == session_record::kind::portable
+      if (s.open && s.what == session_record::kind::portable && s.expiry == interval{0}
           && now - s.touched >= rules_.session_expiry())
         idle.push_back(id);
     // The order of closing is replicated state, so it must not depend on the hash table.
@@ -270,6 +306,9 @@ public:
       serialize_session(archive, s);
       if (s.open && s.what == session_record::kind::node)
         of_nodes.insert(id);
+      if (s.expiry != interval{0} && !can_have_expiry(s))
+        throw wire::malformed{"a session has an impossible expiry"};
+      set_expiry(id, s, s.expiry);
     }
     if (protocol_ >= resumed_sessions_since)
       archive(members_);
@@ -285,6 +324,13 @@ private:
     archive(s);
     if (protocol_ >= reply_indexes_since)
       reply_window::serialize_indexes(archive, s.replies);
+    if (protocol_ >= kept_sessions_since)
+      archive(s.expiry);
+  }
+
+  [[nodiscard]] static bool can_have_expiry(const session_record& s) {
+    return s.open && s.what == session_record::kind::portable && s.expiry > interval{0}
+           && s.expiry <= keep_session::expiry_max;
   }
 
   /// Stores a result of kind `what`, or of kind `without` if the session has no space for `reply`.
@@ -302,9 +348,25 @@ private:
     return replies.store(c.number, std::move(stored));
   }
 
-  static void touch(session_record& s, const command& c, log_time stamp) {
-    s.touched = std::max(s.touched, stamp);
+  void touch(session_record& s, const command& c, log_time stamp) {
+    renew(c.session, s, stamp);
     s.replies.forget_below(c.answered_below);
+  }
+
+  /// Restarts the idle time of an open session.
+  void renew(session_id id, session_record& s, log_time stamp) {
+    if (s.expiry != interval{0} && stamp > s.touched) {
+      deadlines_.erase({s.touched + s.expiry, id});
+      deadlines_.emplace(stamp + s.expiry, id);
+    }
+    s.touched = std::max(s.touched, stamp);
+  }
+
+  void set_expiry(session_id id, session_record& s, interval expiry) {
+    deadlines_.erase({s.touched + s.expiry, id});
+    s.expiry = expiry;
+    if (expiry != interval{0})
+      deadlines_.emplace(s.touched + expiry, id);
   }
 
   /// Returns true if `number` is near enough to `below`. The largest possible number is excluded,
@@ -321,6 +383,7 @@ private:
   }
 
   void shut(session_id id, session_record& s, log_time stamp) {
+    set_expiry(id, s, {});
     s.open = false;
     s.touched = stamp;
     closed_.push_back(id);
@@ -365,6 +428,7 @@ private:
       members_;                   ///< the open session of each member, by its first session
   std::deque<session_id> closed_; ///< in the order in which they were closed
   std::vector<session_id> ended_; ///< for `take_ended`
+  std::set<std::pair<log_time, session_id>> deadlines_; ///< of the sessions with their own expiry
 };
 
 } // namespace understudy

@@ -37,8 +37,9 @@ inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
 } // namespace detail
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
-                                           log_index from, detail::member_route route)
-    : body_{body}, shared_{body->shared}, system_{body->system}, route_{route},
+                                           log_index from, detail::member_route route,
+                                           history_source source)
+    : body_{body}, shared_{body->shared}, system_{body->system}, route_{route}, source_{source},
       replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
   ++shared_->watchers;
 }
@@ -53,15 +54,15 @@ UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
   ask(end_of_wait(system_.clock().now(), wait), std::move(to));
 }
 
-UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
+UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader) {
   // The watchers of a handle share this size, so that their replies fit into a connection's queue.
   constexpr std::size_t replies_bytes_max = std::size_t{16} << 20;
   constexpr std::chrono::seconds grace{2};
   const auto body = body_.lock();
-  auto then
-      = [self = shared_from_this(), until, to = std::move(to)](expected<reply>&& result) mutable {
-          self->take(std::move(result), until, std::move(to));
-        };
+  auto then = [self = shared_from_this(), until, at_leader,
+               to = std::move(to)](expected<reply>&& result) mutable {
+    self->take(std::move(result), until, std::move(to), at_leader);
+  };
   call_slot slot{false, [this, at = body ? body->newest()->shared : shared_,
                          then = std::move(then)](expected<reply>&& result) mutable {
                    const auto code = result ? errc::none : result.error().code;
@@ -73,15 +74,21 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to) {
                      then(std::move(result));
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
+  auto asked
+      = replies_->request(at_leader ? interval{0} : wait, replies_bytes_max / shared_->watchers);
+  if (at_leader)
+    asked.consistency = consistency::linearizable;
   if (body)
-    body->call(replies_->request(wait, replies_bytes_max / shared_->watchers), wait + grace,
-               std::move(slot));
+    body->call(std::move(asked), wait + grace, std::move(slot));
 }
 
-UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to) {
+UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to,
+                                        bool at_leader) {
   const auto count = read(std::move(result), to);
   position_ = replies_->position();
   const auto code = count ? errc::none : count.error().code;
+  if (code == errc::history_lost && source_ == history_source::also_leader && !at_leader)
+    return ask(until, std::move(to), true);
   const bool may_come = count == 0U || is_passing(code);
   if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))
     return ask(until, std::move(to));

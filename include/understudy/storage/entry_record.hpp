@@ -42,6 +42,7 @@ enum class content_tag : std::uint8_t {
   settle = 6,
   expire_sessions = 7,
   resume_session = 8,
+  keep_session = 9,
 };
 
 namespace detail {
@@ -86,6 +87,7 @@ private:
   void take(const resume_session& r) {
     encode(content_tag::resume_session, r.session, r.successor);
   }
+  void take(const keep_session& k) { encode(content_tag::keep_session, k.session, k.expiry); }
   void take(const configuration_ptr& c) { encode(content_tag::configuration, *c); }
   void take(const command& c) {
     tag_ = content_tag::command;
@@ -165,6 +167,8 @@ template <class T, class... Parts>
     return content_of<expire_sessions>(rest, "expire_sessions");
   case content_tag::resume_session:
     return content_of(rest, "resume_session", &resume_session::session, &resume_session::successor);
+  case content_tag::keep_session:
+    return content_of(rest, "keep_session", &keep_session::session, &keep_session::expiry);
   }
   return unknown_kind(static_cast<std::uint64_t>(tag));
 }

@@ -215,12 +215,15 @@ inline std::vector<peer_message> values_of_version_6() {
   auto updated = *some_configuration();
   updated.protocol_version = 6;
   const resume_session resuming{{3}, {57}};
+  const keep_session keeping{{3}, interval{57}};
   return {
       order_request{.id = {24}, .what = use_protocol_version{6}},
       order_request{.id = {25}, .what = amend_rules{{{"max_voters", 7}}}},
       enter_reply{.roster = {{52}, std::make_shared<const configuration>(std::move(updated))}},
       requests{.forwarded = true, .batch = {{{26}, resuming, {}}}},
       pull_reply{.entries = std::vector<entry>{{{58}, {4}, {}, share(resuming)}}},
+      requests{.forwarded = true, .batch = {{{26}, keeping, {}}}},
+      pull_reply{.entries = std::vector<entry>{{{58}, {4}, {}, share(keeping)}}},
   };
 }
 

@@ -55,6 +55,9 @@ struct payload_digest {
   std::uint64_t operator()(const resume_session& p) const {
     return mixed(mixed(8, p.session.value), p.successor.value);
   }
+  std::uint64_t operator()(const keep_session& p) const {
+    return mixed(mixed(9, p.session.value), static_cast<std::uint64_t>(p.expiry.count()));
+  }
   std::uint64_t operator()(const command& p) const {
     const auto name = mixed(mixed(6, p.session.value), p.number.value);
     return mixed(mixed(name, p.answered_below.value), digest_of(p.body.view()));
