@@ -87,7 +87,7 @@ struct fate {
 };
 
 /// Returns the page of a node. Its viewers receive an error if the node's actors are stuck.
-understudy::async_page page_of(const understudy::node<key_value>& node, io_loop& loop,
+understudy::async_page page_of(const understudy::node<store_machine>& node, io_loop& loop,
                                understudy::page::access how) {
   using survey = understudy::expected<understudy::cluster_survey>;
   const auto ask = [calls = node.async(loop.executor()), &loop](understudy::member_id without,
@@ -102,7 +102,7 @@ understudy::async_page page_of(const understudy::node<key_value>& node, io_loop&
 
 /// Serves the callers of one node.
 struct served_node {
-  served_node(const understudy::node<key_value>& node, io_loop& loop, http_counters& counters,
+  served_node(const understudy::node<store_machine>& node, io_loop& loop, http_counters& counters,
               leave_wish& wish, const event_history& events, http_api::port_dates ports)
       : table{node, loop}, api{table, counters, std::move(ports)}, admin{node, api, wish, events},
         admin_routes{admin}, admin_jobs{admin_routes, loop},
@@ -121,7 +121,7 @@ struct served_node {
 /// Runs the process from start to end. The ports stay open if the node restarts as a new member.
 class program {
 public:
-  using table_node = understudy::node<key_value>;
+  using table_node = understudy::node<store_machine>;
 
   explicit program(const program_options& options)
       : options_{options}, log_{level_named(options.log_level).value_or(level::info)} {}
@@ -241,11 +241,11 @@ private:
       fate->over = true;
       wake_.notify();
     }};
-    const auto served = std::make_shared<served_node>(node, loop_, counters_, wish_, events_,
-                                                      [this](auto& dates) {
-                                                        http_secrets_.add_dates("http", dates);
-                                                        admin_secrets_.add_dates("admin", dates);
-                                                      });
+    auto served = std::make_shared<served_node>(node, loop_, counters_, wish_, events_,
+                                                [this](auto& dates) {
+                                                  http_secrets_.add_dates("http", dates);
+                                                  admin_secrets_.add_dates("admin", dates);
+                                                });
     api_.set({served, &served->http_port});
     admin_api_.set({served, &served->admin_port});
     log_.line(level::info, "serving",
@@ -263,10 +263,12 @@ private:
     node.stop();
     if (!wait_until_over(stop_limit))
       stop_at_once("the node did not stop in time");
-    if (!end) {
-      api_.set(nullptr);
-      admin_api_.set(nullptr);
-    }
+    if (!end)
+      loop_.call([&] { // only the loop knows that none of its tasks is using the APIs
+        api_.set(nullptr);
+        admin_api_.set(nullptr);
+        served.reset();
+      });
     return end;
   }
 
@@ -311,7 +313,7 @@ private:
     }
     listen_to(*made);
     made->pages = {http_url_ + "/ui", admin_url_.empty() ? "" : admin_url_ + "/ui"};
-    auto node = understudy::spawn_node<key_value>(system, std::move(*made));
+    auto node = understudy::spawn_node<store_machine>(system, std::move(*made));
     if (!source->empty()) // a restore has freed its table, which another thread now loads again
       return_freed_memory();
     return node;
@@ -396,12 +398,12 @@ private:
         manager_.tell("READY=1");
       }
     }
+    api.begin_to_drain();
     if (fate_->outdated) {
       log_.line(level::warning, "starts_again",
                 {{"detail", "the directory is an old copy; the node enters as a new member"}});
       return std::nullopt;
     }
-    api.begin_to_drain();
     log_.line(
         level::warning, "ended_unasked",
         {{"detail", fate_->evicted ? "the cluster evicted this node"

@@ -12,7 +12,7 @@
 #include <understudy/roster/roster.hpp>
 #include <understudy/typed_machine.hpp>
 
-#include "../node/store/key_value.hpp"
+#include "../node/store/store_machine.hpp"
 #include "json_text.hpp"
 #include "progress_line.hpp"
 #include "tables.hpp"
@@ -77,7 +77,7 @@ namespace detail {
 /// description, or the reason why the backup cannot be restored. `terminal` may be null.
 [[nodiscard]] inline understudy::expected<std::string> backup_contents(const std::string& path,
                                                                        std::ostream* terminal) {
-  using node_program::key_value;
+  using node_program::store_machine;
   progress_line progress{terminal};
   const auto data = understudy::open_remains(path, progress.of("checking"));
   if (!data)
@@ -85,7 +85,7 @@ namespace detail {
   if (!data->members().content)
     return understudy::fail(understudy::errc::invalid_option,
                             path + ": has no data, because its node had not entered a cluster");
-  understudy::replica state{understudy::make_port<key_value>()};
+  understudy::replica state{understudy::make_port<store_machine>()};
   understudy::expected<void> read;
   auto why = understudy::thrown_by([&] { read = replay(*data, state, progress.of("rebuilding")); });
   if (!read)
@@ -95,8 +95,9 @@ namespace detail {
   if (why)
     return understudy::fail(understudy::errc::machine_stopped,
                             path + ": this release cannot rebuild the table: " + *why);
+  const auto& all = understudy::machine_in<store_machine>(state.machine());
   return detail::contents_table(
-      *data, understudy::machine_in<key_value>(state.machine()).query(key_value::size{}));
+      *data, all.member<node_program::table_member>().query(node_program::key_value::size{}));
 }
 
 } // namespace nodectl

@@ -7,6 +7,8 @@
 
 #include <chrono>
 #include <fstream>
+#include <functional>
+#include <list>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -25,24 +27,11 @@ using understudy::interval;
 
 namespace {
 
-/// A table without a cluster. It replies at once, or fails as the test specifies.
+/// A store without a cluster. It replies at once, or fails as the test specifies.
 class lone_table final : public service {
 public:
-  void submit(const table_write& what, const std::optional<write_name>& name, interval limit,
-              taker<key_value::written> then) override {
-    asked_limit = limit;
-    asked_name = name;
-    if (wanted.code != errc::none)
-      return then(tl::unexpected{wanted});
-    const understudy::applied_at at{.index = {++index},
-                                    .session = name.value_or(write_name{}).session};
-    const auto apply = [&]<class C>(const C& c) {
-      const auto reply = understudy::detail::apply_to(table, c, at);
-      changes.push_back({.index = at.index, .what = understudy::applied<C>{c, reply}});
-      return reply;
-    };
-    then(understudy::answered<key_value::written>{std::visit(apply, what), {at.index, 2}});
-  }
+  lone_table() { table.use_version(4); }
+
   /// A read that may wait completes in `publish`.
   change_reader reader() override {
     return [this](understudy::log_index from, interval wait, changes_taker then) {
@@ -57,40 +46,99 @@ public:
   void publish() {
     std::exchange(feed, {})(unless_failing(table_changes{std::exchange(changes, {}), {index + 1}}));
   }
-  void get(const key_value::get& what, const understudy::read_options& how, interval limit,
-           taker<key_value::lookup> then) override {
-    asked_limit = limit;
-    asked_how = how;
-    then(unless_failing(
-        understudy::answered<key_value::lookup>{table.query(what), {{index}, 0, 1'500ms}}));
+  void read_turns(understudy::log_index,
+                  std::function<void(understudy::expected<turns>)> then) override {
+    room = std::move(then);
   }
-  void size(const understudy::read_options&, interval, taker<key_value::totals> then) override {
-    then(unless_failing(
-        understudy::answered<key_value::totals>{table.query(key_value::size{}), {{index}}}));
+  /// Reports the changes so far to the waiting room.
+  void publish_turns() {
+    turns all{.next = {index + 1}};
+    for (const auto& change : changes)
+      add_attendants(change, all.waiters);
+    std::exchange(room, {})(all);
   }
   void open_session(interval, taker<understudy::session_id> then) override {
     then(unless_failing(understudy::answered<understudy::session_id>{{17}, {{17}}}));
+  }
+  void keep_session(const understudy::keep_session& what, interval, done_taker then) override {
+    kept = what;
+    then({});
   }
   void close_session(understudy::session_id which, interval, done_taker then) override {
     closed = which;
     then({});
   }
+  void after(interval delay, std::function<void()> task) override {
+    if (delay == 0s)
+      task();
+  }
   understudy::node_status status() const override { return now; }
 
   key_value table;
+  job_queue jobs;
+  rate_table rates;
   std::vector<understudy::change<key_value>> changes;
   changes_taker feed;
+  std::function<void(understudy::expected<turns>)> room;
+  /// Runs once, after the next command is applied and before its reply arrives.
+  std::function<void()> before_reply;
+  bool has_old_leader = false;
   understudy::log_index asked_from;
   understudy::failure wanted;
   understudy::node_status now{
       .id = {1}, .name = "a\xff", .cluster = {5}, .leader = {1}, .ready = true};
   std::uint64_t index = 10;
+  understudy::log_time stamp;
   interval asked_limit{0};
   understudy::read_options asked_how;
-  std::optional<write_name> asked_name;
+  write_name asked_name;
+  understudy::keep_session kept;
   understudy::session_id closed;
 
 private:
+  template <class R> auto& member_for() {
+    if constexpr (understudy::command_of<R, job_queue> || understudy::query_of<R, job_queue>)
+      return jobs;
+    else if constexpr (understudy::command_of<R, rate_table> || understudy::query_of<R, rate_table>)
+      return rates;
+    else
+      return table;
+  }
+
+  void submit_any(store_command what, const write_name& name, interval limit,
+                  taker<store_reply> then) override {
+    asked_limit = limit;
+    asked_name = name;
+    if (wanted.code != errc::none)
+      return then(tl::unexpected{wanted});
+    const understudy::applied_at at{.index = {++index},
+                                    .stamp = stamp,
+                                    .session = name ? name->session : understudy::session_id{}};
+    const auto apply = [&]<class C>(const C& c) -> store_reply {
+      const auto reply = understudy::detail::apply_to(member_for<C>(), c, at);
+      if constexpr (understudy::command_of<C, key_value>)
+        changes.push_back({.index = at.index, .what = understudy::applied<C>{c, reply}});
+      return reply;
+    };
+    const auto reply = std::visit(apply, what);
+    if (before_reply)
+      std::exchange(before_reply, {})();
+    then(understudy::answered<store_reply>{reply, {at.index, 2}});
+  }
+
+  void query_any(const store_query& what, const understudy::read_options& how, interval limit,
+                 taker<store_reply> then) override {
+    asked_limit = limit;
+    asked_how = how;
+    if (has_old_leader && !std::holds_alternative<key_value::get>(what))
+      return then(understudy::fail(errc::undecodable));
+    const auto ask = [&]<class Q>(const Q& q) -> store_reply {
+      return understudy::detail::ask_of(member_for<Q>(), q, {{index}, stamp});
+    };
+    then(unless_failing(
+        understudy::answered<store_reply>{std::visit(ask, what), {{index}, 0, 1'500ms}}));
+  }
+
   template <class T> [[nodiscard]] understudy::expected<T> unless_failing(T result) const {
     if (wanted.code != errc::none)
       return tl::unexpected{wanted};
@@ -107,6 +155,30 @@ struct fixture {
                   std::vector<name_value> query = {}, std::vector<name_value> headers = {}) {
     return test_support::answer_now(api, {std::move(method), std::move(path), std::move(query),
                                           std::move(headers), std::move(body)});
+  }
+
+  /// A request whose response may come later.
+  struct open_call {
+    http_request asked;
+    std::optional<http_answer> got = {};
+  };
+  std::list<open_call> open;
+
+  open_call& begin(http_request asked) {
+    auto& made = open.emplace_back(open_call{std::move(asked)});
+    api.answer(made.asked, [&made](http_answer answer) { made.got = std::move(answer); });
+    return made;
+  }
+
+  /// Sends a request for the lock `job`, with the session's number as the value.
+  open_call& lock_as(std::uint64_t session, const char* method,
+                     std::vector<name_value> query = {}) {
+    return begin(
+        {method,
+         "/locks/job",
+         std::move(query),
+         {{"Understudy-Session", session_token({5}, {session})}, {"Understudy-Number", "1"}},
+         std::to_string(session)});
   }
 };
 
@@ -332,9 +404,8 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
 
 TEST_CASE_FIXTURE(fixture, "a write is refused if the node would ignore a header with a meaning") {
   ask("PUT", "/kv/a", "1");
-  for (const std::string name :
-       {"If-Match", "if-none-match", "If-Unmodified-Since", "Content-Range", "Idempotency-Key",
-        "X-HTTP-Method-Override", "Expect", "Understudy-Sesion"}) {
+  for (const std::string name : {"If", "if-unmodified-since", "Content-Range", "Idempotency-Key",
+                                 "X-HTTP-Method-Override", "Expect", "Understudy-Sesion"}) {
     CAPTURE(name);
     for (const auto& refused :
          {ask("PUT", "/kv/a", "2", {}, {{name, "*"}}),
@@ -345,6 +416,7 @@ TEST_CASE_FIXTURE(fixture, "a write is refused if the node would ignore a header
     }
     CHECK(ask("GET", "/kv/a", "", {}, {{name, "*"}}).body == "1");
   }
+  CHECK(ask("POST", "/add", R"({"key": "a", "by": 1})", {}, {{"If-Match", "*"}}).status == 400);
   const auto twice = ask("PUT", "/kv/a", "2", {},
                          {{"Understudy-Session", session_token({5}, {17})},
                           {"Understudy-Number", "1"},
@@ -412,7 +484,7 @@ TEST_CASE("no row of the table of errors is without an error, and none is there 
   for (const auto& [code, name] : understudy::detail::errc_names)
     if (understudy::is_uncertain(code))
       CHECK(http_error_named(name).certainty == certainty::unknown);
-  for (auto v = verdict::key_missing; v <= verdict::too_many_bytes;
+  for (auto v = verdict::key_missing; v < verdict::waiting;
        v = static_cast<verdict>(static_cast<int>(v) + 1))
     CHECK(http_error_named(to_string(v)).name == to_string(v));
 }
@@ -566,6 +638,226 @@ TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
   const auto next = ask("GET", "/watch");
   store.publish();
   CHECK(part_now(next) == "id: 10\n\n");
+}
+
+TEST_CASE_FIXTURE(fixture, "a list has pages, binary keys, remaining times and its index") {
+  ask("PUT", "/kv/a");
+  ask("PUT", "/kv/b/1", "red", {{"ttl", "30"}});
+  ask("PUT", "/kv/b/\xff", "\xfe");
+  ask("PUT", "/kv/c");
+  store.stamp = {500ms};
+  CHECK(ask("GET", "/kv", "", {{"prefix", "b/"}, {"limit", "1"}}).body
+        == R"({"index":14,"keys":[{"key":"b/1","value":"red","revision":"12","ttl":29.5}],)"
+           R"("more":true,"next":"b/1"})"
+           "\n");
+  CHECK(json_of(ask("GET", "/kv", "", {{"prefix", "b/"}, {"after", "b/1"}})).at("keys").dump()
+        == R"([{"key_base64":"Yi//","revision":"13","value_base64":"/g=="}])");
+  CHECK(json_of(ask("GET", "/kv", "", {{"limit", "3"}})).at("next") == "b/%FF");
+  CHECK(json_of(ask("GET", "/kv", "", {{"start", "a"}, {"end", "b/1"}, {"values", "false"}}))
+            .at("keys")
+            .dump()
+        == R"([{"key":"a","revision":"11"}])");
+  for (const name_value& bad :
+       {name_value{"start", "a"}, {"limit", "0"}, {"limit", "10001"}, {"values", "no"}})
+    CHECK(says(detail_of(ask("GET", "/kv", "", {{"prefix", "a"}, bad})), bad.first));
+}
+
+TEST_CASE_FIXTURE(fixture, "an older leader serves a value without its tag, and no list") {
+  ask("PUT", "/kv/a", "1");
+  store.has_old_leader = true;
+  CHECK(ask("GET", "/kv/a").body == "1");
+  CHECK(ask("GET", "/kv/a").header("ETag").empty());
+  CHECK(ask("GET", "/kv/a", "", {}, {{"If-None-Match", R"("1")"}}).status == 200);
+  CHECK(ask("GET", "/kv/b").status == 404);
+  CHECK(error_of(ask("GET", "/kv")) == "409 version_not_in_use not_applied");
+}
+
+TEST_CASE_FIXTURE(fixture, "a read compares tags as RFC 9110 demands") {
+  CHECK(ask("PUT", "/kv/a", "1").header("ETag") == R"("11")");
+  const auto get = [&](std::vector<name_value> headers) {
+    return ask("GET", "/kv/a", "", {}, std::move(headers));
+  };
+  for (const auto* same : {"*", R"("11")", R"(W/"11")", R"("a,b" ,, "11")"}) {
+    const auto got = get({{"If-None-Match", same}});
+    CHECK_MESSAGE(got.status == 304, same);
+    CHECK(got.body.empty());
+    CHECK(got.header("ETag") == R"("11")");
+  }
+  for (const auto* other : {R"("12")", R"("011")", R"("0")", R"("")", ""}) {
+    CHECK_MESSAGE(get({{"If-None-Match", other}}).status == 200, other);
+    CHECK_MESSAGE(get({{"If-Match", other}}).status == 412, other);
+  }
+  for (const auto* bad : {"11", R"("11)", R"("1" "11")", R"(*, "11")", "W/"})
+    CHECK_MESSAGE(get({{"If-Match", bad}}).status == 400, bad);
+  CHECK(get({{"If-Match", R"(W/"11")"}}).status == 412);
+  CHECK(get({{"If-Match", R"("9")"}, {"if-match", R"("11")"}}).status == 200);
+  CHECK(get({{"If-None-Match", "*"}, {"If-Match", R"("9")"}}).status == 412);
+  CHECK(ask("GET", "/kv/b", "", {}, {{"If-Match", "*"}}).status == 404);
+}
+
+TEST_CASE_FIXTURE(fixture, "a write is applied only if its preconditions hold") {
+  const auto write = [&](const char* method, const char* name, const char* tags) {
+    return ask(method, "/kv/a", "v", {}, {{name, tags}});
+  };
+  CHECK(error_of(write("PUT", "If-Match", "*")) == "412 precondition_failed not_applied");
+  CHECK(write("PUT", "If-Match", R"("0")").status == 412);
+  CHECK(write("PUT", "If-None-Match", "*").status == 201);
+  CHECK(write("PUT", "If-None-Match", "*").header("ETag") == R"("13")");
+  CHECK(write("PUT", "If-Match", R"("13")").header("ETag") == R"("15")");
+  CHECK(write("DELETE", "If-Match", R"("13")").status == 412);
+  CHECK(write("DELETE", "If-Match", R"("15")").status == 200);
+  CHECK(write("DELETE", "If-Match", R"("15")").status == 404);
+  ask("PUT", "/kv/a", "v");
+  CHECK(write("PUT", "If-Match", R"("15")").status == 412);
+}
+
+TEST_CASE_FIXTURE(fixture, "a transaction replies with each step, and is one event for watchers") {
+  ask("PUT", "/kv/a", "1");
+  store.changes.clear();
+  const auto stream = ask("GET", "/watch");
+  const std::string body = R"({
+    "if": [{"key": "a", "revision": "11"}, {"key": "a", "value": "1"},
+           {"key": "b", "exists": false}],
+    "then": [{"op": "delete", "key": "a"},
+             {"op": "put", "key": "b", "value_base64": "/w==", "ttl": 2},
+             {"op": "add", "key": "n", "by": 4}, {"op": "delete", "key": "c"},
+             {"op": "get", "key": "b"}],
+    "else": [{"op": "head", "key": "n"}, {"op": "get", "key": "a"}]})";
+  CHECK(json_of(ask("POST", "/transact", body)) == R"({"succeeded": true, "index": 12, "copies": 2,
+    "results": [{"result": "done"}, {"result": "created", "revision": "12"},
+                {"result": "created", "value": 4, "revision": "12"}, {"result": "key_missing"},
+                {"result": "done", "value_base64": "/w==", "revision": "12", "ttl": 2}]})"_json);
+  CHECK(json_of(ask("POST", "/transact", body)) == R"({"succeeded": false, "index": 13, "copies": 2,
+    "results": [{"result": "done", "revision": "12"}, {"result": "key_missing"}]})"_json);
+  const auto failed = ask("POST", "/transact", R"({"then": [{"op": "delete", "key": "n"},
+                                                            {"op": "add", "key": "b", "by": 1}]})");
+  CHECK(error_of(failed) == "409 not_a_number not_applied");
+  CHECK(json_of(failed).at("step") == "then[1]");
+  store.publish();
+  CHECK(part_now(stream).value()
+        == "id: 12\n"
+           R"(data: {"changes":[{"op":"delete","key":"a","cause":"request"},)"
+           R"({"op":"put","key":"b","value_base64":"/w=="},{"op":"put","key":"n","value":"4"}]})"
+           "\n\nid: 14\n\n");
+}
+
+TEST_CASE_FIXTURE(fixture, "a malformed transaction is refused with the place of its error") {
+  const std::vector<name_value> bodies{
+      {R"({"than": []})", "did you mean then?"},
+      {R"({"then": {}})", "'then' must be an array"},
+      {R"({"then": [1]})", "then[0]: must be a JSON object"},
+      {R"({"else": [{"op": "set", "key": "a"}]})", "else[0]: 'op' must be"},
+      {R"({"then": [{"op": "get", "key": "a", "ttl": 1}]})", "unknown field 'ttl'"},
+      {R"({"then": [{"op": "put", "key": "a", "value": "", "ttl": 0}]})", "'ttl' must be above 0"},
+      {R"({"then": [{"op": "get", "key_base64": "YQ"}]})", "must be base64"},
+      {R"({"then": [{"op": "get", "key": ""}]})", "then[0]: the key is empty"},
+      {R"({"then": [{"op": "delete", "key": "a"}, {"op": "delete", "key": "a"}]})",
+       "then[1]: an earlier"},
+      {R"({"if": [{"key": "a"}]})", "if[0]: needs exactly one"},
+      {R"({"if": [{"key": "a", "exists": true, "value": ""}]})", "needs exactly one"},
+      {R"({"if": [{"key": "a", "revision": "x"}]})", "'revision' must be an unsigned"},
+      {nlohmann::json{{"if", std::vector(129, 0)}}.dump(), "the maximum is 128"}};
+  for (const auto& [body, reason] : bodies)
+    CHECK_MESSAGE(says(detail_of(ask("POST", "/transact", body)), reason), body);
+  CHECK(store.index == 10);
+}
+
+TEST_CASE_FIXTURE(fixture, "/cas and /add set a ttl, and a read has the remaining time") {
+  const auto left = [&] { return ask("GET", "/kv/n").header("Understudy-TTL"); };
+  const std::string one = R"({"key": "n", "by": 1})";
+  ask("POST", "/add", one);
+  CHECK(left().empty());
+  ask("POST", "/add", one, {{"ttl", "60"}, {"keep_ttl", "true"}});
+  store.stamp = {10s};
+  ask("POST", "/add", one, {{"ttl", "60"}, {"keep_ttl", "true"}});
+  CHECK(left() == "50");
+  ask("POST", "/add", one, {{"ttl", "315360000"}});
+  CHECK(left() == "315360000");
+  ask("POST", "/cas", R"({"key": "n", "expected": "4", "value": "x"})", {{"ttl", "0.25"}});
+  ask("POST", "/cas", R"({"key": "n", "expected": "4", "value": "y"})", {{"ttl", "9"}});
+  CHECK(left() == "0.25");
+  store.stamp = {11s};
+  CHECK(left() == "0");
+}
+
+TEST_CASE_FIXTURE(fixture, "a session gets its own expiry only from protocol version 6 on") {
+  CHECK(error_of(ask("POST", "/sessions", "", {{"ttl", "5"}}))
+        == "409 version_not_in_use not_applied");
+  store.now.protocol_version = 6;
+  const auto place = ask("POST", "/sessions", "", {{"ttl", "5"}}).header("Location");
+  CHECK(store.kept == understudy::keep_session{{17}, 5s});
+  CHECK(ask("PUT", place).status == 204);
+  CHECK(store.kept == understudy::keep_session{{17}});
+  CHECK(ask("PUT", place, "", {{"ttl", "86401"}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a waiter that hangs up during its confirmation returns the lock") {
+  lock_as(1, "PUT");
+  auto& second = lock_as(2, "PUT", {{"wait", "60"}});
+  auto& third = lock_as(3, "PUT", {{"wait", "60"}});
+  lock_as(1, "DELETE");
+  CHECK_FALSE(second.got);
+  store.before_reply = second.asked.on_hang_up;
+  store.publish_turns();
+  CHECK(second.got.value().status == 423);
+  store.publish_turns();
+  CHECK(third.got.value().status == 201);
+  CHECK(ask("GET", "/kv/job").body == "3");
+  CHECK(counters.open == 0);
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a draining node ends its waits, and a waiter for a lock keeps its place") {
+  lock_as(1, "PUT");
+  const auto& waiter = lock_as(2, "PUT", {{"wait", "60"}});
+  const auto& worker = begin({"POST", "/claim/mail", {{"wait", "60"}}});
+  api.begin_to_drain();
+  CHECK(error_of(waiter.got.value()) == "503 stopped unknown");
+  CHECK(error_of(worker.got.value()) == "503 stopped not_applied");
+  CHECK(json_of(ask("GET", "/queues/mail")).at("waiters") == 0);
+  lock_as(1, "DELETE");
+  CHECK(ask("GET", "/kv/job").body == "2");
+  ask("POST", "/queues/mail", "Hello");
+  CHECK(ask("POST", "/claim/mail").body == "Hello");
+}
+
+TEST_CASE_FIXTURE(fixture, "a job is claimed, fails, is revived and acknowledged") {
+  CHECK(ask("POST", "/claim/mail").status == 204);
+  const std::string id
+      = json_of(ask("POST", "/queues/mail", "\xff", {{"attempts", "1"}})).at("job");
+  const auto first = ask("POST", "/claim/mail");
+  CHECK(first.body == "\xff");
+  CHECK(first.header("Understudy-Job") == id);
+  CHECK(first.header("Understudy-Attempts") == "1");
+  const name_value token{"token", first.header("Understudy-Token")};
+  CHECK(ask("POST", "/extend/mail", "", {token, {"ttl", "90"}}).status == 200);
+  CHECK(store.jobs.due() == understudy::log_time{90s});
+  CHECK(ask("POST", "/retry/mail", "", {token, {"delay", "0"}}).status == 200);
+  CHECK(error_of(ask("POST", "/acknowledge/mail", "", {token})) == "409 claim_ended not_applied");
+  CHECK(json_of(ask("GET", "/jobs/mail")).at("jobs").at(0).at("value_base64") == "/w==");
+  CHECK(ask("POST", "/revive/mail", "", {{"job", id}}).status == 200);
+  CHECK(json_of(ask("GET", "/queues/mail")).at("ready") == 1);
+  const auto second = ask("POST", "/claim/mail").header("Understudy-Token");
+  CHECK(ask("POST", "/acknowledge/mail", "", {{"token", second}}).status == 200);
+  CHECK(error_of(ask("DELETE", "/jobs/mail", "", {{"job", id}})) == "404 job_missing not_applied");
+
+  CHECK(says(detail_of(ask("POST", "/acknowledge/mail")), "'token' is missing"));
+  CHECK(ask("GET", "/jobs/mail", "", {{"state", "done"}}).status == 400);
+  CHECK(ask("POST", "/queues/mail", std::string(job_bytes_max + 1, 'x')).status == 413);
+}
+
+TEST_CASE_FIXTURE(fixture, "an empty bucket refuses with the time until its next permit") {
+  const std::vector<name_value> rate{{"rate", "1"}, {"per", "2.5"}, {"burst", "2"}};
+  CHECK(json_of(ask("POST", "/rates/ann", "", rate)).at("remaining") == 1);
+  CHECK(json_of(ask("GET", "/rates/ann", "", rate)).at("remaining") == 1);
+  CHECK(ask("POST", "/rates/ann", "", rate).status == 200);
+  const auto refused = ask("POST", "/rates/ann", "", rate);
+  CHECK(error_of(refused) == "429 rate_limited not_applied");
+  CHECK(refused.header("Retry-After") == "3");
+  CHECK(json_of(refused).at("retry_after") == 2.5);
+  CHECK(ask("DELETE", "/rates/ann").status == 200);
+  CHECK(ask("POST", "/rates/ann", "", rate).status == 200);
+  CHECK(says(detail_of(ask("POST", "/rates/ann", "", {{"rate", "1"}, {"permits", "2"}})), "burst"));
 }
 
 } // namespace http_api_test

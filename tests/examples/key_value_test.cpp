@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/machine.hpp>
+#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 
 #include <node/store/key_value.hpp>
+#include <node/store/store_machine.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -12,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace key_value_test {
 
@@ -117,7 +120,7 @@ TEST_CASE("the largest command fits into what the program has the cluster take")
   const std::string key(key_value::key_bytes_max, 'k');
   const std::string value(key_value::value_bytes_max, 'v');
   const auto largest
-      = understudy::encode_command<key_value>(key_value::compare_and_set{key, value, value});
+      = understudy::encode_command<key_value>(key_value::compare_and_set_for{key, value, value});
   CHECK(largest.size() <= key_value::command_bytes_max);
 }
 
@@ -200,6 +203,70 @@ TEST_CASE("the order in which keys came does not show in the bytes") {
   other.apply(key_value::put{"b", "2"});
   other.apply(key_value::put{"a", "1"});
   CHECK(understudy::wire::encode(one) == understudy::wire::encode(other));
+}
+
+TEST_CASE("a node that replays the log and a node that loads a snapshot agree on every revision") {
+  const auto revision = [](const key_value& of, const char* key) {
+    return of.query(key_value::read{key}, {}).entry.value().revision.value;
+  };
+  key_value replayed;
+  replayed.use_version(3);
+  replayed.apply(key_value::put{"old", "1"}, {.index = {5}});
+  replayed.apply(key_value::put{"new", "1"}, {.index = {6}});
+  auto loaded
+      = understudy::wire::decode<key_value>(understudy::wire::encode(replayed).view()).value();
+  for (auto* table : {&replayed, &loaded}) {
+    CHECK(table->apply(key_value::put{"late", "1"}, {.index = {7}}).number == 0);
+    CHECK(revision(*table, "old") == 0);
+    table->use_version(4);
+    CHECK(table->apply(key_value::put{"new", "1"}, {.index = {9}}).number == 9);
+    table->apply(key_value::touch{"new"}, {.index = {10}});
+    CHECK(revision(*table, "old") == 1);
+    CHECK(revision(*table, "late") == 1);
+    CHECK(revision(*table, "new") == 9);
+  }
+  const auto image = understudy::wire::encode(replayed);
+  CHECK(image == understudy::wire::encode(loaded));
+  CHECK(revision(understudy::wire::decode<key_value>(image.view()).value(), "new") == 9);
+}
+
+TEST_CASE("the store has the name, the replies and the results of the table of version 3") {
+  using namespace understudy;
+  using namespace std::chrono_literals;
+  const auto store = make_port<node_program::store_machine>();
+  store->use_version(3);
+  const auto apply = [&](const auto& command) {
+    return store->apply(encode_command<key_value>(command), {.session = {2}}, nullptr).value();
+  };
+  CHECK(store->kind().service == "node_program::key_value");
+  CHECK_FALSE(store->kind().reads_time);
+  CHECK(apply(key_value::put_for{"a", "1", 1s}) == wire::encode(verdict::created, std::int64_t{0}));
+  CHECK(apply(key_value::erase{"b"}) == wire::encode(verdict::key_missing, std::int64_t{0}));
+  apply(key_value::lock{"job"});
+  using keys = std::vector<std::string>;
+  CHECK(store->expire({.stamp = {1s}}) == wire::encode(keys{"a"}));
+  CHECK(store->end_sessions(std::vector{session_id{2}}, {})
+        == wire::encode(std::vector<keys>{{"job"}}));
+  key_value alone;
+  alone.use_version(3);
+  wire::output_archive image;
+  store->save(image);
+  CHECK(image.take() == wire::encode(alone));
+}
+
+TEST_CASE("a page ends at its number of keys, at its size, or at the end of the range") {
+  key_value table;
+  for (const char* key : {"a", "b/1", "b/2", "b/\xff", "c"})
+    table.apply(key_value::put{key, std::string(node_program::row_table::page_bytes / 2, 'v')});
+  const auto keys = understudy::structures::with_prefix("b/");
+  CHECK(table.query(key_value::list{keys, 1}, {}).next == "b/2");
+  CHECK(table.query(key_value::list{keys}, {}).next == "b/\xff");
+  const auto all = table.query(key_value::list{keys, 3, false}, {.index = {8}});
+  CHECK(all.items.size() == 3);
+  CHECK(all.items.at(2).second.value.empty());
+  CHECK(all.index.value == 8);
+  CHECK_FALSE(all.next);
+  CHECK(table.query(key_value::list{{"c", "a"}}, {}).items.empty());
 }
 
 } // namespace key_value_test

@@ -69,10 +69,10 @@ TEST_CASE("leases survive a snapshot, and each ends only its own key") {
   before.apply(kv::lock{"brief", "", 2s}, {.session = {1}});
   before.apply(kv::lock{"long"}, {.session = {1}});
   auto table = wire::decode<kv>(wire::encode(before).view()).value();
-  CHECK(table.expire({}) == "brief");
+  CHECK(table.expire({}).key == "brief");
   table.apply(kv::lock{"brief"}, {.session = {2}});
-  CHECK(table.end_session({1}, {}) == std::vector<std::string>{"long"});
-  CHECK(table.expire({}) == "late");
+  CHECK(table.end_session({1}, {}).keys == std::vector<std::string>{"long"});
+  CHECK(table.expire({}).key == "late");
   CHECK(table.query(kv::size{}).keys == 1);
   CHECK(table.query(kv::size{}).bytes == 5);
 }

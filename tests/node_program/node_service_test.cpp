@@ -27,7 +27,7 @@ constexpr understudy::interval patience = 30s;
 
 /// One node with its API on its own port, as in the node program.
 struct served_node {
-  served_node(understudy::node<key_value> of, io_loop& loop)
+  served_node(understudy::node<store_machine> of, io_loop& loop)
       : node{of}, table{of, loop}, api{table, counters},
         server{http_server::bind(loop, {"127.0.0.1", 0}, {}, counters).value()},
         client{"127.0.0.1", server.address().port} {
@@ -36,7 +36,7 @@ struct served_node {
     client.set_read_timeout(patience);
   }
 
-  understudy::node<key_value> node;
+  understudy::node<store_machine> node;
   node_service table;
   http_counters counters;
   http_api api;
@@ -44,7 +44,7 @@ struct served_node {
   httplib::Client client;
 };
 
-/// Three voters and a listener.
+/// Three voters, and a listener with a short history.
 struct fixture {
   io_loop loop;
   understudy::config prepared;
@@ -57,7 +57,10 @@ struct fixture {
           = make_node_options({.name = name, .found = nodes.empty(), .max_voters = 3}, {}).value();
       if (!nodes.empty())
         made.seeds = {nodes.front().node};
-      nodes.emplace_back(understudy::spawn_node<key_value>(system, std::move(made)).value(), loop);
+      if (nodes.size() == 3)
+        made.watch_bytes = 4'000;
+      nodes.emplace_back(understudy::spawn_node<store_machine>(system, std::move(made)).value(),
+                         loop);
       wait(nodes.back(), [](const auto& now) { return now.ready; });
     }
     for (const auto& n : nodes)
@@ -226,6 +229,19 @@ TEST_CASE_FIXTURE(fixture, "a listener streams the end of a ttl and of a lock's 
   CHECK(has(R"("key":"brief","cause":"ttl")"));
   CHECK(writer.Get("/kv/job")->status == 404);
   CHECK(writer.Get("/kv/brief")->status == 404);
+}
+
+TEST_CASE_FIXTURE(fixture, "a stream continues from the leader's history if its node's is lost") {
+  for (const auto* key : {"/kv/first", "/kv/second", "/kv/last"})
+    REQUIRE(leader().client.Put(key, std::string(5'000, 'v'), "text/plain")->status == 201);
+  wait(listener(),
+       [end = leader().node.status().commit](const auto& now) { return now.applied >= end; });
+  REQUIRE_FALSE(listener().node.watch({}).next().get());
+  std::string events;
+  listener().client.Get("/watch?from=1", [&](const char* data, std::size_t size) {
+    return events.append(data, size).find(R"("key":"last")") == std::string::npos;
+  });
+  CHECK(events.find(R"("key":"first")") != std::string::npos);
 }
 
 TEST_CASE("with --tolerate-refusals a refused connection is not the end of a process") {

@@ -15,6 +15,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -204,13 +205,17 @@ void torture(cluster& all, std::uint64_t seed, const std::function<void(ledger&)
       added += one.ended == testing::operation_end::succeeded ? 1 : 0;
       in_doubt += one.ended == testing::operation_end::unknown ? 1 : 0;
     }
+  const auto transactions = std::ranges::count_if(told.history(), [](const auto& one) {
+    return one.key == "pair" && one.ended == testing::operation_end::succeeded;
+  });
+  CHECK(transactions > 0);
   CHECK(total >= added);
   CHECK(total <= added + in_doubt);
   CHECK(told.is_linearizable());
-  MESSAGE(told.done() << " acknowledged; of " << added << " additions " << in_doubt
-                      << " more in doubt; " << count.kills << " kills, " << count.leaves
-                      << " leaves, " << count.stops << " stops, " << count.cuts << " cuts, "
-                      << count.full << " times no room");
+  MESSAGE(told.done() << " acknowledged, with " << transactions << " transactions; of " << added
+                      << " additions " << in_doubt << " more in doubt; " << count.kills
+                      << " kills, " << count.leaves << " leaves, " << count.stops << " stops, "
+                      << count.cuts << " cuts, " << count.full << " times no room");
 }
 
 } // namespace

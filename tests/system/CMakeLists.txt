@@ -59,6 +59,10 @@ understudy_system_test(ui.browser 400 "${tests}/ui/browser" ${node} $<TARGET_FIL
 understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
+foreach(script IN ITEMS store scale)
+  understudy_system_test(example.node.${script} 300 "${tests}/node_program/${script}" ${node})
+endforeach()
+
 foreach(script IN ITEMS cut_off_leader seed_names)
   understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
 endforeach()

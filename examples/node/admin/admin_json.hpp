@@ -76,23 +76,20 @@ journal_as_json(const std::vector<understudy::journal_line>& lines,
 /// this node's settings may be outdated.
 [[nodiscard]] inline understudy::expected<std::vector<understudy::setting_value>>
 read_settings(const std::string& body) {
-  const auto fields = json_fields::read(body);
-  if (!fields)
-    return tl::unexpected{fields.error()};
   std::vector<std::string> known;
   for (const auto& row : understudy::setting_table)
     known.emplace_back(row.name);
-  auto good = fields->only(known);
+  first_failure failure;
+  auto fields = json_fields::read(body, failure, known);
   std::vector<understudy::setting_value> values;
   for (const auto& row : understudy::setting_table) {
     const auto read = [&]<class Value>(Value understudy::settings::*) {
-      return fields->number<Value>(row.name).map(
-          [&](Value wanted) { values.push_back({std::string{row.name}, wanted}); });
+      values.push_back({std::string{row.name}, fields.number<Value>(row.name)});
     };
-    if (good && fields->has(row.name))
-      good = std::visit(read, row.field);
+    if (fields.has(row.name))
+      std::visit(read, row.field);
   }
-  return good.map([&] { return values; });
+  return failure.status().map([&] { return values; });
 }
 
 } // namespace node_program

@@ -8,7 +8,7 @@
 #include <understudy/recovery/backup.hpp>
 
 #include "../store/http_api.hpp"
-#include "../store/key_value_messages.hpp"
+#include "../store/store_machine.hpp"
 #include "admin_service.hpp"
 #include "give_up_vote.hpp"
 #include "leave_wish.hpp"
@@ -25,7 +25,7 @@ namespace node_program {
 
 class node_admin final : public admin_service {
 public:
-  using node = understudy::node<key_value>;
+  using node = understudy::node<store_machine>;
   using log_index = understudy::log_index;
 
   node_admin(node of, const http_api& api, leave_wish& leaving, const event_history& events)
@@ -61,7 +61,9 @@ public:
     const auto end = std::chrono::steady_clock::now() + limit;
     const auto left = [&] { return end - std::chrono::steady_clock::now(); };
     // The index of a linearizable read covers every acknowledged write.
-    const auto read = answer_to(node_.query_with_receipt(key_value::size{}, {}, limit), limit);
+    const auto read = answer_to(
+        node_.query_with_receipt(understudy::to_member<table_member>(key_value::size{}), {}, limit),
+        limit);
     if (!read)
       return understudy::fail(read.error().code,
                               "a backup needs a leader that confirms the newest write ("

@@ -32,6 +32,9 @@ struct http_request {
   std::vector<name_value> query = {};
   std::vector<name_value> headers = {};
   std::string body = {};
+  /// An API whose response may take long sets this before it returns. The server calls it if the
+  /// caller closes its connection before the response. The API must still reply.
+  mutable std::function<void()> on_hang_up = {};
 
   [[nodiscard]] std::optional<std::string> parameter(std::string_view name) const {
     const auto found = std::ranges::find(query, name, &name_value::first);

@@ -12,7 +12,6 @@
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/time.hpp>
 
-#include "../store/service.hpp"
 #include "../store/session_token.hpp"
 #include "http_message.hpp"
 
@@ -90,11 +89,6 @@ limit_of(const http_request& asked) {
   return detail::seconds_of(asked, "timeout", limit_seconds_max, limit_default);
 }
 
-/// Returns the parameter `ttl`, or 0 if it is missing.
-[[nodiscard]] inline understudy::expected<understudy::interval> ttl_of(const http_request& asked) {
-  return detail::seconds_of(asked, "ttl", static_cast<double>(key_value::ttl_max.count()), {});
-}
-
 /// Parses the text of the parameter `name`, which must be a positive 32-bit integer.
 [[nodiscard]] inline understudy::expected<std::uint32_t>
 positive_number_of(const std::string& name, const std::string& text) {
@@ -162,13 +156,13 @@ session_of(const std::string& token, understudy::cluster_id cluster) {
 /// Reads the three headers that name a write.
 ///
 /// A caller that sends one write of a session at a time can omit `Understudy-Answered-Below`.
-[[nodiscard]] inline understudy::expected<std::optional<write_name>>
+[[nodiscard]] inline understudy::expected<std::optional<understudy::command_id>>
 write_name_of(const http_request& asked, understudy::cluster_id cluster) {
   const auto token = asked.header("Understudy-Session");
   const auto number = asked.header("Understudy-Number");
   const auto below = asked.header("Understudy-Answered-Below");
   if (!token && !number && !below)
-    return std::optional<write_name>{};
+    return std::optional<understudy::command_id>{};
   if (!token || !number)
     return detail::bad_parameter("Understudy-Session and Understudy-Number must be sent together");
   const auto session = session_of(*token, cluster);
@@ -184,7 +178,7 @@ write_name_of(const http_request& asked, understudy::cluster_id cluster) {
     return detail::bad_parameter("Understudy-Number must be at least 1");
   if (*answered > *own)
     return detail::bad_parameter("Understudy-Answered-Below must not exceed Understudy-Number");
-  return std::optional{write_name{*session, {*own}, {*answered}}};
+  return std::optional{understudy::command_id{*session, {*own}, {*answered}}};
 }
 
 } // namespace node_program

@@ -26,14 +26,15 @@ struct unsupported_header {
   std::string_view fix;
 };
 
-inline constexpr std::string_view use_cas = "POST /cas writes under a condition";
+inline constexpr std::string_view use_tags
+    = "PUT and DELETE of /kv/KEY take If-Match and If-None-Match";
 inline constexpr std::string_view use_method = "send the method in the request line";
 
 inline constexpr std::array unsupported_headers{
-    unsupported_header{"If-Match", use_cas},
-    unsupported_header{"If-None-Match", use_cas},
-    unsupported_header{"If-Unmodified-Since", use_cas},
-    unsupported_header{"If", use_cas},
+    unsupported_header{"If-Match", use_tags},
+    unsupported_header{"If-None-Match", use_tags},
+    unsupported_header{"If-Unmodified-Since", use_tags},
+    unsupported_header{"If", use_tags},
     unsupported_header{"Content-Range", "a write replaces the whole value"},
     unsupported_header{"Idempotency-Key", "a session applies a retried write only once"},
     unsupported_header{"X-HTTP-Method-Override", use_method},
@@ -48,9 +49,11 @@ inline constexpr std::array unsupported_headers{
   constexpr std::string_view own_prefix = "Understudy-";
   const std::string_view name = header.first;
   const auto is_this = [name](std::string_view other) { return same_header(name, other); };
+  if (of.path.starts_with("/kv/") && (is_this("If-Match") || is_this("If-None-Match")))
+    return {};
   for (const auto& row : unsupported_headers)
     if (is_this(row.name))
-      return "is not supported for a write; " + std::string{row.fix};
+      return "is not supported for this write; " + std::string{row.fix};
   if (is_this("Expect") && !same_header(header.second, "100-continue"))
     return "must be 100-continue";
   if (!same_header(name.substr(0, own_prefix.size()), own_prefix))

@@ -6,7 +6,7 @@
 
 #include <understudy/node.hpp>
 
-#include "../store/key_value_messages.hpp"
+#include "../store/store_machine.hpp"
 
 #include <chrono>
 #include <future>
@@ -16,7 +16,7 @@ namespace node_program {
 
 class pulse {
 public:
-  explicit pulse(understudy::node<key_value> of) : node_{std::move(of)} {}
+  explicit pulse(understudy::node<store_machine> of) : node_{std::move(of)} {}
 
   /// Returns true if the node has replied to the last ping, and then sends the next ping.
   [[nodiscard]] bool beats() {
@@ -27,7 +27,7 @@ public:
   }
 
 private:
-  understudy::node<key_value> node_;
+  understudy::node<store_machine> node_;
   std::future<understudy::expected<void>> answer_;
 };
 

@@ -9,7 +9,7 @@
 
 #include <understudy/node.hpp>
 
-#include "../store/key_value_messages.hpp"
+#include "../store/store_machine.hpp"
 #include "shrink_rule.hpp"
 
 #include <chrono>
@@ -22,7 +22,7 @@
 namespace node_program {
 
 /// Returns a thread that reads the size of the table once a second.
-[[nodiscard]] inline std::jthread watch_for_shrinking(understudy::node<key_value> of) {
+[[nodiscard]] inline std::jthread watch_for_shrinking(understudy::node<store_machine> of) {
   return std::jthread{[node = std::move(of)](const std::stop_token& stop) {
     std::mutex mutex;
     std::unique_lock lock{mutex};
@@ -31,7 +31,8 @@ namespace node_program {
     shrink_rule rule;
     while (!pause.wait_for(lock, stop, std::chrono::seconds{1},
                            [&] { return stop.stop_requested(); })) {
-      const auto size = node.query(key_value::size{}, local).get();
+      const auto size
+          = node.query(understudy::to_member<table_member>(key_value::size{}), local).get();
       if (size && rule.has_shrunk(size->bytes))
         node.snapshot_now().wait();
     }

@@ -9,12 +9,13 @@
 
 #include <nlohmann/json.hpp>
 
-#include "key_value.hpp"
+#include "call_parameters.hpp"
+#include "json_bytes.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <initializer_list>
 #include <limits>
 #include <optional>
 #include <string>
@@ -49,147 +50,151 @@ namespace detail {
 
 } // namespace detail
 
-/// The fields of a JSON object.
+/// The fields of a JSON object. A function that fails returns an empty value, and notes the failure
+/// `undecodable`.
 class json_fields {
 public:
-  /// Fails with `undecodable` if `text` is not a JSON object. The detail has the line and column.
-  [[nodiscard]] static understudy::expected<json_fields> read(const std::string& text) {
-    json_fields fields;
+  /// Parses a body with the fields `known`. A syntax error has its line and column.
+  [[nodiscard]] static json_fields read(const std::string& text, first_failure& failure,
+                                        const std::vector<std::string>& known) {
+    json_fields fields{failure};
     try {
-      fields.object_ = nlohmann::json::parse(text);
+      fields.adopt(nlohmann::json::parse(text), "the body ");
     } catch (const nlohmann::json::parse_error& e) {
-      return undecodable(place_in(text, e.byte == 0 ? 0 : e.byte - 1) + ": "
-                         + detail::reason_of(e));
+      fields.refuse(place_in(text, e.byte == 0 ? 0 : e.byte - 1) + ": " + detail::reason_of(e));
     } catch (const nlohmann::json::exception& e) {
-      return undecodable(detail::reason_of(e)); // a number too large for any type
+      fields.refuse(detail::reason_of(e)); // a number too large for any type
     }
-    if (!fields.object_.is_object())
-      return undecodable(std::string{"the body must be a JSON object, but is of type "}
-                         + fields.object_.type_name());
+    fields.only(known);
     return fields;
   }
 
+  void refuse(const std::string& why) {
+    failure_->note({understudy::errc::undecodable, place_ + why});
+  }
+
   /// Fails if a field is not among `known`.
-  [[nodiscard]] understudy::expected<void> only(const std::vector<std::string>& known) const {
+  void only(const std::vector<std::string>& known) {
     for (const auto& item : object_.items())
       if (std::ranges::find(known, item.key()) == known.end())
-        return undecodable("unknown field '" + item.key().substr(0, 80) + "'"
-                           + understudy::hint_at(item.key(), known));
-    return {};
+        return refuse("unknown field '" + item.key().substr(0, 80) + "'"
+                      + understudy::hint_at(item.key(), known));
   }
 
+  [[nodiscard]] std::size_t size() const { return object_.size(); }
   [[nodiscard]] bool has(std::string_view name) const { return object_.contains(name); }
 
-  [[nodiscard]] understudy::expected<std::string> text(std::string_view name) const {
-    const auto found = object_.find(name);
-    if (found == object_.end())
-      return missing(name);
-    if (!found->is_string())
-      return wrong(name, "a string", *found);
-    return found->get_ref<const std::string&>();
+  [[nodiscard]] std::string text(std::string_view name) {
+    const auto* found = find(name, "a string", &nlohmann::json::is_string);
+    return found ? found->get<std::string>() : "";
   }
 
-  /// Returns a string, or nothing if the value is null. Fails if the field is missing.
-  [[nodiscard]] understudy::expected<std::optional<std::string>>
-  text_or_null(std::string_view name) const {
-    const auto found = object_.find(name);
-    if (found == object_.end())
-      return missing(name);
-    if (found->is_null())
-      return std::optional<std::string>{};
-    if (!found->is_string())
-      return wrong(name, "a string or null", *found);
-    return std::optional{found->get_ref<const std::string&>()};
+  /// Returns a string, or nothing if the value is null. The field must exist.
+  [[nodiscard]] std::optional<std::string> text_or_null(std::string_view name) {
+    if (has(name) && object_.at(name).is_null())
+      return std::nullopt;
+    const auto* found = find(name, "a string or null", &nlohmann::json::is_string);
+    return found ? found->get<std::string>() : "";
   }
 
-  template <class Number>
-  [[nodiscard]] understudy::expected<Number> number(std::string_view name) const {
-    const auto found = object_.find(name);
-    if (found == object_.end())
-      return missing(name);
-    if (!found->is_number_integer())
-      return wrong(name, "an integer", *found);
+  /// Returns the field `name`, or the decoded field `NAME_base64`.
+  [[nodiscard]] std::string bytes(const std::string& name) {
+    const auto encoded = name + "_base64";
+    if (!has(encoded))
+      return text(name);
+    auto data = from_base64(text(encoded));
+    if (has(name))
+      refuse("'" + name + "' and '" + encoded + "' exclude each other");
+    if (!data)
+      refuse("'" + encoded + "' must be base64 with padding");
+    return std::move(data).value_or("");
+  }
+
+  [[nodiscard]] bool flag(std::string_view name) {
+    const auto* found = find(name, "true or false", &nlohmann::json::is_boolean);
+    return found && found->get<bool>();
+  }
+
+  template <class Number> [[nodiscard]] Number number(std::string_view name) {
+    const auto* found = find(name, "an integer", &nlohmann::json::is_number_integer);
+    if (!found)
+      return 0;
     const bool fits = found->is_number_unsigned()
                           ? std::in_range<Number>(found->get<std::uint64_t>())
                           : std::in_range<Number>(found->get<std::int64_t>());
     if (!fits)
-      return undecodable("'" + std::string{name} + "' must be from "
-                         + std::to_string(std::numeric_limits<Number>::min()) + " to "
-                         + std::to_string(std::numeric_limits<Number>::max()) + ", but is "
-                         + found->dump());
+      refuse("'" + std::string{name} + "' must be from "
+             + std::to_string(std::numeric_limits<Number>::min()) + " to "
+             + std::to_string(std::numeric_limits<Number>::max()) + ", but is " + found->dump());
     return found->get<Number>();
   }
 
+  /// Returns an unsigned integer, which may be in a string.
+  [[nodiscard]] std::uint64_t decimal(const std::string& name) {
+    if (!has(name) || !object_.at(name).is_string())
+      return number<std::uint64_t>(name);
+    const auto parsed = detail::number_of("'" + name + "'", text(name));
+    if (!parsed)
+      refuse(parsed.error().detail);
+    return parsed.value_or(0);
+  }
+
+  /// Returns a time above 0 and up to `most`, or 0 if the field is missing.
+  [[nodiscard]] understudy::interval seconds(const std::string& name, std::chrono::seconds most) {
+    const auto* found = has(name) ? find(name, "a number", &nlohmann::json::is_number) : nullptr;
+    if (!found)
+      return {};
+    const std::chrono::duration<double> time{found->get<double>()};
+    if (time.count() > 0 && time <= most)
+      return std::max(std::chrono::round<understudy::interval>(time), understudy::interval{1});
+    refuse("'" + name + "' must be above 0 and at most " + std::to_string(most.count())
+           + " seconds, but is " + found->dump());
+    return {};
+  }
+
+  /// Moves up to `most` objects out of an array. A missing array is empty.
+  [[nodiscard]] std::vector<json_fields> objects(const std::string& name, std::size_t most) {
+    auto* found = has(name) ? find(name, "an array", &nlohmann::json::is_array) : nullptr;
+    std::vector<json_fields> all;
+    if (found && found->size() > most)
+      failure_->note(
+          {understudy::errc::too_large, "'" + name + "' has " + std::to_string(found->size())
+                                            + " items; the maximum is " + std::to_string(most)});
+    else if (found)
+      for (auto& item : *found) {
+        all.push_back(json_fields{*failure_, name + '[' + std::to_string(all.size()) + "]: "});
+        all.back().adopt(std::move(item), "");
+      }
+    return all;
+  }
+
 private:
-  [[nodiscard]] static tl::unexpected<understudy::failure> undecodable(std::string why) {
-    return understudy::fail(understudy::errc::undecodable, std::move(why));
-  }
-  [[nodiscard]] static tl::unexpected<understudy::failure> missing(std::string_view name) {
-    return undecodable("'" + std::string{name} + "' is missing");
-  }
-  [[nodiscard]] static tl::unexpected<understudy::failure>
-  wrong(std::string_view name, std::string_view wanted, const nlohmann::json& value) {
-    return undecodable("'" + std::string{name} + "' must be " + std::string{wanted}
-                       + ", but is of type " + value.type_name());
+  explicit json_fields(first_failure& failure, std::string place = {})
+      : failure_{&failure}, place_{std::move(place)} {}
+
+  void adopt(nlohmann::json&& value, const std::string& subject) {
+    if (value.is_object())
+      object_ = std::move(value);
+    else
+      refuse(subject + "must be a JSON object, but is of type " + value.type_name());
   }
 
-  nlohmann::json object_;
+  /// Returns null, and fails, unless the field exists and has the wanted type.
+  nlohmann::json* find(std::string_view name, std::string_view wanted,
+                       bool (nlohmann::json::*is_wanted)() const noexcept) {
+    const auto found = object_.find(name);
+    if (found != object_.end() && ((*found).*is_wanted)())
+      return &*found;
+    refuse("'" + std::string{name}
+           + (found == object_.end()
+                  ? "' is missing"
+                  : "' must be " + std::string{wanted} + ", but is of type " + found->type_name()));
+    return nullptr;
+  }
+
+  first_failure* failure_;
+  std::string place_; ///< begins each error text, such as `then[2]: `
+  nlohmann::json object_ = nlohmann::json::object();
 };
-
-/// Parses `{"key": "a", "expected": "1", "value": "2"}`. A null `expected` demands a missing key.
-[[nodiscard]] inline understudy::expected<key_value::compare_and_set>
-read_compare_and_set(const std::string& body) {
-  key_value::compare_and_set result;
-  return json_fields::read(body).and_then(
-      [&](const json_fields& fields) -> understudy::expected<key_value::compare_and_set> {
-        const auto good = fields.only({"key", "expected", "value"})
-                              .and_then([&] { return fields.text("key"); })
-                              .and_then([&](std::string key) {
-                                result.key = std::move(key);
-                                return fields.text_or_null("expected");
-                              })
-                              .and_then([&](std::optional<std::string> expected) {
-                                result.expected = std::move(expected);
-                                return fields.text("value");
-                              })
-                              .map([&](std::string value) { result.value = std::move(value); });
-        if (!good)
-          return tl::unexpected{good.error()};
-        return std::move(result);
-      });
-}
-
-/// Parses `{"key": "a", "by": 3}`.
-[[nodiscard]] inline understudy::expected<key_value::add> read_add(const std::string& body) {
-  return json_fields::read(body).and_then([](const json_fields& fields) {
-    return fields.only({"key", "by"})
-        .and_then([&] { return fields.text("key"); })
-        .and_then([&](std::string key) {
-          return fields.number<std::int64_t>("by").map(
-              [&](std::int64_t by) { return key_value::add{std::move(key), by}; });
-        });
-  });
-}
-
-/// Parses `{"keys_max": 1000, "bytes_max": 1000000}`.
-[[nodiscard]] inline understudy::expected<key_value::limit> read_limit(const std::string& body) {
-  return json_fields::read(body).and_then([](const json_fields& fields) {
-    return fields.only({"keys_max", "bytes_max"})
-        .and_then([&] { return fields.number<std::uint64_t>("keys_max"); })
-        .and_then([&](std::uint64_t keys) {
-          return fields.number<std::uint64_t>("bytes_max").map([&](std::uint64_t bytes) {
-            return key_value::limit{keys, bytes};
-          });
-        });
-  });
-}
-
-/// Returns the only field of a body such as `{"prefix": "a/"}`.
-[[nodiscard]] inline understudy::expected<std::string> read_only_text(const std::string& body,
-                                                                      const std::string& name) {
-  return json_fields::read(body).and_then([&](const json_fields& fields) {
-    return fields.only({name}).and_then([&] { return fields.text(name); });
-  });
-}
 
 } // namespace node_program

@@ -6,14 +6,15 @@
 
 #include <understudy/change.hpp>
 
-#include <nlohmann/json.hpp>
-
+#include "json_bytes.hpp"
 #include "key_value.hpp"
-#include <openssl/evp.h>
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -37,74 +38,123 @@ struct key_effect {
 
 namespace detail {
 
+using table_change = understudy::change<key_value>;
+
+/// Calls `use(line_moves)` for each effect of a change on the waiters of locks.
+template <class Use> void each_move(const table_change& change, Use use) {
+  const auto visit = [&](const auto& what) {
+    if constexpr (requires { what.reply.moves; })
+      use(what.reply.moves);
+    else if constexpr (requires { what.results; })
+      for (const auto& result : what.results)
+        use(result.moves);
+  };
+  std::visit(visit, change.what);
+}
+
 template <class C>
 void add_effects(const understudy::applied<C>& what, std::vector<key_effect>& to) {
   using enum key_effect::kind;
   const auto& [command, reply] = what;
-  if (reply.what > verdict::created)
+  if (!is_done(reply.what))
     return;
   if constexpr (requires { what.command.value; }) {
     to.push_back({put, command.key, command.value});
-  } else if constexpr (std::same_as<C, key_value::add>) {
+  } else if constexpr (requires { what.command.by; }) {
     to.push_back({put, command.key, {}, reply.number});
   } else if constexpr (std::same_as<C, key_value::erase> || std::same_as<C, key_value::unlock>) {
     to.push_back({erase, command.key, "request"});
+  } else if constexpr (std::same_as<C, key_value::leave_line>) {
+    to.push_back({erase, command.place.key, "request"});
   } else if constexpr (std::same_as<C, key_value::clear>) {
     if (reply.number > 0)
       to.push_back({clear, command.prefix});
   }
 }
 
-inline void add_effects(const understudy::expired<key_value>& what, std::vector<key_effect>& to) {
-  for (const auto& key : what.results)
-    to.push_back({key_effect::kind::erase, key, "ttl"});
+inline void add_effects(const understudy::applied<key_value::transact>& what,
+                        std::vector<key_effect>& to) {
+  const auto& steps = what.reply.succeeded ? what.command.then : what.command.otherwise;
+  for (std::size_t i = 0; i < what.reply.results.size(); ++i) {
+    const auto& step = steps.at(i);
+    const auto& result = what.reply.results[i];
+    if (step.what == key_step::kind::put)
+      to.push_back({key_effect::kind::put, step.key, step.value});
+    else if (step.what == key_step::kind::add)
+      to.push_back({key_effect::kind::put, step.key, {}, result.sum});
+    else if (step.what == key_step::kind::erase && is_done(result.what))
+      to.push_back({key_effect::kind::erase, step.key, "request"});
+  }
 }
 
+inline void add_effects(const understudy::expired<key_value>& what, std::vector<key_effect>& to) {
+  for (const auto& result : what.results)
+    if (!result.key.empty())
+      to.push_back({key_effect::kind::erase, result.key, "ttl"});
+}
+
+/// A lock may pass through several sessions that end together. It is deleted once.
 inline void add_effects(const understudy::sessions_ended<key_value>& what,
                         std::vector<key_effect>& to) {
-  for (const auto& keys : what.results)
-    for (const auto& key : keys)
-      to.push_back({key_effect::kind::erase, key, "session"});
+  std::set<std::string_view> seen;
+  for (const auto& result : what.results)
+    for (const auto& key : result.keys)
+      if (seen.insert(key).second)
+        to.push_back({key_effect::kind::erase, key, "session"});
 }
 
-/// Returns `,"NAME":"DATA"`. JSON has only UTF-8, so other bytes become `NAME_base64`.
-[[nodiscard]] inline std::string next_field(const std::string& name, std::string_view data) {
-  try {
-    return ",\"" + name + "\":" + nlohmann::ordered_json(data).dump();
-  } catch (const nlohmann::json::type_error&) {
-    std::string text((data.size() + 2) / 3 * 4, '\0');
-    EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                    reinterpret_cast<const unsigned char*>(data.data()),
-                    static_cast<int>(data.size()));
-    return ",\"" + name + "_base64\":\"" + text + '"';
+/// Returns the locks that have a new holder after a change, with their values.
+[[nodiscard]] inline std::map<std::string_view, std::string_view>
+new_holders(const table_change& change) {
+  std::map<std::string_view, std::string_view> all;
+  const auto add = [&](const line_moves& moves) {
+    for (const auto& one : moves.handed)
+      all.emplace(one.key, one.value);
+  };
+  if (const auto* ended = std::get_if<understudy::sessions_ended<key_value>>(&change.what)) {
+    for (const auto& result : ended->results) {
+      for (const auto& key : result.keys)
+        all.erase(key);
+      add(result.moves);
+    }
+  } else {
+    each_move(change, add);
   }
+  return all;
 }
 
 } // namespace detail
 
+/// A lock that passes to a waiter is deleted, and then put.
 [[nodiscard]] inline std::vector<key_effect>
 effects_of(const understudy::change<key_value>& change) {
   std::vector<key_effect> all;
   std::visit([&](const auto& what) { detail::add_effects(what, all); }, change.what);
+  for (const auto& [key, value] : detail::new_holders(change))
+    all.push_back({key_effect::kind::put, key, value});
   return all;
 }
 
-[[nodiscard]] inline std::string as_json(const key_effect& effect) {
-  using detail::next_field;
-  if (effect.what == key_effect::kind::clear)
-    return R"({"op":"clear")" + next_field("prefix", effect.key) + '}';
-  if (effect.what == key_effect::kind::erase)
-    return R"({"op":"delete")" + next_field("key", effect.key) + next_field("cause", effect.value)
-           + '}';
-  return R"({"op":"put")" + next_field("key", effect.key)
-         + (effect.sum ? next_field("value", std::to_string(*effect.sum))
-                       : next_field("value", effect.value))
-         + '}';
+/// Adds the attendants whose wait ends with a change.
+inline void add_attendants(const understudy::change<key_value>& change,
+                           std::vector<attendant_id>& to) {
+  detail::each_move(change, [&](const line_moves& moves) {
+    for (const auto& one : moves.handed)
+      to.push_back(one.attendant);
+    to.insert(to.end(), moves.dismissed.begin(), moves.dismissed.end());
+  });
 }
 
-/// Adds an effect in JSON to a list for `change_event`.
-inline void add_to_list(std::string& list, const std::string& effect) {
-  list.append(list.empty() ? "" : ",").append(effect);
+[[nodiscard]] inline std::string as_json(const key_effect& effect) {
+  if (effect.what == key_effect::kind::clear)
+    return R"({"op":"clear",)" + bytes_field("prefix", effect.key) + '}';
+  if (effect.what == key_effect::kind::erase)
+    return R"({"op":"delete",)" + bytes_field("key", effect.key) + ','
+           + bytes_field("cause", effect.value) + '}';
+  return R"({"op":"put",)" + bytes_field("key", effect.key) + ','
+         + (effect.sum ? bytes_field("value", std::to_string(*effect.sum))
+                       : bytes_field("value", effect.value))
+         + '}';
 }
 
 [[nodiscard]] inline std::string change_event(understudy::log_index index,

@@ -15,4 +15,10 @@ UNDERSTUDY_MESSAGES(node_program_messages, node_program::key_value::put,
                     node_program::key_value::get, node_program::key_value::size,
                     node_program::key_value::totals, node_program::key_value::lookup,
                     node_program::key_value::put_for, node_program::key_value::touch,
-                    node_program::key_value::lock, node_program::key_value::unlock)
+                    node_program::key_value::lock, node_program::key_value::unlock,
+                    node_program::key_value::freed, node_program::key_value::compare_and_set_for,
+                    node_program::key_value::add_for, node_program::key_value::transact,
+                    node_program::transacted, node_program::key_value::enter_line,
+                    node_program::key_value::attend, node_program::key_value::leave_line,
+                    node_program::key_value::read, node_program::key_value::found,
+                    node_program::key_value::list, node_program::key_value::page)

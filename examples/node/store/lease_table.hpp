@@ -5,6 +5,7 @@
 #include <understudy/containers/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/structures/deadline_index.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <optional>
@@ -21,6 +22,12 @@ struct lease {
   understudy::session_id holder = {}; ///< of a lock
   understudy::log_index token = {};   ///< entry at which the holder took the lock
 
+  [[nodiscard]] bool expires() const { return ttl > understudy::interval{0}; }
+
+  [[nodiscard]] std::optional<understudy::log_time> deadline() const {
+    return expires() ? std::optional{since + ttl} : std::nullopt;
+  }
+
   template <class Archive> void serialize(Archive& archive) { archive(ttl, since, holder, token); }
 };
 
@@ -35,24 +42,22 @@ public:
 
   /// Replaces the lease of a key. An empty lease removes it.
   void set(const std::string& key, const lease& next) {
-    if (const auto* old = by_key_.find_value(key)) {
-      by_deadline_.erase({old->since + old->ttl, key});
+    const auto* old = by_key_.find_value(key);
+    by_deadline_.move(key, old ? old->deadline() : std::nullopt, next.deadline());
+    if (old) {
       by_holder_.erase({old->holder, key});
       by_key_.erase(key);
     }
-    const bool expires = next.ttl > understudy::interval{0};
-    if (expires)
-      by_deadline_.emplace(next.since + next.ttl, key);
     if (next.holder)
       by_holder_.emplace(next.holder, key);
-    if (expires || next.holder)
+    if (next.expires() || next.holder)
       by_key_.emplace(key, next);
   }
 
-  /// Returns the earliest deadline with its key, or null.
-  [[nodiscard]] const std::pair<understudy::log_time, std::string>* earliest() const {
-    return by_deadline_.empty() ? nullptr : &*by_deadline_.begin();
-  }
+  [[nodiscard]] std::optional<understudy::log_time> due() const { return by_deadline_.due(); }
+
+  /// Returns the key with the deadline `due()`.
+  [[nodiscard]] std::string earliest() const { return by_deadline_.earliest(); }
 
   [[nodiscard]] std::vector<std::string> held_by(understudy::session_id holder) const {
     std::vector<std::string> keys;
@@ -74,7 +79,7 @@ public:
 
 private:
   understudy::cow_map<std::string, lease> by_key_;
-  understudy::cow_set<std::pair<understudy::log_time, std::string>> by_deadline_;
+  understudy::structures::detail::deadline_index<std::string> by_deadline_;
   understudy::cow_set<std::pair<understudy::session_id, std::string>> by_holder_;
 };
 

@@ -62,6 +62,7 @@ struct metrics_view {
        "responses",
        "HTTP responses, by status class",
        {{{"2xx"}, http.answers[2].load()},
+        {{"3xx"}, http.answers[3].load()},
         {{"4xx"}, http.answers[4].load()},
         {{"5xx"}, http.answers[5].load()}}},
       {"understudy_http_refused_total{limit}",

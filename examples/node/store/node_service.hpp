@@ -5,95 +5,224 @@
 /// Connects the HTTP API to a node.
 
 #include <understudy/node.hpp>
+#include <understudy/structures/lease_request.hpp>
 
 #include "../http/io_loop.hpp"
-#include "key_value_messages.hpp"
+#include "key_effects.hpp"
+#include "reply_budget.hpp"
 #include "service.hpp"
 
+#include <algorithm>
 #include <chrono>
-#include <optional>
+#include <concepts>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <type_traits>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace node_program {
 
 /// Only tasks of `loop` may call it, and all results arrive there.
 class node_service final : public service {
 public:
-  using node = understudy::node<key_value>;
+  using node = understudy::node<store_machine>;
 
   node_service(node of, io_loop& loop)
       : node_{std::move(of)}, calls_{node_.async(loop.executor())}, loop_{loop} {}
 
-  void submit(const table_write& what, const std::optional<write_name>& name, interval limit,
-              taker<key_value::written> then) override {
-    std::visit([&](const auto& command) { submit_one(command, name, limit, std::move(then)); },
-               what);
-  }
-
-  void get(const key_value::get& what, const understudy::read_options& how, interval limit,
-           taker<key_value::lookup> then) override {
-    calls_.query_with_receipt(what, how, limit).then(std::move(then));
-  }
-
-  void size(const understudy::read_options& how, interval limit,
-            taker<key_value::totals> then) override {
-    // If the node's actors are stuck, the node does not enforce `limit` itself.
-    calls_.query_with_receipt(key_value::size{}, how, limit)
-        .then(loop_.within<answer_of<key_value::totals>>(
-            limit + std::chrono::milliseconds{100},
-            understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
-            std::move(then)));
-  }
-
   change_reader reader() override {
     return [of = node_, &loop = loop_](understudy::log_index from, interval wait,
                                        changes_taker then) {
-      auto read = [source = of.watch(from), &loop, wait, then = std::move(then)]() mutable {
-        source.async_next(loop.executor(), wait).then([source, to = std::move(then)](auto batch) {
-          to(std::move(batch).map(
-              [&](auto changes) { return table_changes{std::move(changes), source.position()}; }));
-        });
-      };
-      if (wait > read_pause && of.status().applied < from)
-        loop.after(read_pause, std::move(read));
-      else
-        read();
+      const auto source
+          = of.member<table_member>().watch(from, understudy::history_source::also_leader);
+      read_changes(of, source, loop, wait, [then = std::move(then)](auto batch, auto next) {
+        then(std::move(batch).map([&](auto all) { return table_changes{std::move(all), next}; }));
+      });
     };
+  }
+
+  void read_turns(understudy::log_index from,
+                  std::function<void(understudy::expected<turns>)> then) override {
+    read_changes(node_, node_.watch(from), loop_, std::chrono::seconds{1},
+                 [then = std::move(then)](const auto& batch, auto next) {
+                   then(batch.map([&](const auto& all) { return turns{waiters_in(all), next}; }));
+                 });
   }
 
   void open_session(interval limit, taker<understudy::session_id> then) override {
     calls_.open_session(limit).then(std::move(then));
   }
 
+  void keep_session(const understudy::keep_session& what, interval limit,
+                    done_taker then) override {
+    calls_.keep_session(what.session, what.expiry, limit).then(without_value(std::move(then)));
+  }
+
   void close_session(understudy::session_id which, interval limit, done_taker then) override {
-    calls_.close_session(which, limit).then([then = std::move(then)](const auto& closed) {
-      then(closed.map([](const auto&) {}));
-    });
+    calls_.close_session(which, limit).then(without_value(std::move(then)));
+  }
+
+  void after(interval delay, std::function<void()> task) override {
+    if (delay > interval{0})
+      loop_.after(delay, std::move(task));
+    else
+      loop_.post(std::move(task));
   }
 
   understudy::node_status status() const override { return node_.status(); }
 
 private:
+  using clock = std::chrono::steady_clock;
+
   /// Pause of a reader that has caught up. Without it, each single write would cost a read.
   static constexpr std::chrono::milliseconds read_pause{2};
 
-  template <class C>
-  void submit_one(const C& what, const std::optional<write_name>& name, interval limit,
-                  taker<key_value::written> then) {
-    if constexpr (!understudy::command_of<C, key_value>)
-      then(understudy::fail(understudy::errc::version_not_in_use,
-                            "this build does not support the command; update the node"));
-    else if (name)
-      calls_.submit_as({name->session, name->number, name->answered_below}, what, limit)
-          .then(std::move(then));
+  /// Size up to which a reply needs no budget. By default a session has 1,024 open commands.
+  static constexpr std::size_t small_reply_bytes = 256;
+  /// The rest of the default `session_bytes_max`.
+  static constexpr std::size_t large_replies_bytes = 768 << 10;
+
+  /// Passes a typed reply on as a `store_reply`.
+  struct widened {
+    taker<store_reply> then;
+
+    template <class Reply> void operator()(answer_of<Reply> got) const {
+      if (!got)
+        return then(tl::unexpected{std::move(got.error())});
+      then(understudy::answered<store_reply>{
+          store_reply{std::in_place_type<Reply>, std::move(got->value)}, got->receipt});
+    }
+  };
+
+  [[nodiscard]] static std::function<void(understudy::expected<std::monostate>)>
+  without_value(done_taker then) {
+    return [then = std::move(then)](const auto& done) { then(done.map([](std::monostate) {})); };
+  }
+
+  [[nodiscard]] static tl::unexpected<understudy::failure> unsupported() {
+    return understudy::fail(understudy::errc::version_not_in_use,
+                            "this build does not support the request; update the node");
+  }
+
+  // -- commands and queries -----------------------------------------------------------------------
+
+  template <class R, class Machine>
+  static constexpr bool belongs_to
+      = understudy::command_of<R, Machine> || understudy::query_of<R, Machine>;
+
+  /// A request, addressed to the member that takes it.
+  template <class R>
+  using for_member = understudy::addressed<
+      std::conditional_t<belongs_to<R, job_queue>, queue_member,
+                         std::conditional_t<belongs_to<R, rate_table>, rate_member, table_member>>,
+      R>;
+
+  /// Returns an upper bound for the size of the reply, or 0 if that is small.
+  [[nodiscard]] static std::size_t reply_bytes_of(const store_command& what) {
+    if (const auto* transaction = std::get_if<key_value::transact>(&what))
+      return key_value::reply_bytes_max(*transaction);
+    return std::holds_alternative<job_queue::claim>(what) ? job_bytes_max + small_reply_bytes : 0;
+  }
+
+  void submit_any(store_command what, const write_name& name, interval limit,
+                  taker<store_reply> then) override {
+    if (const auto bytes = reply_bytes_of(what); !name && bytes > small_reply_bytes)
+      submit_within_budget(std::move(what), bytes, limit, std::move(then));
     else
-      calls_.submit_with_receipt(what, limit).then(std::move(then));
+      submit_now(std::move(what), name, limit, {std::move(then)});
+  }
+
+  void submit_now(store_command&& what, const write_name& name, interval limit, widened then) {
+    const auto send = [&]<class C>(C& command) {
+      if constexpr (!understudy::command_of<for_member<C>, store_machine>)
+        then.then(unsupported());
+      else if (const for_member<C> asked{std::move(command)}; name)
+        calls_.submit_as(*name, asked, limit).then(std::move(then));
+      else
+        calls_.submit_with_receipt(asked, limit).then(std::move(then));
+    };
+    std::visit(send, what);
+  }
+
+  void submit_within_budget(store_command what, std::size_t bytes, interval limit,
+                            taker<store_reply> then) {
+    const auto alarm = std::make_shared<io_loop::timer>();
+    auto begin = [this, what = std::move(what), bytes, alarm, then,
+                  until = clock::now() + limit]() mutable {
+      loop_.cancel(*alarm);
+      const auto finish = [weak = std::weak_ptr{budget_}, bytes, then](answer_of<store_reply> got) {
+        if (const auto budget = weak.lock())
+          budget->release(bytes);
+        then(std::move(got));
+      };
+      submit_now(std::move(what), {}, std::max<interval>(until - clock::now(), interval{1}),
+                 {finish});
+    };
+    const auto place = budget_->add(bytes, std::move(begin));
+    *alarm = loop_.after(limit, [weak = std::weak_ptr{budget_}, place, then] {
+      if (const auto budget = weak.lock(); budget && budget->withdraw(place))
+        then(understudy::fail(understudy::errc::overloaded,
+                              "too many transactions and claims are open at this node"));
+    });
+    budget_->advance();
+  }
+
+  void query_any(const store_query& what, const understudy::read_options& how, interval limit,
+                 taker<store_reply> then) override {
+    const auto send = [&]<class Q>(const Q& asked) {
+      if constexpr (understudy::query_of<for_member<Q>, store_machine>)
+        calls_.query_with_receipt(for_member<Q>{asked}, how, limit).then(widened{std::move(then)});
+      else
+        then(unsupported());
+    };
+    // The metrics read the size. If the node's actors are stuck, they do not enforce `limit`.
+    if (std::holds_alternative<key_value::size>(what))
+      then = loop_.within<answer_of<store_reply>>(
+          limit + std::chrono::milliseconds{100},
+          understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
+          std::move(then));
+    std::visit(send, what);
+  }
+
+  // -- changes ------------------------------------------------------------------------------------
+
+  /// Calls `then(batch, next index)` with the next batch of `source`.
+  template <class Watcher, class Then>
+  static void read_changes(const node& of, Watcher source, io_loop& loop, interval wait,
+                           Then then) {
+    auto read = [source, &loop, wait, then = std::move(then)]() mutable {
+      source.async_next(loop.executor(), wait).then([source, to = std::move(then)](auto batch) {
+        to(std::move(batch), source.position());
+      });
+    };
+    if (wait > read_pause && of.status().applied < source.position())
+      loop.after(read_pause, std::move(read));
+    else
+      read();
+  }
+
+  template <class Machine>
+  [[nodiscard]] static std::vector<attendant_id>
+  waiters_in(const std::vector<understudy::change<Machine>>& changes) {
+    std::vector<attendant_id> all;
+    for (const auto& change : changes) {
+      for (const auto& one : change.template of<table_member>())
+        add_attendants(one, all);
+      if constexpr (understudy::member_tag_of<queue_member, Machine>)
+        for (const auto worker :
+             understudy::structures::detail::granted_in(change.template of<queue_member>()))
+          all.push_back(worker);
+    }
+    return all;
   }
 
   node node_;
-  understudy::async_node<key_value> calls_;
+  understudy::async_node<store_machine> calls_;
   io_loop& loop_;
+  std::shared_ptr<reply_budget> budget_ = std::make_shared<reply_budget>(large_replies_bytes);
 };
 
 } // namespace node_program

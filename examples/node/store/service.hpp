@@ -11,29 +11,37 @@
 #include <understudy/core/entry.hpp>
 #include <understudy/status/status.hpp>
 
-#include "key_value.hpp"
+#include "store_machine.hpp"
 
 #include <functional>
 #include <optional>
-#include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 namespace node_program {
 
-/// Any command of the table.
-using table_write
+using store_command
     = std::variant<key_value::put, key_value::erase, key_value::compare_and_set, key_value::add,
                    key_value::limit, key_value::clear, key_value::put_for, key_value::touch,
-                   key_value::lock, key_value::unlock>;
+                   key_value::lock, key_value::unlock, key_value::compare_and_set_for,
+                   key_value::add_for, key_value::transact, key_value::enter_line,
+                   key_value::attend, key_value::leave_line, job_queue::push, job_queue::claim,
+                   job_queue::acknowledge, job_queue::extend, job_queue::retry, job_queue::withdraw,
+                   job_queue::revive, job_queue::erase, job_queue::set_limits, rate_table::take,
+                   rate_table::refill, rate_table::set_limits>;
 
-/// Identifies a write, so that the cluster applies it once even if it is retried at other nodes.
-struct write_name {
-  understudy::session_id session = {};
-  understudy::request_number number = {};
-  /// The caller has received the replies to all lower numbers.
-  understudy::request_number answered_below = {};
-};
+using store_query = std::variant<key_value::get, key_value::size, key_value::read, key_value::list,
+                                 job_queue::count, job_queue::list, job_queue::get_usage,
+                                 rate_table::peek, rate_table::get_usage>;
+
+/// The reply to any `store_command` or `store_query`.
+using store_reply = std::variant<
+    key_value::written, key_value::freed, transacted, key_value::lookup, key_value::totals,
+    key_value::found, key_value::page, understudy::structures::pushed, job_queue::claim_reply,
+    understudy::structures::job_reply, understudy::structures::granted, job_queue::page,
+    understudy::structures::queue_counts, understudy::structures::queue_usage,
+    understudy::structures::allowance, understudy::structures::key_usage, bool>;
 
 /// Changes of the table, and the index at which to continue.
 struct table_changes {
@@ -47,6 +55,12 @@ using changes_taker = std::function<void(understudy::expected<table_changes>)>;
 using change_reader = std::function<void(understudy::log_index from, understudy::interval wait,
                                          changes_taker then)>;
 
+/// The waiters for locks and jobs whose wait has ended, and the index at which to continue.
+struct turns {
+  std::vector<understudy::structures::holder_id> waiters = {};
+  understudy::log_index next = {};
+};
+
 template <class T> using answer_of = understudy::expected<understudy::answered<T>>;
 
 /// The operations of the HTTP API. No call blocks. Each passes its result to `then`, at the latest
@@ -56,30 +70,60 @@ public:
   using interval = understudy::interval;
   template <class T> using taker = std::function<void(answer_of<T>)>;
   using done_taker = std::function<void(understudy::expected<void>)>;
+  /// Identifies a write, so that the cluster applies it once even if it is retried at other nodes.
+  using write_name = std::optional<understudy::command_id>;
 
   service() = default;
   service(const service&) = delete;
   service& operator=(const service&) = delete;
   virtual ~service() = default;
 
-  /// Submits a write. Without a name, a retry by the caller would be a second write.
-  virtual void submit(const table_write& what, const std::optional<write_name>& name,
-                      interval limit, taker<key_value::written> then)
-      = 0;
+  /// Submits a write, and calls `then(answer_of<C::reply>)`. Without a name, a retry by the caller
+  /// would be a second write.
+  template <class C, class Then>
+  void submit(C what, const write_name& name, interval limit, Then then) {
+    submit_any(std::move(what), name, limit, narrowed<typename C::reply>(std::move(then)));
+  }
 
-  virtual void get(const key_value::get& what, const understudy::read_options& how, interval limit,
-                   taker<key_value::lookup> then)
-      = 0;
-  virtual void size(const understudy::read_options& how, interval limit,
-                    taker<key_value::totals> then)
-      = 0;
+  /// Sends a query, and calls `then(answer_of<Q::reply>)`.
+  template <class Q, class Then>
+  void query(Q what, const understudy::read_options& how, interval limit, Then then) {
+    query_any(std::move(what), how, limit, narrowed<typename Q::reply>(std::move(then)));
+  }
 
   [[nodiscard]] virtual change_reader reader() = 0;
 
+  /// Passes the turns from an index on to `then`, or none after a second.
+  virtual void read_turns(understudy::log_index from,
+                          std::function<void(understudy::expected<turns>)> then)
+      = 0;
+
   virtual void open_session(interval limit, taker<understudy::session_id> then) = 0;
+  virtual void keep_session(const understudy::keep_session& what, interval limit, done_taker then)
+      = 0;
   virtual void close_session(understudy::session_id which, interval limit, done_taker then) = 0;
 
+  /// Runs `task` in the thread of the calls, after `delay`. With 0 it is safe from any thread.
+  virtual void after(interval delay, std::function<void()> task) = 0;
+
   [[nodiscard]] virtual understudy::node_status status() const = 0;
+
+private:
+  virtual void submit_any(store_command what, const write_name& name, interval limit,
+                          taker<store_reply> then)
+      = 0;
+  virtual void query_any(const store_query& what, const understudy::read_options& how,
+                         interval limit, taker<store_reply> then)
+      = 0;
+
+  template <class Reply, class Then> [[nodiscard]] static taker<store_reply> narrowed(Then then) {
+    return [then = std::move(then)](answer_of<store_reply> got) {
+      if (got)
+        then(answer_of<Reply>{{std::get<Reply>(std::move(got->value)), got->receipt}});
+      else
+        then(answer_of<Reply>{tl::unexpect, std::move(got.error())});
+    };
+  }
 };
 
 } // namespace node_program

@@ -35,11 +35,11 @@ public:
     const wish what{asked.parameter("prefix").value_or(""), reply};
     if (*from)
       return begin(what, {**from});
-    table_.size({.consistency = understudy::consistency::local}, limit_default,
-                [this, what](const auto& now) {
-                  now ? begin(what, now->receipt.index.next())
-                      : what.reply(error_answer(now.error()));
-                });
+    table_.query(key_value::size{}, {.consistency = understudy::consistency::local}, limit_default,
+                 [this, what](const auto& now) {
+                   now ? begin(what, now->receipt.index.next())
+                       : what.reply(error_answer(now.error()));
+                 });
   }
 
 private:

@@ -33,6 +33,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -40,6 +41,9 @@ namespace tortured {
 
 using namespace understudy;
 using namespace std::chrono_literals;
+using node_program::key_entry;
+using node_program::key_step;
+using node_program::key_test;
 using node_program::key_value;
 using test_support::child_process;
 using test_support::set_between;
@@ -50,6 +54,7 @@ using model = ledger::model;
 using shop = cluster_client<key_value>;
 
 inline constexpr std::array keys{"blue", "green", "red"};
+inline constexpr std::array pair{"left", "right"}; ///< the keys of transactions
 
 /// Sends requests one at a time, on keys that it shares with other customers.
 class customer {
@@ -65,14 +70,51 @@ public:
 private:
   template <class Asked> void submit(const std::string& key, const Asked& what) {
     const auto id = all_->ask(number_, key, model::command(what));
-    all_->end<Asked>(id, calls_.submit(what, 3s).get());
+    auto result = calls_.submit(what, 3s).get();
+    if (result && std::is_same_v<Asked, key_value::put>)
+      result->number = 0; // the model has no revisions
+    all_->end<Asked>(id, result);
+  }
+
+  /// Writes both keys of a pair if one of them is unchanged since this customer has read it, and
+  /// reads both. No value is written twice. So the model can test the value of the key where the
+  /// cluster tests its revision.
+  void transact(const std::string& value) {
+    using enum key_step::kind;
+    const auto tested = static_cast<std::size_t>(random_.below(pair.size()));
+    const auto& seen = last_pair_[tested];
+    const key_step left{get, pair[0]};
+    const key_step right{get, pair[1]};
+    key_value::transact what{
+        {{.key = pair[tested], .revisions = {structures::has_revision(seen.revision)}}},
+        {{put, pair[tested], value},
+         {random_.chance(0.2) ? erase : put, pair[1 - tested], value},
+         left,
+         right},
+        {left, right}};
+    auto modelled = what;
+    if (seen.revision.value > 0)
+      modelled.tests
+          = {{.what = key_test::kind::value_is, .key = pair[tested], .value = seen.value}};
+    const auto id = all_->ask(number_, "pair", model::command(modelled));
+    auto result = calls_.submit(what, 3s).get();
+    if (result) {
+      result->revision = {};
+      for (std::size_t i = 0; i < pair.size(); ++i) {
+        auto& found = result->results.at(result->results.size() - pair.size() + i).found;
+        last_pair_[i] = found.value_or(key_entry{});
+        if (found)
+          found->revision = {};
+      }
+    }
+    all_->end<key_value::transact>(id, result);
   }
 
   void run() {
     for (std::uint64_t i = 0; !over_; ++i) {
       const std::string key = random_.pick(keys);
       const auto value = std::to_string(number_) + "." + std::to_string(i);
-      switch (random_.below(4)) {
+      switch (random_.below(6)) {
       case 0:
         submit("sum", key_value::add{"sum", 1});
         break;
@@ -81,6 +123,10 @@ private:
         break;
       case 2:
         submit(key, key_value::compare_and_set{key, last_, value});
+        break;
+      case 3:
+      case 4:
+        transact(value);
         break;
       default: {
         const key_value::get what{key};
@@ -99,6 +145,7 @@ private:
   ledger* all_;
   testing::random_stream random_;
   std::optional<std::string> last_;
+  std::array<key_entry, pair.size()> last_pair_;
   std::atomic<bool> over_{false};
   std::thread thread_;
 };

@@ -208,6 +208,19 @@ private:
     } catch (const std::exception& e) {
       reply(error_answer("internal", e.what()));
     }
+    if (phase_ == phase::answering && request().on_hang_up)
+      stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
+  }
+
+  /// Reports a caller that has hung up. Unread input keeps the socket readable, so the timer
+  /// continues the watch.
+  void check_caller(error_code, std::size_t) {
+    if (phase_ != phase::answering || !request().on_hang_up)
+      return;
+    if (stream_.has_peer_ended())
+      std::exchange(request().on_hang_up, nullptr)();
+    else
+      set_deadline(clock::now() + grace);
   }
 
   // -- responses ----------------------------------------------------------------------------------
@@ -369,6 +382,8 @@ private:
   }
 
   void expire() {
+    if (phase_ == phase::answering)
+      return check_caller({}, 0);
     if (phase_ == phase::awaiting_part)
       return await_part();
     if (phase_ > phase::reading || std::exchange(input_ended_, true))

@@ -53,7 +53,7 @@ struct response_framing {
     add("Content-Type", what.type);
   if (how.chunked)
     add("Transfer-Encoding", "chunked");
-  if (!what.more && what.status != 204)
+  if (!what.more && what.status != 204 && what.status != 304)
     add("Content-Length", std::to_string(what.body.size()));
   for (const auto& [name, value] : what.headers)
     add(name, value);

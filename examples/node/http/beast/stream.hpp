@@ -7,6 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
+#include <poll.h>
 
 #include <memory>
 #include <utility>
@@ -58,6 +59,12 @@ public:
       return done(error_code{});
     SSL_set_shutdown(tls_->native_handle(), SSL_RECEIVED_SHUTDOWN); // do not wait for the peer
     tls_->async_shutdown(std::move(done));
+  }
+
+  /// Returns true if the peer sends no more, even if some of its input is unread.
+  [[nodiscard]] bool has_peer_ended() {
+    ::pollfd state{socket_.native_handle(), POLLRDHUP, 0};
+    return ::poll(&state, 1, 0) == 1;
   }
 
   void shut_down(tcp::socket::shutdown_type direction) {

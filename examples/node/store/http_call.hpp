@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The input of a handler of the HTTP API, and the steps that all handlers share.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/status/status.hpp>
+
+#include <nlohmann/json.hpp>
+
+#include "../http/error_answer.hpp"
+#include "../http/http_limits.hpp"
+#include "../http/http_message.hpp"
+#include "call_parameters.hpp"
+#include "service.hpp"
+#include "waiting_room.hpp"
+#include "watch_stream.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace node_program {
+
+/// The state that the handlers of one node share.
+struct api_state {
+  /// Adds the certificates of the program's ports to those of the node, for the metrics.
+  using port_dates = std::function<void(std::vector<understudy::certificate_dates>&)>;
+
+  service& store;
+  http_counters& counters;
+  port_dates ports = {};
+  watch_streams watches{store};
+  std::shared_ptr<waiting_room> waits = std::make_shared<waiting_room>(store);
+  std::atomic<bool> draining = false;
+};
+
+/// Returns a time in seconds, rounded up to milliseconds.
+[[nodiscard]] inline std::string seconds_text(understudy::interval time) {
+  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(time).count();
+  auto text = std::to_string(ms / 1'000) + '.' + std::to_string(1'000 + ms % 1'000).substr(1);
+  text.erase(text.find_last_not_of('0') + 1);
+  return text.ends_with('.') ? text.substr(0, text.size() - 1) : text;
+}
+
+/// Returns an error response with further fields.
+[[nodiscard]] inline http_answer error_with(std::string_view name, std::string detail,
+                                            const nlohmann::ordered_json& fields) {
+  auto answer = error_answer(name, std::move(detail));
+  auto body = nlohmann::ordered_json::parse(answer.body);
+  body.update(fields);
+  answer.body = dump(body);
+  return answer;
+}
+
+/// Returns the fields with which the response to each successful write begins.
+[[nodiscard]] inline nlohmann::ordered_json result_fields(verdict how,
+                                                          const understudy::receipt& receipt) {
+  return {{"result", to_string(how)}, {"index", receipt.index.value}, {"copies", receipt.copies}};
+}
+
+/// Returns the response to a write. After a success it includes `fields`.
+[[nodiscard]] inline http_answer write_answer(verdict how, const understudy::receipt& receipt,
+                                              const nlohmann::ordered_json& fields = {}) {
+  if (!is_done(how))
+    return error_answer(to_string(how));
+  auto body = result_fields(how, receipt);
+  if (!fields.is_null())
+    body.update(fields);
+  return {.status = how == verdict::created ? 201 : 200, .body = dump(body)};
+}
+
+[[nodiscard]] inline http_answer with_index(http_answer answer, understudy::log_index index) {
+  answer.headers.emplace_back("Understudy-Index", std::to_string(index.value));
+  return answer;
+}
+
+/// A handler reads its parameters and its body, and then calls `write` or `read`. These refuse the
+/// request if anything was invalid. Only `asked` outlives the handler, until the reply.
+class http_call {
+public:
+  /// The arguments of a write that are not part of its command.
+  struct write_terms {
+    service::write_name name = {};
+    understudy::interval limit{0};
+  };
+
+  http_call(api_state& of, const http_request& request, std::string name, const http_reply& to)
+      : api{of}, asked{request}, rest{std::move(name)}, reply{to} {}
+
+  api_state& api;
+  const http_request& asked;
+  const std::string rest; ///< the text after the path of the route
+  const http_reply& reply;
+  call_parameters parameters{asked};
+
+  /// Returns `text`, which must be a valid key.
+  [[nodiscard]] std::string key(std::string text) {
+    if (auto why = key_value::check_key(text))
+      parameters.note(
+          {text.empty() ? understudy::errc::invalid_option : understudy::errc::too_large,
+           std::move(*why)});
+    return text;
+  }
+  [[nodiscard]] std::string key() { return key(rest); }
+
+  /// Returns the parameter `ttl` of a key, or 0.
+  [[nodiscard]] understudy::interval ttl() { return parameters.seconds("ttl", key_value::ttl_max); }
+
+  /// Fails the request with `code` if there is a complaint.
+  void refuse_if(key_value::complaint why, understudy::errc code) {
+    if (why)
+      parameters.note({code, std::move(*why)});
+  }
+
+  /// Returns true if the request is valid so far, and else replies with the first failure.
+  [[nodiscard]] bool is_valid() const {
+    const auto good = parameters.finish();
+    if (!good)
+      reply(error_answer(good.error()));
+    return good.has_value();
+  }
+
+  /// Reads `timeout` and the headers of a session. Replies, and returns nothing, if the request is
+  /// invalid.
+  [[nodiscard]] std::optional<write_terms> begin_write() {
+    const auto limit = parameters.limit();
+    if (!is_valid())
+      return std::nullopt;
+    const bool retry = may_be_retry(asked);
+    // The status is costly, and only a write in a session needs it.
+    const auto name
+        = write_name_of(asked, retry ? api.store.status().cluster : understudy::cluster_id{});
+    if (name)
+      return write_terms{*name, limit};
+    reply(error_answer(name.error(), retry));
+    return std::nullopt;
+  }
+
+  /// Submits a command, and replies with `make(its reply, its receipt)`.
+  template <class Command, class Make> void write(Command what, Make make) {
+    const auto terms = begin_write();
+    if (!terms)
+      return;
+    const auto finish = [to = reply, make, retry = terms->name.has_value()](const auto& done) {
+      to(or_internal_error([&] {
+        return done ? with_index(make(done->value, done->receipt), done->receipt.index)
+                    : error_answer(done.error(), retry);
+      }));
+    };
+    api.store.submit(std::move(what), terms->name, terms->limit, finish);
+  }
+
+  /// Sends a query, and replies with `make(its reply)`.
+  template <class Query, class Make> void read(Query what, Make make) {
+    const auto how = parameters.freshness();
+    const auto limit = parameters.limit();
+    if (is_valid())
+      api.store.query(std::move(what), how, limit, [to = reply, how, make](auto got) {
+        to(read_answer(std::move(got), how, make));
+      });
+  }
+
+  /// Returns the response `make(reply)` with the headers of a read, or the error.
+  template <class Reply, class Make>
+  [[nodiscard]] static http_answer read_answer(answer_of<Reply> got,
+                                               const understudy::read_options& how, Make make) {
+    if (!got)
+      return read_failure(got.error());
+    auto answer = with_index(or_internal_error([&] { return make(std::move(got->value)); }),
+                             got->receipt.index);
+    if (how.consistency != understudy::consistency::linearizable)
+      answer.headers.emplace_back("Understudy-Age", age_text(got->receipt.age));
+    return answer;
+  }
+
+private:
+  /// This node has encoded the query, so only a leader with an older build cannot decode it.
+  [[nodiscard]] static http_answer read_failure(const understudy::failure& why) {
+    if (why.code != understudy::errc::undecodable)
+      return error_answer(why);
+    return error_answer("version_not_in_use", "the leader runs a build without this read; update "
+                                              "it, or read with consistency=local");
+  }
+
+  [[nodiscard]] static std::string age_text(understudy::interval age) {
+    return age == understudy::interval::max()
+               ? "unknown"
+               : seconds_text(std::chrono::floor<std::chrono::milliseconds>(age));
+  }
+};
+
+} // namespace node_program

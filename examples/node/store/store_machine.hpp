@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The state machine of `examples/node.cpp`: the table, job queues and rate limits.
+
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/limiter.hpp>
+#include <understudy/structures/queue.hpp>
+
+#include "key_value.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+namespace node_program {
+
+using job_queue = understudy::structures::queue<>;
+
+/// Maximum size of a job over HTTP. The node's session stores the replies to all open claims.
+inline constexpr std::size_t job_bytes_max = 64 << 10;
+
+/// The library's rate limiter with the ticks of the table, so that an idle cluster writes nothing.
+struct rate_table : understudy::structures::limiter<> {
+  static constexpr understudy::interval time_step = key_value::time_step;
+  static constexpr bool idle_ticks = false;
+};
+
+/// The table was released by itself up to version 3.
+struct table_member : understudy::adopted<key_value, std::min(table_version, 3U)> {};
+struct queue_member : understudy::as_member<1, job_queue> {};
+struct rate_member : understudy::as_member<2, rate_table> {};
+
+#if NODE_MACHINE_VERSION == 1
+struct store_machine : understudy::combined<store_machine, table_member> {};
+#else
+struct store_machine
+    : understudy::combined<store_machine, table_member, queue_member, rate_member> {
+  static constexpr std::uint32_t machine_version = table_version;
+  using versions = understudy::version_table<understudy::raises_member<4, table_member, 4>,
+                                             understudy::adds_member<4, queue_member>,
+                                             understudy::adds_member<4, rate_member>>;
+};
+#endif
+
+} // namespace node_program
