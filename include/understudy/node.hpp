@@ -96,6 +96,31 @@ public:
         [without](const node_body& body, auto then) { body.survey(without, std::move(then)); });
   }
 
+  /// See `node::plan_if`.
+  auto plan_if(std::vector<supposed> what = {}) const {
+    return this->template ask<forecast>([what = std::move(what)](const node_body& body, auto then) {
+      body.plan_if(what, std::move(then));
+    });
+  }
+
+  /// See `node::safe_to_stop`.
+  auto safe_to_stop(member_id who) const {
+    return this->template ask<bool>(
+        [who](const node_body& body, auto then) { body.safe_to_stop(who, std::move(then)); });
+  }
+
+  /// See `node::open_remains`.
+  auto open_remains() const {
+    return this->template ask<remains>(
+        [](const node_body& body, auto then) { body.open_remains(std::move(then)); });
+  }
+
+  /// See `node::journal`.
+  auto journal() const {
+    return this->template ask<std::vector<journal_line>>(
+        [](const node_body& body, auto then) { body.journal(std::move(then)); });
+  }
+
 private:
   friend admin_calls<async_node>;
 };

@@ -90,13 +90,15 @@ struct node_body {
   std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;
   std::future<expected<cluster_survey>> survey(member_id without,
                                                result_taker<cluster_survey> then = {}) const;
+  std::future<expected<forecast>> plan_if(std::vector<supposed> what,
+                                          result_taker<forecast> then = {}) const;
+  std::future<expected<bool>> safe_to_stop(member_id who, result_taker<bool> then = {}) const;
+  std::future<expected<std::vector<journal_line>>>
+  journal(result_taker<std::vector<journal_line>> then = {}) const;
+  std::future<expected<remains>> open_remains(result_taker<remains> then = {}) const;
 
   std::future<expected<void>> ping() const;
-  std::future<expected<forecast>> plan_if(std::vector<supposed> what) const;
-  std::future<expected<bool>> safe_to_stop(member_id who) const;
-  std::future<expected<std::vector<journal_line>>> journal() const;
   std::future<expected<remains>> look_at_remains() const;
-  std::future<expected<remains>> open_remains() const;
 
   /// Faults for tests: see api/node_faults.hpp.
   void crash() const;

@@ -39,12 +39,15 @@ ask_inside(const node_body& body, Handle member_handles::* whom, failure otherwi
 
 /// Calls `look(const monitor&)` in the monitor's actor.
 template <class Result, class Look>
-[[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look) {
+[[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look,
+                                                        result_taker<Result> then) {
   return ask_inside<Result>(
-      body, &member_handles::monitor, {errc::stopped, "the node is stopped"}, [&](auto slot) {
+      body, &member_handles::monitor, {errc::stopped, "the node is stopped"},
+      [&](auto slot) {
         return monitor_control{look_from_outside{[slot = std::move(slot), look = std::move(look)](
                                                      const monitor& m) { slot->answer(look(m)); }}};
-      });
+      },
+      std::move(then));
 }
 
 inline void refuse(const node_body& at, std::span<outside_call> calls, errc code,
@@ -242,9 +245,10 @@ UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
 }
 
 UNDERSTUDY_SEAM std::future<expected<forecast>>
-node_body::plan_if(std::vector<supposed> what) const {
+node_body::plan_if(std::vector<supposed> what, result_taker<forecast> then) const {
   return detail::ask_monitor<forecast>(
-      *this, [what = std::move(what)](const monitor& m) { return m.what_if(what); });
+      *this, [what = std::move(what)](const monitor& m) { return m.what_if(what); },
+      std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>>
@@ -255,16 +259,20 @@ node_body::survey(member_id without, result_taker<cluster_survey> then) const {
       std::move(then));
 }
 
-UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who) const {
-  return detail::ask_monitor<bool>(*this, [who](const monitor& m) { return m.safe_to_stop(who); });
+UNDERSTUDY_SEAM std::future<expected<bool>> node_body::safe_to_stop(member_id who,
+                                                                    result_taker<bool> then) const {
+  return detail::ask_monitor<bool>(
+      *this, [who](const monitor& m) { return m.safe_to_stop(who); }, std::move(then));
 }
 
-UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>> node_body::journal() const {
+UNDERSTUDY_SEAM std::future<expected<std::vector<journal_line>>>
+node_body::journal(result_taker<std::vector<journal_line>> then) const {
   using lines = std::vector<journal_line>;
-  return detail::ask_monitor<lines>(*this, [](const monitor& m) -> expected<lines> {
+  const auto look = [](const monitor& m) -> expected<lines> {
     const auto& all = m.journal().lines();
     return lines{all.begin(), all.end()};
-  });
+  };
+  return detail::ask_monitor<lines>(*this, look, std::move(then));
 }
 
 UNDERSTUDY_SEAM void node_body::crash() const {

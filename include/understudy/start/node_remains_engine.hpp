@@ -25,9 +25,10 @@ namespace detail {
 
 /// Takes references to the data from the raft core, and calls `finish` in a thread of its own.
 [[nodiscard]] inline std::future<expected<remains>>
-ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finish)() const) {
-  const auto slot
-      = std::make_shared<result_slot<remains>>(failure{errc::stopped, "the node is stopped"});
+ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finish)() const,
+                result_taker<remains> then = {}) {
+  const auto slot = std::make_shared<result_slot<remains>>(
+      failure{errc::stopped, "the node is stopped"}, std::move(then));
   auto result = slot->future();
   const auto look = [slot, finish, system = &body.system, self = body.id()](const raft_core& core) {
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
@@ -47,8 +48,9 @@ UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() cons
   return detail::ask_for_remains(*this, &unread_remains::read);
 }
 
-UNDERSTUDY_SEAM std::future<expected<remains>> node_body::open_remains() const {
-  return detail::ask_for_remains(*this, &unread_remains::open);
+UNDERSTUDY_SEAM std::future<expected<remains>>
+node_body::open_remains(result_taker<remains> then) const {
+  return detail::ask_for_remains(*this, &unread_remains::open, std::move(then));
 }
 
 } // namespace understudy
