@@ -29,7 +29,7 @@ recovered_state log_with(std::initializer_list<std::uint64_t> voters, std::uint3
 }
 
 start_wish wish_of(std::uint64_t id) {
-  return {.self = {.id = {id}, .name = "host"}, .found = true, .expect = 1};
+  return {.self = {.id = {id}, .name = "host"}, .found = true, .expect = 1, .restores = true};
 }
 
 } // namespace
@@ -38,8 +38,15 @@ TEST_CASE("a node with an empty directory follows its options") {
   const auto plan = plan_start(wish_of(9), {}, std::nullopt).value();
   CHECK(plan.found);
   CHECK(plan.expect == 1);
+  CHECK(plan.restores);
   CHECK_FALSE(plan.returning);
   CHECK_FALSE(plan.cluster);
+}
+
+TEST_CASE("a node whose directory names a cluster never restores a backup") {
+  const auto log = log_with({1, 2, 3});
+  CHECK_FALSE(plan_start(wish_of(1), log, std::nullopt).value().restores);
+  CHECK_FALSE(plan_start(wish_of(9), {}, retired_log{{1}, log}).value().restores);
 }
 
 TEST_CASE("a member resumes under its name in the roster, and ignores a retired log") {

@@ -61,8 +61,8 @@ struct node_options {
   core_options core = {}; ///< the node overwrites `volatile_log` and `asks_to_lead_alone`
   puller_options puller = {};
   forwarder_options forwarder = {};
-  /// The node overwrites `self`, `returning`, `found`, `expect`, `suspect_after`, `rules`,
-  /// `contacts`, `election_timeout` and `rejoin`.
+  /// The node overwrites `self`, `returning`, `found`, `expect`, `restore`, `suspect_after`,
+  /// `rules`, `contacts`, `election_timeout` and `rejoin`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
@@ -90,6 +90,11 @@ struct node_options {
   /// The zone, rack or data center of this node: at most 63 visible ASCII characters. The cluster
   /// spreads its voters over the zones. All nodes without a zone count as one zone.
   std::string zone = {};
+
+  /// The path of a backup, with which the `expect` nodes found their cluster. One of the nodes that
+  /// have the file restores it, and the other nodes enter. They wait if no node has the file, or if
+  /// the files differ. It has no effect if `directory` or a seed has a cluster.
+  std::string restore = {};
 };
 
 } // namespace understudy

@@ -10,6 +10,7 @@
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
 
+#include <understudy/core/backup_id.hpp>
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/divergence.hpp>
@@ -264,6 +265,22 @@ struct founding_report {
   void fields(auto visit) { visit(expect, seen, self, claims, vote, stored, first); }
 };
 
+/// The state of a node that knows no cluster, and waits for a node to restore a backup.
+struct restore_report {
+  std::uint32_t expect = 0; ///< number of nodes that take part, the sender included
+  member self = {};
+  bool restores = false; ///< the sender was started with `restore`
+  backup_offer offer = {};
+  std::uint64_t number = 0; ///< counts the sender's reports, from 1
+  member_id choice = {};    ///< the node that should restore; none: no node may yet
+  std::uint64_t echo = 0;   ///< `number` of the newest report that the sender has from `choice`
+
+  void fields(auto visit) {
+    visit(expect, self, restores, offer.backup.cluster, offer.backup.last, offer.trouble, number,
+          choice, echo);
+  }
+};
+
 /// Asks the leader for a seat. The sender has a claim to vote, and holds the data (S4, S9).
 struct seat_request {
   log_position last = {};
@@ -434,6 +451,7 @@ inline constexpr table messages{
     row<pull_more>{{"pull_more", 44, pull_streams_since, puller, core}},
     row<turn_request>{{"turn_request", 45, snapshot_turns_since, core, core}},
     row<turn_reply>{{"turn_reply", 46, snapshot_turns_since, core, core}},
+    row<restore_report>{{"restore_report", 47, restores_since, monitor, monitor}},
 };
 
 } // namespace detail::message_rows

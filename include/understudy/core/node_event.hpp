@@ -69,7 +69,7 @@ struct node_event {
   std::optional<enum decision> decision = {}; ///< set in `decided`
   leave_step step = leave_step::none;         ///< set in `leaving`
   std::optional<leave_outcome> outcome = {};  ///< set in `left`
-  /// In `evicted` and `enter_failed`: the node enters again by itself, under a new id.
+  /// In `evicted`, `enter_failed`, and `decided` for a restore: the node continues under a new id.
   bool enters_again = false;
 };
 

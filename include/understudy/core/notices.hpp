@@ -8,6 +8,7 @@
 /// only these messages. Messages between two components arrive in order. An application's actor
 /// that handles them can replace any built-in component.
 
+#include <understudy/core/backup_id.hpp>
 #include <understudy/core/ballot.hpp>
 #include <understudy/core/flat_variant.hpp>
 #include <understudy/core/messages.hpp>
@@ -505,11 +506,12 @@ struct sent_away {
   member_id leader = {}; ///< of the cluster that this node belonged to
 };
 
-/// The node has lost its place, and its calls have ended. The driver now replaces it with a new
-/// incarnation, which enters `cluster`.
+/// The node has lost its place and its calls have ended, or it was chosen to restore a backup. The
+/// driver now replaces it with a new incarnation, which enters `cluster` or founds one.
 struct enter_again {
   cluster_id cluster = {};
   configuration_ptr roster = nullptr; ///< the newest in the log, if any; its members are seeds
+  backup_id restore = {};             ///< if set, the incarnation founds a cluster with this backup
 };
 
 /// Allows or forbids this node to lead a group in which it is the only voter. A node that resumes

@@ -19,15 +19,13 @@
 #include <understudy/core/random.hpp>
 #include <understudy/membership/entering.hpp>
 #include <understudy/membership/first_roster.hpp>
+#include <understudy/membership/founder_list.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/seeds.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -40,32 +38,21 @@ namespace understudy {
 class founding_together {
 public:
   explicit founding_together(std::shared_ptr<const monitor_options> options)
-      : options_{std::move(options)}, seeds_{options_->contacts} {}
+      : options_{std::move(options)}, others_{options_} {}
 
-  void learn(const seed_places& m) { seeds_.learn(m); }
-
-  /// Records the process at a seed. An earlier process there no longer counts.
-  void met(const seed_met& m) { others_.erase(seeds_.met(m)); }
-
-  void lost(const peer_lost& what) {
-    if (what.gone)
-      others_.erase(what.who);
-  }
+  void learn(const seed_places& m) { others_.learn(m); }
+  void met(const seed_met& m) { others_.met(m); }
+  void lost(const peer_lost& what) { others_.lost(what); }
 
   /// Takes the report of another founder. An older report of the same node has no effect.
   void heard(member_id from, founding_report& what, instant now) {
-    const auto known = others_.find(from);
-    if (from == options_->self.id || what.self.id != from
-        || (known == others_.end() && others_.size() >= others_max))
-      return;
-    if (known != others_.end()) {
-      const auto& last = known->second.last;
-      if (what.vote.term < last.vote.term || what.stored < last.stored)
+    if (const auto* last = others_.find(from)) {
+      if (what.vote.term < last->vote.term || what.stored < last->stored)
         return;
-      if (what.stored == last.stored && !what.first.content)
-        what.first = last.first;
+      if (what.stored == last->stored && !what.first.content)
+        what.first = last->first;
     }
-    others_.insert_or_assign(from, founder{std::move(what), now});
+    others_.record(from, std::move(what), now);
   }
 
   /// Takes the next step, unless the node can enter a cluster. `rival` is a node with `found` that
@@ -81,7 +68,7 @@ public:
       return;
     if (self && !entering.accepted()) // its place is in its log, as after a restart
       entering.returned(*self, stored->cluster);
-    std::erase_if(others_, [&](const auto& one) { return now - one.second.heard > lasts; });
+    others_.expire(now);
     obstacle_ = what_is_missing(self != nullptr);
     follow(view, out);
     if (obstacle_.code == errc::none) {
@@ -102,43 +89,13 @@ public:
   [[nodiscard]] const failure& obstacle() const { return obstacle_; }
 
 private:
-  struct founder {
-    founding_report last;
-    instant heard;
-  };
-
-  static constexpr interval report_every = std::chrono::milliseconds{200};
-  static constexpr interval lasts = std::chrono::seconds{2}; ///< lifetime of a report
-  static constexpr std::size_t others_max = 4 * contacts_limit;
-
   // -- nodes in contact ---------------------------------------------------------------------------
 
   /// Returns why the nodes cannot found a cluster; no error if exactly the expected nodes are here.
   /// A node that has stored a configuration need not ask again whether a seed knows a cluster.
   [[nodiscard]] failure what_is_missing(bool has_stored) const {
-    std::vector<std::string> names{options_->self.name};
-    for (const auto& [id, one] : others_) {
-      if (one.last.expect != expect_)
-        return {errc::settings_differ, one.last.self.name + " expects "
-                                           + std::to_string(one.last.expect)
-                                           + " nodes, but this node expects " + of_expected()
-                                           + ". Use the same number on all nodes"};
-      names.push_back(one.last.self.name);
-    }
-    std::ranges::sort(names);
-    if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
-      return {errc::duplicate_id, "two nodes have the name " + *twice + ". Stop one of them"};
-    if (names.size() > expect_)
-      return {errc::invalid_option, std::to_string(names.size())
-                                        + " nodes wait for a cluster, but `expect` is "
-                                        + of_expected() + ": " + listed(names)};
-    if (names.size() < expect_)
-      return {errc::no_seed_answers, std::to_string(names.size()) + " of " + of_expected()
-                                         + " expected nodes are here: " + listed(names)};
-    if (const auto silent = silent_seeds(); silent > 0 && !has_stored)
-      return {errc::no_seed_answers, std::to_string(silent)
-                                         + " seed addresses belong to none of the " + of_expected()
-                                         + " expected nodes, and may know a cluster"};
+    if (auto why = others_.what_is_missing(expect_, !has_stored); why.code != errc::none)
+      return why;
     for (const auto& [id, one] : others_)
       if (one.last.seen != expect_)
         return {errc::no_seed_answers, one.last.self.name + " has contact with "
@@ -148,25 +105,6 @@ private:
   }
 
   [[nodiscard]] std::string of_expected() const { return std::to_string(expect_); }
-
-  [[nodiscard]] static std::string listed(const std::vector<std::string>& names) {
-    std::string text;
-    for (const auto& name : names)
-      text += (text.empty() ? "" : ", ") + name;
-    return text;
-  }
-
-  [[nodiscard]] std::ptrdiff_t silent_seeds() const {
-    return std::ranges::count_if(seeds_.places(), [&](member_id place) {
-      const auto who = seeds_.known_as(place);
-      return who != options_->self.id && !others_.contains(who);
-    });
-  }
-
-  /// Returns true if `check` is true for the reports of all other founders.
-  template <class Check> [[nodiscard]] bool all_others(Check check) const {
-    return std::ranges::all_of(others_, [&](const auto& one) { return check(one.second.last); });
-  }
 
   /// Emits an event with the reason for the wait, each time it has lasted long. For a node without
   /// a place, `entering` emits the event.
@@ -213,20 +151,20 @@ private:
     const auto own = own_vote(view);
     const auto& stored = view.newest.content;
     const bool is_newest = stored && view.last.term == view.term;
-    const bool same = stored && all_others([&](const founding_report& r) {
-                        return find(*stored, r.self.id) != nullptr;
-                      });
-    if (is_newest && same && view.founding.stored && all_others([&](const founding_report& r) {
+    const bool same = stored && others_.all([&](const founding_report& r) {
+      return find(*stored, r.self.id) != nullptr;
+    });
+    if (is_newest && same && view.founding.stored && others_.all([&](const founding_report& r) {
           return r.vote == own && r.stored == view.last.term;
         })) {
       started_ = view.last.term;
       return out.tell(found_together{.vote = own, .all_stored = true});
     }
     const bool goes_first
-        = all_others([&](const founding_report& r) { return options_->self.name < r.self.name; });
+        = others_.all([&](const founding_report& r) { return options_->self.name < r.self.name; });
     if (!goes_first || claim_ > view.term || (same && started_ == view.last.term))
       return;
-    const bool outdated = !all_others(
+    const bool outdated = !others_.all(
         [&](const founding_report& r) { return r.vote.term < own.term || r.vote == own; });
     const bool leads = own.vote == options_->self.id;
     if (leads && is_newest)
@@ -234,7 +172,7 @@ private:
     if (!leads || claim_ != view.term || outdated || (is_newest && !same))
       return claim(view, out);
     if (!is_newest && view.founding.stored
-        && all_others([&](const founding_report& r) { return r.vote == own; }))
+        && others_.all([&](const founding_report& r) { return r.vote == own; }))
       make(view, rival, random, out);
   }
 
@@ -255,9 +193,7 @@ private:
       all.push_back(&one.last);
     auto made = first_roster(all, *options_, random);
     if (made && made->is_new && rival)
-      obstacle_
-          = {errc::another_founder, "member " + std::to_string(rival.value)
-                                        + " was started with `found`, and founds the cluster"};
+      obstacle_ = yielding_to(rival);
     else if (made)
       out.tell(found_together{.vote = own_vote(view), .first = std::move(made->content)});
     else
@@ -282,16 +218,14 @@ private:
     const auto seen = static_cast<std::uint32_t>(others_.size() + 1);
     if (now < next_ && own_.seen == seen)
       return;
-    next_ = now + report_every;
+    next_ = now + founder_report_every;
     own_.seen = seen;
     own_.expect = static_cast<std::uint32_t>(expect_);
     own_.self = options_->self;
     for (const auto& [id, one] : others_)
       send_to(id, one.last.stored, out);
-    for (const auto place : seeds_.places())
-      if (const auto who = seeds_.known_as(place);
-          who != options_->self.id && !others_.contains(who))
-        send_to(place, {}, out);
+    for (const auto place : others_.silent_seeds())
+      send_to(place, {}, out);
   }
 
   /// Sends the report, with the first configuration if the receiver has `stored` another one.
@@ -303,8 +237,7 @@ private:
   }
 
   std::shared_ptr<const monitor_options> options_;
-  seeds seeds_;
-  std::map<member_id, founder> others_; ///< nodes that have reported recently
+  founder_list<founding_report> others_;
   std::size_t expect_ = 0;
   bool active_ = false;
   failure obstacle_ = {};

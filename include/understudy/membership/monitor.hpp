@@ -29,6 +29,7 @@
 #include <understudy/membership/reentry.hpp>
 #include <understudy/membership/reinstating.hpp>
 #include <understudy/membership/reminders.hpp>
+#include <understudy/membership/restoring_together.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/settings_watch.hpp>
 #include <understudy/membership/signs.hpp>
@@ -89,7 +90,7 @@ class monitor {
 public:
   using peer_messages
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
-                  order_request, order_reply, founding_report, digest_report>;
+                  order_request, order_reply, founding_report, digest_report, restore_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
                             peer_connected, digests_compared>;
@@ -97,10 +98,10 @@ public:
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
       : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
-        founding_{options_}, together_{options_}, alone_{options_}, entering_{options_},
-        asker_{options_}, admin_{options_}, requests_{options_}, leaver_{options_},
-        settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
-        mark_{options_->self.id, options_->returning.has_value()} {
+        founding_{options_}, together_{options_}, restoring_{options_}, alone_{options_},
+        entering_{options_}, asker_{options_}, admin_{options_}, requests_{options_},
+        leaver_{options_}, settings_watch_{options_}, version_watch_{options_},
+        tickets_{random_.next() >> 1}, mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
     state_ = options_->returning ? membership::member
              : options_->found   ? membership::founding
@@ -134,6 +135,10 @@ public:
 
   void on(member_id from, founding_report& what, instant now, outbox&) {
     together_.heard(from, what, now);
+  }
+
+  void on(member_id from, restore_report& what, instant now, outbox&) {
+    restoring_.heard(from, what, now);
   }
 
   void on(member_id from, enter_request& what, instant now, outbox& out) {
@@ -218,10 +223,11 @@ public:
   }
 
   void on(seed_met& m, instant, outbox&) {
-    founding_.met(m), together_.met(m), entering_.met(m), alone_.met(m);
+    founding_.met(m), together_.met(m), restoring_.met(m), entering_.met(m), alone_.met(m);
   }
   void on(seed_places& m, instant, outbox&) {
-    founding_.learn(m), together_.learn(m), entering_.learn(m), alone_.learn(m);
+    founding_.learn(m), together_.learn(m), restoring_.learn(m), entering_.learn(m),
+        alone_.learn(m);
   }
   void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
   void on(seed_refused& m, instant, outbox&) { entering_.refused(m.why); }
@@ -239,6 +245,7 @@ public:
     signs_.lost(what, now);
     founding_.lost(what);
     together_.lost(what);
+    restoring_.lost(what);
     entering_.lost(what.who);
     for (auto& p : view_.peers)
       if (p.id == what.who)
@@ -270,7 +277,9 @@ public:
     const auto s = context_at(now, out);
     if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
       founded_ = founding_.found(random_, out);
-    together_.pump(view_, entering_, founding_.rival(now), now, random_, out);
+    restoring_.pump(view_, entering_, founding_.rival(now), now, out);
+    if (!restoring_.active())
+      together_.pump(view_, entering_, founding_.rival(now), now, random_, out);
     alone_.pump(view_, now, out);
     if (founded_ && is_member() && view_.leads && !options_->contacts.empty())
       founding_.announce(*view_.committed.content, census(false, now), now, out);
@@ -315,6 +324,8 @@ public:
       result.obstacle = entering_.obstacle();
     if (together_.active())
       result.obstacle = together_.obstacle();
+    if (restoring_.active())
+      result.obstacle = restoring_.obstacle();
     if (alone_.obstacle().code != errc::none)
       result.obstacle = alone_.obstacle();
     return result;
@@ -480,6 +491,7 @@ private:
   random_source random_;
   founding founding_;
   founding_together together_;
+  restoring_together restoring_;
   lone_voter alone_;
   entering entering_;
   seat_asker asker_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/backup_id.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
@@ -33,6 +34,9 @@ struct monitor_options {
   /// Number of nodes that found a cluster together, at most `contacts_limit`. Exactly that many
   /// nodes with the same number must be in contact and know no cluster. 0: wait for a cluster.
   std::uint32_t expect = 0;
+  /// If set, the `expect` nodes found their cluster only with a backup. This is the node's own
+  /// file. The driver must handle `enter_again`.
+  std::optional<backup_offer> restore = {};
   /// The node's record in its recovered log, if it resumes. `self` must have the same id and start.
   std::optional<own_record> returning = {};
   cluster_id cluster = {};              ///< the only cluster to enter; none: the one the seeds know

@@ -7,7 +7,7 @@
 /// A node that its own log shows as a member resumes. A node that has lost its place has a new id
 /// and an empty log. It begins with the log of its retired id, so that only the rest has to be
 /// sent. Entries after the snapshot count as committed once a member has confirmed them. A node
-/// whose directory names a cluster never founds another one.
+/// whose directory names a cluster never founds another one, and never restores a backup.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
@@ -38,12 +38,14 @@ struct start_wish {
   member self = {}; ///< with the id of the store's owner
   bool found = false;
   std::uint32_t expect = 0;
+  bool restores = false; ///< the expected nodes found their cluster with a backup
 };
 
 struct start_plan {
   member self = {};
   bool found = false;
   std::uint32_t expect = 0;
+  bool restores = false;
   std::optional<own_record> returning = {};       ///< set if the node resumes
   std::optional<recovered_state> head_start = {}; ///< store this before the node begins
   cluster_id cluster = {};               ///< the only cluster that a new id may enter; none: any
@@ -66,7 +68,10 @@ struct start_plan {
   const auto& log = inherits ? retired->kept : stored;
   const auto known = newest_configuration(log).content;
   if (!known)
-    return start_plan{.self = std::move(wish.self), .found = wish.found, .expect = wish.expect};
+    return start_plan{.self = std::move(wish.self),
+                      .found = wish.found,
+                      .expect = wish.expect,
+                      .restores = wish.restores};
 
   const auto id = wish.self.id;
   if (auto good = detail::knows_enough(*known, id, wish.self.machine_version); !good)

@@ -82,6 +82,8 @@ namespace understudy::detail {
     add("", {"directory and store are both set: use only one of them"});
   if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))
     add("", {"recover founds a new cluster: use it without found, expect and seeds"});
+  if (!o.restore.empty() && o.expect == 0)
+    add("", {"restore needs expect: a single founder uses recover"});
   if (all.empty())
     return {};
   return fail(errc::invalid_option, std::move(all));
@@ -156,7 +158,7 @@ struct node_start {
   std::optional<retired_log> retired;
   if (old)
     retired = {old->from.node, old->from.kept, old->is_refused};
-  auto plan = plan_start({start.self, o.found, o.expect}, start.found, retired);
+  auto plan = plan_start({start.self, o.found, o.expect, !o.restore.empty()}, start.found, retired);
   if (!plan || !old)
     return plan;
   if (auto& begin = plan->head_start) {
@@ -188,6 +190,8 @@ struct node_start {
 inline void follow(const start_plan& plan, node_options& o) {
   o.found = plan.found;
   o.expect = plan.expect;
+  if (!plan.restores)
+    o.restore.clear();
   if (plan.cluster)
     o.monitor.cluster = plan.cluster;
   for (const auto& m : plan.contacts) {

@@ -25,6 +25,7 @@
 #include <understudy/raft/core.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/start/node_start.hpp>
+#include <understudy/start/start_backup.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/log_writer.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
@@ -146,6 +147,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.core.asks_to_lead_alone = !options.recover;
   options.core.machine_freezes = kind.can_freeze;
   options.monitor.election_timeout = options.core.election_timeout_max;
+  options.monitor.restore = read_offer(options);
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
@@ -179,17 +181,19 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
                                            is_first ? lives : nullptr);
 }
 
-/// Returns the options with which a node enters its cluster again. `id` is its previous id.
-[[nodiscard]] inline node_options options_to_enter(node_options o, const enter_again& what,
-                                                   member_id id) {
+/// Returns the options of the incarnation that `what` requests. `id` is the node's previous id.
+[[nodiscard]] inline expected<node_options>
+options_to_enter(node_options o, const enter_again& what, member_id id) {
+  o.on_loading = {};
+  if (o.random_seed != 0) // the same seed would draw the same id
+    o.random_seed = id.value;
+  if (what.restore)
+    return options_to_restore(std::move(o), what.restore);
   start_plan plan{.cluster = what.cluster};
   if (what.roster)
     std::ranges::copy_if(what.roster->members, std::back_inserter(plan.contacts),
                          [&](const member& m) { return m.id != id; });
   follow(plan, o);
-  o.on_loading = {};
-  if (o.random_seed != 0) // the same seed would draw the same id
-    o.random_seed = id.value;
   return o;
 }
 
@@ -201,16 +205,23 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
           handlers = first.handlers, spawn = first.spawn_keeper](
              const enter_again& what, incarnations& lives) -> std::shared_ptr<const node_body> {
     const auto before = lives.board()->read();
-    const auto next
-        = start_incarnation(system, options_to_enter(options, what, before.id),
-                            {blank->copy(), handlers, spawn}, lives.shared_from_this(), false);
+    if (what.restore)
+      lives.board()->update([](status_notes& notes) {
+        notes.obstacle = {errc::no_leader, "this node is restoring the backup"};
+      });
+    const auto next = options_to_enter(options, what, before.id).and_then([&](node_options own) {
+      return start_incarnation(system, std::move(own), {blank->copy(), handlers, spawn},
+                               lives.shared_from_this(), false);
+    });
     if (next)
       return *next;
     lives.board()->update([&](status_notes& notes) { notes.trouble = next.error(); });
     const node_event event{.what = node_event::kind::node_stopped,
                            .who = before.id,
                            .code = next.error().code,
-                           .detail = "the node cannot enter again: " + next.error().detail,
+                           .detail = (what.restore ? "the node cannot restore the backup: "
+                                                   : "the node cannot enter again: ")
+                                     + next.error().detail,
                            .who_name = before.name,
                            .node_name = before.name};
     if (options.log)

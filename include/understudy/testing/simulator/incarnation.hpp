@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/backup_id.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
@@ -27,7 +28,8 @@ namespace understudy::testing {
 /// The options of one start of a node, in addition to the shared `simulation_options`.
 struct start_order {
   bool found = false;
-  std::uint32_t expect = 0; ///< as in `monitor_options`
+  std::uint32_t expect = 0;                 ///< as in `monitor_options`
+  std::optional<backup_offer> restore = {}; ///< as in `monitor_options`
   std::optional<own_record> returning = {};
   cluster_id cluster = {}; ///< the only cluster that the node may enter; none: any
   std::vector<member_id> contacts = {};
@@ -84,6 +86,7 @@ struct incarnation {
   /// cluster with other nodes has only their addresses until there is a cluster.
   [[nodiscard]] start_order next_order(std::vector<member_id> nodes, bool has_cluster) {
     start_order next{.expect = order.expect,
+                     .restore = order.restore,
                      .returning = std::exchange(returns_as, std::nullopt),
                      .cluster = reenters,
                      .contacts = order.contacts};
@@ -115,13 +118,15 @@ struct incarnation {
 
   /// Prepares the disk for a process as a real node does. Returns the completed start options.
   [[nodiscard]] start_order plan(start_order how, const std::optional<retired_log>& before) {
-    auto made = plan_start({self, how.found, how.expect}, disk->recover(), before);
+    auto made = plan_start({self, how.found, how.expect, how.restore.has_value()}, disk->recover(),
+                           before);
     if (!made)
       throw invariant_violated{"I9", self.id, "the node cannot start: " + made.error().detail};
     if (made->head_start)
       disk->begin_with(*made->head_start);
     return {.found = made->found,
             .expect = made->expect,
+            .restore = made->restores ? std::move(how.restore) : std::nullopt,
             .returning = std::move(made->returning),
             .cluster = made->cluster ? made->cluster : how.cluster,
             .contacts = std::move(how.contacts),

@@ -122,6 +122,10 @@ struct peer_summaries {
     return {.labels = {"term", "claims", "stored", "seen"},
             .values = {m.vote.term.value, m.claims ? 1u : 0u, m.stored.value, m.seen}};
   }
+  summary operator()(const restore_report& m) const {
+    return {.labels = {"number", "votes", "echo"},
+            .values = {m.number, m.choice ? 1u : 0u, m.echo}};
+  }
 };
 
 /// The names of notices, in the order of `sibling_message`.

@@ -92,15 +92,26 @@ public:
     return start(name, expected_with(names));
   }
 
+  /// Starts a node as `expect` does, with a backup to restore. If the node is chosen, `replace`
+  /// must end it and call `refound`.
+  member_id restore(const std::string& name, const std::vector<std::string>& names,
+                    backup_offer file) {
+    auto how = expected_with(names);
+    how.restore = std::move(file);
+    return start(name, std::move(how));
+  }
+
   /// Starts a node that enters the cluster of `contacts`. The default is all running nodes.
   member_id enter(const std::string& name, std::vector<member_id> contacts = {}) {
     return start(name, {.contacts = contacts.empty() ? nodes() : std::move(contacts)});
   }
 
-  /// Starts the only member of a recovered cluster, whose first state is `first`.
-  member_id refound(const member& founder, const recovered_state& first) {
+  /// Starts the only member of a recovered cluster, whose first state is `first`. Its later starts
+  /// have the options `later`.
+  member_id refound(const member& founder, const recovered_state& first, start_order later = {}) {
     auto& own = lives_[names_.add(founder.name, founder.id)];
     own.self = founder;
+    own.order = std::move(later);
     guarded([&] { own.use_files(options_.segment_bytes); });
     own.disk->begin_with(first);
     rules_.recovered(*first.base);

@@ -58,6 +58,7 @@ using node_host
   membership.rules = options.rules;
   membership.found = how.found;
   membership.expect = how.expect;
+  membership.restore = std::move(how.restore);
   membership.cluster = how.cluster;
   membership.returning = std::move(how.returning);
   membership.contacts = std::move(how.contacts);
