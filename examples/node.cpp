@@ -6,7 +6,6 @@
 #include <understudy/node.hpp>
 
 #include "node/admin/admin_api.hpp"
-#include "node/admin/in_workers.hpp"
 #include "node/admin/leave_wish.hpp"
 #include "node/admin/node_admin.hpp"
 #include "node/http/current_api.hpp"
@@ -104,18 +103,17 @@ understudy::async_page page_of(const understudy::node<store_machine>& node, io_l
 struct served_node {
   served_node(const understudy::node<store_machine>& node, io_loop& loop, http_counters& counters,
               leave_wish& wish, const event_history& events, http_api::port_dates ports)
-      : table{node, loop}, api{table, counters, std::move(ports)}, admin{node, api, wish, events},
-        admin_routes{admin}, admin_jobs{admin_routes, loop},
+      : table{node, loop}, api{table, counters, std::move(ports)},
+        admin{node, loop, api, wish, events}, admin_routes{admin},
         http_port{api, page_of(node, loop, understudy::page::access::open)},
-        admin_port{admin_jobs, page_of(node, loop, understudy::page::access::admin)} {}
+        admin_port{admin_routes, page_of(node, loop, understudy::page::access::admin)} {}
 
   node_service table;
   http_api api;
   node_admin admin;
   admin_api admin_routes;
-  in_workers<admin_api> admin_jobs;
   with_page<http_api> http_port;
-  with_page<in_workers<admin_api>> admin_port;
+  with_page<admin_api> admin_port;
 };
 
 /// Runs the process from start to end. The ports stay open if the node restarts as a new member.
@@ -156,7 +154,8 @@ public:
     admin_url_ = admin_server ? url_of(options_.admin_port, admin_server->address(), host) : "";
     serve(*server, port_guard{http_secrets_}, api_, counters_);
     if (admin_server)
-      serve(*admin_server, port_guard{admin_secrets_, admin_url_}, admin_api_, admin_counters);
+      serve(*admin_server, port_guard{admin_secrets_, {{admin_url_, is_open_to_readers}}},
+            admin_api_, admin_counters);
     http_place_ = host_and_port(server->address());
     admin_place_ = admin_server ? host_and_port(admin_server->address()) : "none";
 
@@ -201,14 +200,15 @@ private:
   void serve(http_server& at, const port_guard& guard, const current_api<Api>& api,
              http_counters& counters) {
     const auto answer = [guard, &api, &counters](const http_request& asked, http_reply reply) {
-      if (auto refused = guard.refusal(asked)) {
-        ++counters.answers[4];
-        return reply(std::move(*refused));
+      if (auto own = guard.own_answer(asked)) {
+        ++counters.answers[static_cast<std::size_t>(own->status / 100)];
+        return reply(std::move(*own));
       }
       api.answer(asked, [&guard, &asked, reply = std::move(reply)](http_answer result) {
         reply(guard.revocable(asked, std::move(result)));
       });
     };
+    at.allow(guard.origins());
     at.start(answer,
              [this, place = host_and_port(at.address())](const std::string& why, bool for_good) {
                log_.line(for_good ? level::error : level::warning, "http_trouble",
@@ -542,7 +542,7 @@ private:
   http_counters counters_;
   load_state loading_;
   current_api<with_page<http_api>> api_{loading_};
-  current_api<with_page<in_workers<admin_api>>> admin_api_{loading_};
+  current_api<with_page<admin_api>> admin_api_{loading_};
   std::string http_place_;
   std::string admin_place_;
   std::string http_url_;           ///< for browsers, such as https://a.example:8080

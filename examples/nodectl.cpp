@@ -26,14 +26,14 @@ std::size_t terminal_rows() {
 }
 
 exit_code run(const options& told) {
-  const auto token
-      = told.token_file.empty() ? std::string{} : node_program::read_token_file(told.token_file);
+  const auto token = told.token_file.empty() ? std::vector<std::string>(1)
+                                             : node_program::read_token_file(told.token_file);
   if (!token) {
     std::cerr << "nodectl: " << token.error().detail << '\n';
     return exit_code::bad_options;
   }
   http_admin_client nodes{
-      {.timeout = as_duration(told.timeout), .authority = told.authority, .token = *token}};
+      {.timeout = as_duration(told.timeout), .authority = told.authority, .token = token->front()}};
   return commands{told,
                   nodes,
                   std::cout,

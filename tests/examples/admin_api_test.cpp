@@ -10,7 +10,10 @@
 #include <support/http_answers.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <fstream>
+#include <functional>
+#include <map>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -37,48 +40,51 @@ class told_node final : public admin_service {
 public:
   understudy::node_status status() const override { return now; }
   bool draining() const override { return false; }
-  expected<std::vector<understudy::journal_line>> journal(interval limit) override {
-    return note("journal", {}, limit).map([&](log_index) { return lines; });
-  }
-  expected<void> give_up_vote() override { return spared; }
-  expected<understudy::leave_ended> leave() override {
-    return note("leave", {}, 0s).map([&](log_index) { return end; });
-  }
-  expected<log_index> snapshot(interval limit) override { return note("snapshot", {}, limit); }
-  expected<understudy::remains> remains(interval limit) override {
-    return note("remains", {}, limit).map([](log_index) {
-      return understudy::remains{.node = {1}};
-    });
-  }
-  expected<understudy::remains> backup(interval limit) override {
-    return note("backup", {}, limit).map([](log_index) {
-      return understudy::remains{.node = {2}};
-    });
-  }
   const event_history& events() const override { return history; }
-  expected<log_index> execute(const understudy::order& what, interval limit) override {
+  expected<understudy::settings> settings() const override { return rules; }
+  void survey(taker<understudy::cluster_survey> then) override {
+    then(reports.map([&](const auto& all) { return understudy::cluster_survey{now, all}; }));
+  }
+  void journal(interval limit, taker<std::vector<understudy::journal_line>> then) override {
+    then(note("journal", {}, limit).map([&](log_index) { return lines; }));
+  }
+  void give_up_vote(taker<void> then) override { then(spared); }
+  void leave(taker<understudy::leave_ended> then) override {
+    then(note("leave", {}, 0s).map([&](log_index) { return end; }));
+  }
+  void snapshot(interval limit, taker<log_index> then) override {
+    then(note("snapshot", {}, limit));
+  }
+  void remains(interval limit, taker<understudy::remains> then) override {
+    then(
+        note("remains", {}, limit).map([](log_index) { return understudy::remains{.node = {1}}; }));
+  }
+  void backup(interval limit, taker<understudy::remains> then) override {
+    then(note("backup", {}, limit).map([](log_index) { return understudy::remains{.node = {2}}; }));
+  }
+  void read_files(std::function<http_answer()> open, http_reply reply) override { reply(open()); }
+  void execute(const understudy::order& what, interval limit, taker<log_index> then) override {
     understudy::configuration roster;
     for (const auto& m : now.members)
       roster.members.push_back({.id = m.id, .name = m.name});
     executed.push_back(with_names(describe(what, roster), now));
-    return note("execute", {}, limit);
+    is_slow ? open_orders.push_back(std::move(then)) : then(note("execute", {}, limit));
   }
-  expected<understudy::settings> settings(interval) override { return rules; }
-  expected<log_index> change(const std::vector<understudy::setting_value>& values,
-                             interval limit) override {
-    return apply({.cluster = {1}, .rules = rules}, understudy::amend_rules{values}, {})
-        .and_then([&](const understudy::configuration& next) {
-          rules = next.rules;
-          return note("change", {}, limit);
-        });
+  void change(const std::vector<understudy::setting_value>& values, interval limit,
+              taker<log_index> then) override {
+    then(apply({.cluster = {1}, .rules = rules}, understudy::amend_rules{values}, {})
+             .and_then([&](const understudy::configuration& next) {
+               rules = next.rules;
+               return note("change", {}, limit);
+             }));
   }
-  expected<understudy::forecast> plan_if(const std::vector<understudy::supposed>& what,
-                                         interval limit) override {
+  void plan_if(const std::vector<understudy::supposed>& what, interval limit,
+               taker<understudy::forecast> then) override {
     supposed = what;
-    return note("plan", {}, limit).map([&](log_index) { return then; });
+    then(note("plan", {}, limit).map([&](log_index) { return forecast; }));
   }
-  expected<bool> safe_to_stop(member_id who, interval limit) override {
-    return note("safe", who, limit).map([&](log_index) { return safe; });
+  void safe_to_stop(member_id who, interval limit, taker<bool> then) override {
+    then(note("safe", who, limit).map([&](log_index) { return safe; }));
   }
 
   understudy::node_status now{
@@ -92,8 +98,11 @@ public:
   understudy::leave_ended end;
   expected<void> spared;
   understudy::settings rules;
-  understudy::forecast then;
+  understudy::forecast forecast;
   bool safe = true;
+  expected<std::map<member_id, understudy::member_report>> reports;
+  bool is_slow = false; ///< admin requests stay in `open_orders`
+  std::vector<taker<log_index>> open_orders;
 
   std::vector<std::string> executed; ///< descriptions of the admin requests
   std::string told;                  ///< the calls, each with the member it was about
@@ -118,8 +127,8 @@ struct fixture {
 
   http_answer ask(std::string method, std::string path, std::vector<name_value> query = {},
                   std::string body = {}, std::vector<name_value> headers = {}) {
-    return api.answer({std::move(method), std::move(path), std::move(query), std::move(headers),
-                       std::move(body)});
+    return test_support::answer_now(api, {std::move(method), std::move(path), std::move(query),
+                                          std::move(headers), std::move(body)});
   }
 };
 
@@ -244,12 +253,12 @@ TEST_CASE_FIXTURE(fixture, "a follower replies to leader-only requests by naming
 }
 
 TEST_CASE_FIXTURE(fixture, "a plan supposes all that is asked, and its answer has names") {
-  node.then = {.steps = {{.reason = understudy::plan_reason::change,
-                          .voters = {bob},
-                          .detail = "vacant 1000000001"}},
-               .voters = {bob},
-               .majority = true,
-               .complete = false};
+  node.forecast = {.steps = {{.reason = understudy::plan_reason::change,
+                              .voters = {bob},
+                              .detail = "vacant 1000000001"}},
+                   .voters = {bob},
+                   .majority = true,
+                   .complete = false};
   const auto seen
       = json_of(ask("GET", "/admin/plan", {{"dies", "ann"}, {"dies", "bob"}, {"leaves", "bob"}}));
   REQUIRE(node.supposed.size() == 3);
@@ -270,13 +279,13 @@ TEST_CASE_FIXTURE(fixture, "whether a node can be stopped is a truth, and a no h
   CHECK(asked().at("safe") == true);
   CHECK_FALSE(asked().contains("why"));
   node.safe = false;
-  node.then = {.voters = {ann}, .majority = false, .complete = true};
+  node.forecast = {.voters = {ann}, .majority = false, .complete = true};
   CHECK(asked().at("safe") == false);
   CHECK(says(asked().at("why"), "too few"));
-  node.then.majority = true;
-  node.then.complete = false;
+  node.forecast.majority = true;
+  node.forecast.complete = false;
   CHECK(says(asked().at("why"), "seat"));
-  node.then.voters = {bob};
+  node.forecast.voters = {bob};
   CHECK(says(asked().at("why"), "no other member can take its seat"));
 }
 
@@ -374,13 +383,52 @@ TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes 
   CHECK(says(ask("GET", "/").body, "PUT /admin/settings"));
 }
 
+TEST_CASE_FIXTURE(fixture, "the status shows which members reply to the node") {
+  const auto members = [&] { return json_of(ask("GET", "/admin/status")).at("members"); };
+  node.now.members.push_back({.id = old_bob});
+  node.now.members[0].protocol_version = node.now.members[1].protocol_version = 6;
+  (*node.reports)[ann] = {.role = understudy::role::candidate, .problem = "knows no leader"};
+  CHECK(members().at(0).at("replies") == true);
+  CHECK(members().at(0).at("report").at("problem") == "knows no leader");
+  CHECK(members().at(1).at("replies") == false);
+  CHECK(members().at(2).at("replies").is_null());
+  node.reports = understudy::fail(errc::timed_out);
+  CHECK_FALSE(members().at(1).contains("replies"));
+}
+
+TEST_CASE_FIXTURE(fixture, "open admin requests block no thread, and end in any order") {
+  node.is_slow = true;
+  const http_request pin{"POST", "/admin/pin", {{"member", "bob"}}};
+  std::vector<std::uint64_t> indexes;
+  for (int i = 0; i < 100; ++i)
+    api.answer(pin, [&](const http_answer& got) { indexes.push_back(json_of(got).at("index")); });
+  CHECK(ask("GET", "/admin/settings").status == 200);
+  node.open_orders.back()(log_index{8});
+  node.open_orders.front()(log_index{9});
+  CHECK(indexes == std::vector<std::uint64_t>{8, 9});
+}
+
+TEST_CASE_FIXTURE(fixture, "the OpenAPI document has each admin request with its parameters") {
+  const auto paths = json_of(ask("GET", "/openapi.json")).at("paths");
+  for (const auto& row : admin_table()) {
+    CAPTURE(row.path());
+    const auto& operation = paths.at(row.path()).at(openapi::in_lower_case(row.method));
+    REQUIRE(operation.at("parameters").size()
+            == row.parameters.size() + (row.takes_timeout ? 1 : 0));
+    for (std::size_t i = 0; i < row.parameters.size(); ++i) {
+      CHECK(operation["parameters"][i].at("name") == row.parameters[i].name);
+      CHECK(operation["parameters"][i].at("required") == row.parameters[i].is_required());
+    }
+    CHECK(operation.contains("requestBody") == row.takes_settings);
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "a backup is a file, or an error with the reason") {
   const auto got = ask("GET", "/admin/backup", {{"timeout", "3"}});
   CHECK(got.type == "application/octet-stream");
   CHECK(file_in(got) == understudy::encode_remains({.node = {2}}).text());
   CHECK(node.asked_limit == 3s);
-  const auto newer = admin_api{node}.answer(
-      {.method = "GET", .path = "/admin/backup", .headers = {{"accept", remains_type_2}}});
+  const auto newer = ask("GET", "/admin/backup", {}, {}, {{"accept", remains_type_2}});
   CHECK(file_in(newer).starts_with("understudy rem 2"));
   node.wanted = {errc::stale, ""};
   CHECK(error_of(ask("GET", "/admin/backup")) == "503 stale not_applied");

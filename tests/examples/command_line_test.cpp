@@ -248,13 +248,19 @@ TEST_CASE("invalid options of a port are refused by name") {
   CHECK(says(refused_file({}, "http-token-file = ''"), "must not be empty"));
   CHECK(says(refused({"--found", "--http-url", "a:80"}), "--http-url must be http://HOST"));
   CHECK(says(refused({"--found", "--admin-url", "http://a"}), "need --admin"));
+  CHECK(says(refused({"--found", "--http-read-token-file", "f"}), "needs --http-token-file"));
+  CHECK(says(refused({"--found", "--http-allow-origin", "https://a/b"}), "but is 'https://a/b'"));
+  CHECK(says(refused({"--found", "--admin-allow-origin", "*"}), "needs --admin-token-file"));
 }
 
 TEST_CASE("a restore needs a directory, and excludes other ways to found a cluster") {
   CHECK_FALSE(read({"--restore", "deleted", "--data", "d"}).over);
   CHECK(says(refused({"--restore", "f"}), "--restore needs --data"));
-  for (const auto* other : {"--found", "--expect=3", "--seed=a:1", "--recover=/"})
+  for (const auto* other : {"--found", "--recover=/"})
     CHECK(says(refused({"--restore", "f", "--data", "d", other}), "--restore founds a new"));
+  CHECK(says(refused({"--restore=f", "--data=d", "--seed=a:1"}), "--seed needs --expect"));
+  CHECK_FALSE(
+      read({"--restore=f", "--data=d", "--seed=a:1", "--expect=3", "--listen=127.0.0.1:1"}).over);
 }
 
 } // namespace command_line_test

@@ -36,12 +36,12 @@ struct fixture {
   std::promise<void> release;
   blocking_api api{release.get_future().share()};
   io_loop loop;
-  in_workers<blocking_api> jobs{api, loop};
 
   std::future<http_answer> ask(const http_request& asked) {
     const auto got = std::make_shared<std::promise<http_answer>>();
-    loop.call(
-        [&] { jobs.answer(asked, [got](http_answer one) { got->set_value(std::move(one)); }); });
+    answer_in_workers(
+        loop, [this, asked] { return api.answer(asked); },
+        [got](http_answer one) { got->set_value(std::move(one)); });
     return got->get_future();
   }
 };

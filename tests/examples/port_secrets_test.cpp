@@ -9,6 +9,8 @@
 
 namespace port_secrets_test {
 
+using node_program::access_right;
+
 TEST_CASE("a port renews its certificate and its token independently, and keeps valid ones") {
   const test_support::scratch place;
   const test_support::authority signer;
@@ -22,16 +24,16 @@ TEST_CASE("a port renews its certificate and its token independently, and keeps 
   };
   const std::string first(16, '1');
   const std::string second(16, '2');
-  CHECK_FALSE(secrets.is_token(""));
+  CHECK(secrets.right_of("") == access_right::none);
   REQUIRE(load({.names = {"old"}, .extended_key_usage = "serverAuth"}, first) == "");
 
   CHECK(load({.valid_to = -1}, second).ends_with("has expired; renew it"));
   CHECK(secrets.certificate()->names().at(0) == "old");
-  CHECK_FALSE(secrets.is_token(first));
+  CHECK(secrets.right_of(first) == access_right::none);
 
   CHECK(load({.names = {"new"}}, "").starts_with("the token file"));
   CHECK(secrets.certificate()->names().at(0) == "new");
-  CHECK(secrets.is_token(second));
+  CHECK(secrets.right_of(second) == access_right::full);
 
   const auto both = load({.extended_key_usage = "clientAuth"}, "");
   CHECK(both.starts_with("the token file"));

@@ -5,6 +5,7 @@
 #include <support/certificates.hpp>
 #include <support/scratch.hpp>
 
+#include <numeric>
 #include <string>
 
 namespace token_file_test {
@@ -13,13 +14,14 @@ namespace {
 
 const std::string token = "Secret+/0123456=";
 
-/// Returns the token in a file with this content, or the error text after the name of the file.
+/// Returns the tokens in a file with this content, or the error text after the name of the file.
 std::string read(const std::string& content, mode_t mode = 0600) {
   const test_support::scratch place;
   test_support::write_file(place.path("t"), content, mode);
   const auto got = node_program::read_token_file(place.path("t"));
   if (got)
-    return *got;
+    return std::accumulate(got->begin() + 1, got->end(), got->front(),
+                           [](const auto& all, const auto& next) { return all + ',' + next; });
   const auto start = "the token file " + place.path("t") + ": ";
   REQUIRE(got.error().detail.starts_with(start));
   CHECK(got.error().detail.find("Secret") == std::string::npos);
@@ -37,12 +39,18 @@ TEST_CASE("a token is read without the white space and the marks that editors ad
   CHECK(read(std::string(1'024, 'x')) == std::string(1'024, 'x'));
 }
 
+TEST_CASE("each line that is not blank has one token") {
+  CHECK(read(token + "1 \r\n\r\n\t" + token + "2\r\n") == token + "1," + token + "2");
+  CHECK(read('#' + token + '\n') == '#' + token);
+}
+
 TEST_CASE("an invalid token file is refused with the reason and without its content") {
-  CHECK(read("").starts_with("the token has 0 characters"));
-  CHECK(read(" \n").starts_with("the token has 0 characters"));
+  CHECK(read("").starts_with("has no token"));
+  CHECK(read(" \n").starts_with("has no token"));
   CHECK(read(token.substr(0, 15)).starts_with("the token has 15 characters"));
   CHECK(read(std::string(1'025, 'x')).starts_with("the token has 1025 characters"));
-  CHECK(read("# admin\n" + token).starts_with("has several lines"));
+  CHECK(read("\n" + token + "\nshort").starts_with("line 3: the token has 5 characters"));
+  CHECK(read('#' + token + '\n' + token).starts_with("line 1: begins with #"));
   CHECK(read("Bearer " + token).starts_with("character 7 "));
   CHECK(read('"' + token + '"').starts_with("character 1 "));
   CHECK(read(token + "\u00a0").starts_with("character 17 "));

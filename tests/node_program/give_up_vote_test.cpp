@@ -4,8 +4,9 @@
 #include <node/admin/give_up_vote.hpp>
 
 #include <chrono>
-#include <future>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace give_up_vote_test {
 
@@ -13,19 +14,20 @@ using namespace understudy;
 
 namespace {
 
-/// Member 1, whose status never changes. It must not get as far as an admin request.
+/// Member 1, whose status never changes. No other member replies to its survey.
 struct frozen_node {
   node_status now = {};
+  expected<log_index> outcome = {}; ///< of each admin request
+  std::vector<bool> pins = {};
 
   [[nodiscard]] node_status status() const { return now; }
+  void await(auto condition, interval, auto then) const { then(condition(now)); }
+  void survey(auto then) const { then(cluster_survey{now}); }
 
-  [[nodiscard]] expected<node_status> wait_until(auto condition, interval) const {
-    return condition(now) ? expected<node_status>{now} : fail(errc::timed_out);
+  void execute(const pin_member& what, interval, auto then) {
+    pins.push_back(what.pinned);
+    then(outcome);
   }
-
-  [[nodiscard]] std::future<expected<cluster_survey>> survey() const { return {}; }
-  [[nodiscard]] std::future<expected<log_index>> pin(member_id) const { return {}; }
-  [[nodiscard]] std::future<expected<log_index>> unpin(member_id) const { return {}; }
 };
 
 /// Returns a node that has just restarted. It knows the newest voters, but no committed roster.
@@ -36,9 +38,16 @@ frozen_node restarted() {
   return node;
 }
 
+expected<void> outcome_of(frozen_node& node) {
+  std::optional<expected<void>> done;
+  node_program::give_up_vote(node, std::chrono::seconds{1}, [&](const auto& got) { done = got; });
+  REQUIRE(done);
+  return *done;
+}
+
 /// Returns the reason why the node must stay; empty if it may leave.
-std::string refusal_of(const frozen_node& node) {
-  const auto done = node_program::give_up_vote(node, std::chrono::seconds{1});
+std::string refusal_of(frozen_node& node) {
+  const auto done = outcome_of(node);
   CHECK((done || done.error().code == errc::rejected));
   return done ? "" : done.error().detail;
 }
@@ -72,6 +81,16 @@ TEST_CASE("a restarted listener may leave, and so may the only member") {
   node.now.voters = {{1}};
   node.now.members = {{.id = {1}}};
   CHECK(refusal_of(node).empty());
+}
+
+TEST_CASE("a voter that is still needed removes its pin, or reports that it may have kept it") {
+  auto node = restarted();
+  node.now.leader = {2};
+  node.now.members = {{.id = {1}, .name = "a"}, {.id = {2}, .name = "b"}};
+  CHECK(refusal_of(node).ends_with("there is no reply from b"));
+  CHECK(node.pins == std::vector{true, false});
+  node.outcome = fail(errc::outcome_unknown, "late");
+  CHECK(outcome_of(node).error().detail.starts_with("a does not leave, but may be pinned"));
 }
 
 } // namespace give_up_vote_test

@@ -10,6 +10,7 @@
 #include "../http/http_message.hpp"
 #include "../http/http_parameters.hpp"
 #include "../http/http_routes.hpp"
+#include "../http/openapi.hpp"
 #include "admin_call.hpp"
 #include "admin_service.hpp"
 #include "admin_table.hpp"
@@ -23,54 +24,75 @@
 
 namespace node_program {
 
-/// Handles the requests of operators. Blocks, so `in_workers` runs it. Safe from any thread.
+/// Handles the requests of operators. It runs in the thread of its service, and never blocks.
 class admin_api {
 public:
   explicit admin_api(admin_service& of) : service_{of} {}
 
-  /// Executes any request. `port_guard` checks its token and origin first.
-  [[nodiscard]] http_answer answer(const http_request& asked) {
+  /// Executes any request. `port_guard` checks its token and origin first. This object must exist
+  /// until it has called `reply`.
+  void answer(const http_request& asked, const http_reply& reply) {
     const auto found = find_route(routes_, asked);
-    return found ? (*found)->serve(*this, asked) : found.error();
+    found ? (*found)->serve(*this, asked, reply) : reply(found.error());
   }
 
   /// Returns the routes as the table in docs/operating.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes()); }
 
 private:
-  using route = http_route<std::function<http_answer(admin_api&, const http_request&)>>;
+  using route = http_route<std::function<void(admin_api&, const http_request&, const http_reply&)>>;
   template <class T> using or_refusal = tl::expected<T, http_answer>;
 
   [[nodiscard]] static std::vector<route> make_routes() {
     std::vector<route> all;
     for (const auto& row : admin_table())
       all.push_back(route_of(row));
-    all.push_back({"GET", "/", false, "", &admin_api::list_routes, "", "returns this list"});
+    all.push_back({"GET", "/openapi.json", false, "", &admin_api::describe_routes, "",
+                   "returns these routes as an OpenAPI document"});
+    all.push_back({"GET",
+                   "/",
+                   false,
+                   "",
+                   &admin_api::list_routes,
+                   "",
+                   "returns this list",
+                   {.gives = body_kind::text}});
     return all;
   }
 
   [[nodiscard]] static route route_of(const admin_request& row) {
     route made{.method = row.method, .path = row.path(), .help = row.help};
-    made.serve
-        = [&row](admin_api& api, const http_request& asked) { return api.serve(row, asked); };
+    made.serve = [&row](admin_api& api, const http_request& asked, const http_reply& reply) {
+      api.serve(row, asked, reply);
+    };
+    if (row.command.view == reply_view::backup || row.command.view == reply_view::remains)
+      made.shape.gives = body_kind::bytes;
+    for (const auto& parameter : row.parameters)
+      if (parameter.is_required())
+        made.shape.required.emplace_back(parameter.name);
     for (const auto& name : parameter_names(row))
       made.parameters += (made.parameters.empty() ? "`" : ", `") + name + '`';
     return made;
   }
 
-  http_answer list_routes(const http_request&) { return list_of(routes_); }
+  void list_routes(const http_request&, const http_reply& reply) { reply(list_of(routes_)); }
 
-  http_answer serve(const admin_request& row, const http_request& asked) {
+  void describe_routes(const http_request&, const http_reply& reply) {
+    reply(openapi_answer("understudy admin API", routes_));
+  }
+
+  void serve(const admin_request& row, const http_request& asked, const http_reply& reply) {
     const auto limit = check_names(row, asked).and_then([&] { return limit_of(asked); });
     if (!limit)
-      return refusal(limit.error());
-    const auto now = service_.status();
-    const auto arguments = arguments_of(row, asked, now);
+      return reply(refusal(limit.error()));
+    auto now = service_.status();
+    auto arguments = arguments_of(row, asked, now);
     if (!arguments)
-      return arguments.error();
-    auto served = row.serve(
-        {row, service_, now, *limit, *arguments, asked.body, asked.header("Accept").value_or("")});
-    return served ? std::move(*served) : refusal(served.error());
+      return reply(arguments.error());
+    const auto respond = [this, reply](understudy::expected<http_answer> served) {
+      reply(served ? std::move(*served) : refusal(served.error()));
+    };
+    row.serve({row, service_, asked, std::move(now), *limit, std::move(*arguments), respond});
   }
 
   [[nodiscard]] static std::vector<std::string> parameter_names(const admin_request& row) {

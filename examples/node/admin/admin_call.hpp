@@ -8,13 +8,16 @@
 #include <understudy/core/time.hpp>
 #include <understudy/status/status.hpp>
 
+#include "../http/error_answer.hpp"
+#include "../http/http_message.hpp"
 #include "admin_service.hpp"
 #include "admin_table.hpp"
 
 #include <algorithm>
 #include <cstdint>
-#include <string>
+#include <functional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace node_program {
@@ -27,20 +30,37 @@ struct admin_argument {
   bool flag = false;
 };
 
-/// A request whose parameters are valid.
+/// A request whose parameters are valid. A copy stays valid until its reply.
 struct admin_call {
   const admin_request& row;
   admin_service& node;
-  const understudy::node_status& before;        ///< the node's status when the request arrived
-  understudy::interval limit;                   ///< the parameter `timeout`
-  const std::vector<admin_argument>& arguments; ///< in the order of the query
-  const std::string& body;
-  std::string accept = {}; ///< the header `Accept`
+  const http_request& asked;
+  understudy::node_status before;        ///< the node's status when the request arrived
+  understudy::interval limit;            ///< the parameter `timeout`
+  std::vector<admin_argument> arguments; ///< in the order of the query
+  std::function<void(understudy::expected<http_answer>)> reply; ///< call it once
 
   /// Returns the value of a parameter. The value is empty if the parameter was omitted.
   [[nodiscard]] admin_argument operator[](std::string_view name) const {
     const auto found = std::ranges::find(arguments, name, &admin_argument::name);
     return found == arguments.end() ? admin_argument{} : *found;
+  }
+
+  /// Returns a callback that replies with a failure, and passes a value to `next(call, value)`.
+  template <class Next> [[nodiscard]] auto on_success(Next next) const {
+    return [call = *this, next](auto result) {
+      if (result)
+        next(call, std::move(*result));
+      else
+        call.reply(tl::unexpected{std::move(result.error())});
+    };
+  }
+
+  /// Returns a callback that replies with a failure, or with `make(call, value)`.
+  template <class Make> [[nodiscard]] auto reply_with(Make make) const {
+    return on_success([make](const admin_call& call, const auto& value) {
+      call.reply(or_internal_error([&] { return make(call, value); }));
+    });
   }
 };
 

@@ -17,14 +17,39 @@
 
 #include "../process/log.hpp"
 #include "../store/json_bodies.hpp"
+#include "../store/status_json.hpp"
 #include "member_names.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <string>
 #include <variant>
 #include <vector>
 
 namespace node_program {
+
+/// Returns the status with the result of a survey. Each member has `replies`, which is null if the
+/// member's release has no surveys. A member that has replied also has its own `report`.
+[[nodiscard]] inline nlohmann::ordered_json survey_as_json(const understudy::cluster_survey& all,
+                                                           bool draining) {
+  auto status = status_as_json(all.own, draining);
+  for (std::size_t i = 0; i < all.own.members.size(); ++i) {
+    const auto& m = all.own.members[i];
+    auto& row = status["members"][i];
+    const auto found = all.reports.find(m.id);
+    if (found == all.reports.end()) {
+      row["replies"] = all.can_report(m) ? nlohmann::ordered_json(false) : nullptr;
+      continue;
+    }
+    const auto& report = found->second;
+    row["replies"] = true;
+    row["report"] = {{"role", to_string(report.role)},
+                     {"applied", report.applied.value},
+                     {"problem", report.problem},
+                     {"why_not_voter", report.why_not_voter}};
+  }
+  return status;
+}
 
 /// Returns the journal as JSON, with times in UTC instead of this process's steady clock.
 [[nodiscard]] inline nlohmann::ordered_json

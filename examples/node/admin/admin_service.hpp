@@ -13,19 +13,23 @@
 #include <understudy/recovery/remains.hpp>
 #include <understudy/status/status.hpp>
 
+#include "../http/http_message.hpp"
 #include "admin_events.hpp"
 
+#include <functional>
 #include <vector>
 
 namespace node_program {
 
-/// The operations of the admin API. Each call blocks until the reply comes or `limit` has passed.
-/// Safe from any thread.
+/// The operations of the admin API. No function blocks. A function passes its result to `then`
+/// once, at the latest after `limit`. All calls and callbacks run in one thread.
 class admin_service {
 public:
   using interval = understudy::interval;
+  using log_index = understudy::log_index;
   using member_id = understudy::member_id;
   template <class T> using expected = understudy::expected<T>;
+  template <class T> using taker = std::function<void(expected<T>)>;
 
   admin_service() = default;
   admin_service(const admin_service&) = delete;
@@ -35,32 +39,38 @@ public:
   [[nodiscard]] virtual understudy::node_status status() const = 0;
   /// Returns true if the node is about to stop, so that load balancers should skip it.
   [[nodiscard]] virtual bool draining() const = 0;
-  [[nodiscard]] virtual expected<std::vector<understudy::journal_line>> journal(interval limit) = 0;
   /// Returns the events of this process. The history outlives the service and the HTTP server.
   [[nodiscard]] virtual const event_history& events() const = 0;
+  [[nodiscard]] virtual expected<understudy::settings> settings() const = 0;
+
+  /// Asks all members for their state. It ends within a second.
+  virtual void survey(taker<understudy::cluster_survey> then) = 0;
+  virtual void journal(interval limit, taker<std::vector<understudy::journal_line>> then) = 0;
 
   /// Makes the node a listener for good. Fails with `rejected` if the other voters need its vote.
-  [[nodiscard]] virtual expected<void> give_up_vote() = 0;
+  virtual void give_up_vote(taker<void> then) = 0;
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.
-  [[nodiscard]] virtual expected<understudy::leave_ended> leave() = 0;
-  [[nodiscard]] virtual expected<understudy::log_index> snapshot(interval limit) = 0;
+  virtual void leave(taker<understudy::leave_ended> then) = 0;
+  virtual void snapshot(interval limit, taker<log_index> then) = 0;
+
   /// Returns all data of this node, which stays in its files.
-  [[nodiscard]] virtual expected<understudy::remains> remains(interval limit) = 0;
+  virtual void remains(interval limit, taker<understudy::remains> then) = 0;
   /// Returns committed data with every write that was acknowledged before the call.
-  [[nodiscard]] virtual expected<understudy::remains> backup(interval limit) = 0;
+  virtual void backup(interval limit, taker<understudy::remains> then) = 0;
+  /// Replies with `open()`. That function and the parts of its response may wait for the disk.
+  virtual void read_files(std::function<http_answer()> open, http_reply reply) = 0;
 
   /// Sends an admin request to the leader. Returns the index of the resulting entry.
-  [[nodiscard]] virtual expected<understudy::log_index> execute(const understudy::order& what,
-                                                                interval limit)
+  virtual void execute(const understudy::order& what, interval limit, taker<log_index> then) = 0;
+  virtual void change(const std::vector<understudy::setting_value>& values, interval limit,
+                      taker<log_index> then)
       = 0;
-  [[nodiscard]] virtual expected<understudy::settings> settings(interval limit) = 0;
-  [[nodiscard]] virtual expected<understudy::log_index>
-  change(const std::vector<understudy::setting_value>& values, interval limit) = 0;
 
   // Only the leader replies to these requests. Other nodes return its id.
-  [[nodiscard]] virtual expected<understudy::forecast>
-  plan_if(const std::vector<understudy::supposed>& what, interval limit) = 0;
-  [[nodiscard]] virtual expected<bool> safe_to_stop(member_id who, interval limit) = 0;
+  virtual void plan_if(const std::vector<understudy::supposed>& what, interval limit,
+                       taker<understudy::forecast> then)
+      = 0;
+  virtual void safe_to_stop(member_id who, interval limit, taker<bool> then) = 0;
 };
 
 } // namespace node_program

@@ -29,7 +29,6 @@ namespace {
 
 using understudy::fate;
 using understudy::log_index;
-using response = understudy::expected<http_answer>;
 
 http_answer json_answer(const nlohmann::ordered_json& body) {
   return {.body = dump(body)};
@@ -37,58 +36,72 @@ http_answer json_answer(const nlohmann::ordered_json& body) {
 
 // -- this node ------------------------------------------------------------------------------------
 
-response get_status(const admin_call& call) {
-  return json_answer(status_as_json(call.before, call.node.draining()));
+/// A node whose actors are stuck still replies with its own status.
+void get_status(const admin_call& call) {
+  call.node.survey([call](const understudy::expected<understudy::cluster_survey>& all) {
+    const bool draining = call.node.draining();
+    call.reply(json_answer(all ? survey_as_json(*all, draining)
+                               : status_as_json(call.node.status(), draining)));
+  });
 }
 
-response get_events(const admin_call& call) {
+void get_events(const admin_call& call) {
   const auto& history = call.node.events();
-  return call["follow"].flag ? event_stream(history) : json_answer({{"events", history.after(0)}});
+  call.reply(call["follow"].flag ? event_stream(history)
+                                 : json_answer({{"events", history.after(0)}}));
 }
 
-response get_journal(const admin_call& call) {
-  return call.node.journal(call.limit).map([&](const auto& lines) {
-    return json_answer({{"lines", journal_as_json(lines, call.node.status())}});
-  });
+void get_journal(const admin_call& call) {
+  call.node.journal(call.limit, call.reply_with([](const admin_call& c, const auto& lines) {
+    return json_answer({{"lines", journal_as_json(lines, c.node.status())}});
+  }));
 }
 
-response leave(const admin_call& call) {
+http_answer leave_answer(const admin_call& call, const understudy::leave_ended& end) {
   using understudy::leave_outcome;
-  if (!call["force"].flag)
-    if (const auto spared = call.node.give_up_vote(); !spared) {
-      if (spared.error().code != understudy::errc::rejected)
-        return tl::unexpected{spared.error()};
-      return error_answer("still_needed", call.before.name
-                                              + " keeps running: " + spared.error().detail
-                                              + ". To leave anyway, force it");
-    }
-  return call.node.leave().map([&](const understudy::leave_ended& end) {
-    if (end.how == leave_outcome::timed_out)
-      return error_answer("not_left", with_names(end.detail, call.node.status()));
-    return json_answer({{"done", call.row.name},
-                        {"name", call.before.name},
-                        {"last_member", end.how == leave_outcome::last_member},
-                        {"kept_seat", end.how == leave_outcome::kept_seat}});
-  });
+  if (end.how == leave_outcome::timed_out)
+    return error_answer("not_left", with_names(end.detail, call.node.status()));
+  return json_answer({{"done", call.row.name},
+                      {"name", call.before.name},
+                      {"last_member", end.how == leave_outcome::last_member},
+                      {"kept_seat", end.how == leave_outcome::kept_seat}});
 }
 
-response take_snapshot(const admin_call& call) {
-  return call.node.snapshot(call.limit).map([&](log_index last) {
-    return json_answer(
-        {{"done", call.row.name}, {"name", call.before.name}, {"index", last.value}});
-  });
+void leave(const admin_call& call) {
+  const auto proceed = [call](const understudy::expected<void>& spared) {
+    if (spared)
+      call.node.leave(call.reply_with(leave_answer));
+    else if (spared.error().code != understudy::errc::rejected)
+      call.reply(tl::unexpected{spared.error()});
+    else
+      call.reply(error_answer("still_needed", call.before.name
+                                                  + " keeps running: " + spared.error().detail
+                                                  + ". To leave anyway, force it"));
+  };
+  call["force"].flag ? proceed({}) : call.node.give_up_vote(proceed);
 }
 
-response get_backup(const admin_call& call) {
-  return call.node.backup(call.limit).and_then([&](understudy::remains data) {
-    return remains_answer(std::move(data), call.accept);
-  });
+void take_snapshot(const admin_call& call) {
+  call.node.snapshot(call.limit, call.reply_with([](const admin_call& c, log_index last) {
+    return json_answer({{"done", c.row.name}, {"name", c.before.name}, {"index", last.value}});
+  }));
 }
 
-response get_remains(const admin_call& call) {
-  return call.node.remains(call.limit).and_then([&](understudy::remains data) {
-    return remains_answer(std::move(data), call.accept);
-  });
+void send_data(const admin_call& call, understudy::remains data) {
+  auto open
+      = [data = std::move(data), accept = call.asked.header("Accept").value_or("")]() mutable {
+          auto answer = remains_answer(std::move(data), accept);
+          return answer ? std::move(*answer) : error_answer(answer.error());
+        };
+  call.node.read_files(std::move(open), call.reply);
+}
+
+void get_backup(const admin_call& call) {
+  call.node.backup(call.limit, call.on_success(send_data));
+}
+
+void get_remains(const admin_call& call) {
+  call.node.remains(call.limit, call.on_success(send_data));
 }
 
 // -- the cluster ----------------------------------------------------------------------------------
@@ -107,49 +120,48 @@ nlohmann::ordered_json argument_as_json(const admin_call& call, const admin_para
 }
 
 /// Sends `what` to the leader. The response has the arguments and the `index` of the change.
-response execute(const admin_call& call, const understudy::order& what) {
-  return call.node.execute(what, call.limit).map([&](log_index at) {
-    nlohmann::ordered_json body{{"done", call.row.name}};
-    for (const auto& parameter : call.row.parameters)
-      body[parameter.name] = argument_as_json(call, parameter);
+void execute(const admin_call& call, const understudy::order& what) {
+  call.node.execute(what, call.limit, call.reply_with([](const admin_call& c, log_index at) {
+    nlohmann::ordered_json body{{"done", c.row.name}};
+    for (const auto& parameter : c.row.parameters)
+      body[parameter.name] = argument_as_json(c, parameter);
     body["index"] = at.value;
     return json_answer(body);
-  });
+  }));
 }
 
-response get_settings(const admin_call& call) {
-  return call.node.settings(call.limit).map([](const understudy::settings& rules) {
-    return json_answer(settings_as_json(rules));
-  });
+void get_settings(const admin_call& call) {
+  call.reply(call.node.settings().map(settings_as_json).map(json_answer));
 }
 
-response put_settings(const admin_call& call) {
-  const auto values = read_settings(call.body);
+void put_settings(const admin_call& call) {
+  const auto values = read_settings(call.asked.body);
   if (!values)
-    return tl::unexpected{values.error()};
-  return call.node.change(*values, call.limit).map([&](log_index at) {
+    return call.reply(tl::unexpected{values.error()});
+  const auto make = [changes = *values](const admin_call& c, log_index at) {
     // This node may not have received the change yet.
-    const auto own = call.node.status().rules;
-    const auto rules = amended(own, *values).value_or(own);
+    const auto own = c.node.status().rules;
+    const auto rules = amended(own, changes).value_or(own);
     return json_answer(
-        {{"done", call.row.name}, {"index", at.value}, {"settings", settings_as_json(rules)}});
-  });
+        {{"done", c.row.name}, {"index", at.value}, {"settings", settings_as_json(rules)}});
+  };
+  call.node.change(*values, call.limit, call.reply_with(make));
 }
 
 // -- predictions ----------------------------------------------------------------------------------
 
-response get_plan(const admin_call& call) {
+void get_plan(const admin_call& call) {
   std::vector<understudy::supposed> what;
   for (const auto& given : call.arguments)
     what.push_back({given.member, given.name == "dies" ? fate::dies : fate::leaves});
-  return call.node.plan_if(what, call.limit).map([&](const understudy::forecast& then) {
-    return json_answer(forecast_as_json(then, call.before));
-  });
+  call.node.plan_if(what, call.limit, call.reply_with([](const admin_call& c, const auto& then) {
+    return json_answer(forecast_as_json(then, c.before));
+  }));
 }
 
 /// Returns a human-readable reason. The cluster may have changed since `safe_to_stop` replied.
-std::string why_not_safe(const admin_call& call, understudy::member_id who) {
-  const auto then = call.node.plan_if({{who, fate::leaves}}, call.limit);
+std::string why_not_safe(const understudy::expected<understudy::forecast>& then,
+                         understudy::member_id who) {
   if (!then)
     return "the reason is unknown";
   if (!then->majority)
@@ -161,14 +173,19 @@ std::string why_not_safe(const admin_call& call, understudy::member_id who) {
   return "it was unsafe a moment ago, but is safe now; try again";
 }
 
-response get_safe_to_stop(const admin_call& call) {
+void report_safety(const admin_call& call, bool safe) {
   const auto who = call["member"].member;
-  return call.node.safe_to_stop(who, call.limit).map([&](bool safe) {
-    nlohmann::ordered_json body{{"member", member_as_json(who, call.before)}, {"safe", safe}};
-    if (!safe)
-      body["why"] = why_not_safe(call, who);
-    return json_answer(body);
+  nlohmann::ordered_json body{{"member", member_as_json(who, call.before)}, {"safe", safe}};
+  if (safe)
+    return call.reply(json_answer(body));
+  call.node.plan_if({{who, fate::leaves}}, call.limit, [=](const auto& then) mutable {
+    body["why"] = why_not_safe(then, who);
+    call.reply(json_answer(body));
   });
+}
+
+void get_safe_to_stop(const admin_call& call) {
+  call.node.safe_to_stop(call["member"].member, call.limit, call.on_success(report_safety));
 }
 
 // -- the table ------------------------------------------------------------------------------------
@@ -180,7 +197,8 @@ constexpr admin_parameter member{parameter_kind::member, "member", "NAME",
 const admin_request rows[]{
     {.method = "GET", .name = "status",
      .takes_timeout = false,
-     .help = "returns the state of this node and its view of the cluster, as `/status` does",
+     .for_readers = true,
+     .help = "returns the state of this node as `/status` does, and which members reply to it",
      .serve = get_status,
      .command = {.help = "show the members of the cluster", .view = reply_view::members}},
 
@@ -188,6 +206,7 @@ const admin_request rows[]{
      .parameters = {{parameter_kind::flag, "follow", "--follow",
                      "also show new events until Ctrl-C"}},
      .takes_timeout = false,
+     .for_readers = true,
      .help = "returns this node's newest events, oldest first; `follow=true` streams them and all "
              "later ones",
      .serve = get_events,
@@ -195,6 +214,7 @@ const admin_request rows[]{
                  .view = reply_view::events}},
 
     {.method = "GET", .name = "journal",
+     .for_readers = true,
      .help = "returns this node's newest decisions about seats with their reasons, oldest first",
      .serve = get_journal,
      .command = {.help = "show why the voters changed, oldest decision first",
@@ -215,8 +235,8 @@ const admin_request rows[]{
      .parameters = {member},
      .help = "evicts a member for good",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::mark_member{call["member"].member,
-                                                    understudy::standing::evicted});
+       execute(call, understudy::mark_member{call["member"].member,
+                                             understudy::standing::evicted});
      },
      .command = {.help = "evict a member for good",
                  .sentence = "{member} is evicted (entry {index})"}},
@@ -225,7 +245,7 @@ const admin_request rows[]{
      .parameters = {member},
      .help = "keeps a member a listener",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::pin_member{call["member"].member, true});
+       execute(call, understudy::pin_member{call["member"].member, true});
      },
      .command = {.help = "keep a member as a listener",
                  .sentence = "{member} is pinned and stays a listener (entry {index})"}},
@@ -234,7 +254,7 @@ const admin_request rows[]{
      .parameters = {member},
      .help = "lets a pinned member have a seat again",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::pin_member{call["member"].member, false});
+       execute(call, understudy::pin_member{call["member"].member, false});
      },
      .command = {.help = "let a pinned member have a seat again",
                  .sentence = "{member} is no longer pinned (entry {index})"}},
@@ -243,7 +263,7 @@ const admin_request rows[]{
      .parameters = {{parameter_kind::successor, "member", "NAME", member.help}},
      .help = "hands leadership to a voter; without `member`, to the voter with the most entries",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::transfer_leadership{call["member"].member});
+       execute(call, understudy::transfer_leadership{call["member"].member});
      },
      .command = {.help = "hand leadership to a voter; without NAME, to the voter\n"
                          "with the most entries",
@@ -255,7 +275,7 @@ const admin_request rows[]{
      .help = "makes the cluster use a newer table version for good; fails if a member does not "
              "support it",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::use_machine_version{call["version"].number});
+       execute(call, understudy::use_machine_version{call["version"].number});
      },
      .command = {.help = "make the cluster use a newer table version, as the last step\n"
                          "of an update; this cannot be undone",
@@ -267,13 +287,14 @@ const admin_request rows[]{
      .help = "makes the cluster use a newer protocol version for good; fails if a member does not "
              "support it",
      .serve = [](const admin_call& call) {
-       return execute(call, understudy::use_protocol_version{call["version"].number});
+       execute(call, understudy::use_protocol_version{call["version"].number});
      },
      .command = {.help = "make the cluster use a newer protocol version, as the last\n"
                          "step of an update; this cannot be undone",
                  .sentence = "protocol version {version} is used (entry {index})"}},
 
     {.method = "GET", .name = "settings",
+     .for_readers = true,
      .help = "returns the settings of the cluster, as known to this node",
      .serve = get_settings,
      .command = {.help = "show the cluster's settings, or change them: KEY=VALUE...",
@@ -290,6 +311,7 @@ const admin_request rows[]{
                      "a member whose process ends; can be repeated"},
                     {parameter_kind::members, "leaves", "--leaves",
                      "a member that leaves; can be repeated"}},
+     .for_readers = true,
      .help = "predicts the voters if all these members die or leave; both parameters can be "
              "repeated",
      .serve = get_plan,
@@ -297,6 +319,7 @@ const admin_request rows[]{
 
     {.method = "GET", .name = "safe-to-stop",
      .parameters = {member},
+     .for_readers = true,
      .help = "reports whether the other members would keep a majority and fill every seat",
      .serve = get_safe_to_stop,
      .command = {.help = "check that the other members keep a majority and fill all seats",

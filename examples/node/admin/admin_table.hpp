@@ -5,10 +5,8 @@
 /// Defines the columns of the table of admin requests. The rows are in admin_table.cpp.
 ///
 /// Each row is a route of the admin port and a command of nodectl. The man page and the completion
-/// come from nodectl's help. A test compares the routes with docs/operating.md. All rows need the
-/// same permission: `port_guard` demands the token of the admin port for each of them.
-
-#include <understudy/core/errors.hpp>
+/// come from nodectl's help. A test compares the routes with docs/operating.md. `port_guard`
+/// demands a token of the admin port for each row.
 
 #include "../http/http_message.hpp"
 
@@ -76,8 +74,9 @@ struct admin_request {
   std::vector<admin_parameter> parameters = {};
   bool takes_timeout = true;   ///< the route also has the parameter `timeout`
   bool takes_settings = false; ///< the body contains settings, which are KEY=VALUE in nodectl
+  bool for_readers = false;    ///< a token that only reads is enough
   const char* help;
-  understudy::expected<http_answer> (*serve)(const admin_call&);
+  void (*serve)(const admin_call&);
   admin_command command;
 
   [[nodiscard]] std::string path() const { return "/admin/" + std::string{name}; }
@@ -88,6 +87,15 @@ struct admin_request {
 
 /// Returns all admin requests. Must not be called before `main`.
 [[nodiscard]] std::span<const admin_request> admin_table();
+
+/// Returns true if a token that only reads may get this path of the admin port. Paths outside the
+/// table are the page and the lists of routes.
+[[nodiscard]] inline bool is_open_to_readers(std::string_view path) {
+  for (const auto& row : admin_table())
+    if (row.method == std::string_view{"GET"} && row.path() == path)
+      return row.for_readers;
+  return true;
+}
 
 /// Returns the request that a command of nodectl sends, or null. Two requests can share a command
 /// if exactly one of them takes settings.

@@ -9,11 +9,13 @@
 /// stop at any time.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/roster_change.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <string>
 
 namespace node_program {
@@ -46,57 +48,86 @@ others_reply(const understudy::cluster_survey& all) {
                               + silent);
 }
 
+using vote_taker = std::function<void(understudy::expected<void>)>;
+
 /// Waits until the node is pinned and has no vote. Gives up early if the other voters need it.
 template <class Node>
-[[nodiscard]] understudy::expected<void> await_relief(const Node& node,
-                                                      understudy::interval limit) {
+void await_relief(Node& node, std::chrono::steady_clock::time_point end, const vote_taker& then) {
   const auto is_relieved = [](const understudy::node_status& now) {
     const auto* own = now.member(now.id);
     return (!own || own->pinned) && !may_vote(now);
   };
-  const auto end = std::chrono::steady_clock::now() + limit;
-  while (!node.wait_until(is_relieved, std::chrono::seconds{1})) {
-    if (auto good = node.survey().get().and_then(others_reply); !good)
-      return good;
-    if (std::chrono::steady_clock::now() >= end)
-      return understudy::fail(understudy::errc::rejected, "no member took over its vote in time");
-  }
-  return {};
+  const auto judge
+      = [&node, end, then](const understudy::expected<understudy::cluster_survey>& all) {
+          if (const auto good = all.and_then(others_reply); !good)
+            return then(good);
+          if (std::chrono::steady_clock::now() >= end)
+            return then(understudy::fail(understudy::errc::rejected,
+                                         "no member took over its vote in time"));
+          await_relief(node, end, then);
+        };
+  node.await(is_relieved, std::chrono::seconds{1},
+             [&node, judge, then](bool is_done) { is_done ? then({}) : node.survey(judge); });
+}
+
+/// Pins the node, and waits until it has no vote. Removes the pin if that fails.
+template <class Node>
+void pin_until_relieved(Node& node, const understudy::member_status& own,
+                        understudy::interval limit, const vote_taker& then) {
+  using understudy::errc;
+  using outcome = understudy::expected<understudy::log_index>;
+  const auto timeout = 2 * limit; // the node's own timeout comes first, and reports the reason
+  const auto finish = [&node, own, timeout, then](const understudy::expected<void>& done) {
+    if (done)
+      return then({});
+    const auto report = [name = own.name, why = done.error().detail,
+                         then](const outcome& unpinned) {
+      then(unpinned
+               ? understudy::fail(errc::rejected, why)
+               : understudy::fail(
+                     errc::outcome_unknown,
+                     name + " does not leave, but may be pinned: unpin it. The cause is: " + why));
+    };
+    node.execute(understudy::pin_member{own.id, false}, timeout, report);
+  };
+  const auto proceed = [&node, limit, then, finish](const outcome& pinned) {
+    if (pinned)
+      await_relief(node, std::chrono::steady_clock::now() + limit, finish);
+    else if (pinned.error().code == errc::outcome_unknown)
+      finish(tl::unexpected{pinned.error()});
+    else
+      then(understudy::fail(errc::rejected, pinned.error().detail));
+  };
+  node.execute(understudy::pin_member{own.id, true}, timeout, proceed);
 }
 
 } // namespace detail
 
-/// Blocks until `node`, an `understudy::node`, has no vote and cannot get one, for about `limit`.
-/// Succeeds at once if the cluster has no other member. Fails with `rejected` and the reason if the
-/// cluster needs the node, and with `outcome_unknown` if the node may also have kept its pin.
+/// Calls `then` once `node`, a `node_admin`, has no vote and cannot get one, or after about
+/// `limit`. Succeeds at once if the cluster has no other member. Fails with `rejected` and the
+/// reason if the cluster needs the node, and with `outcome_unknown` if the node may also have kept
+/// its pin.
 template <class Node>
-[[nodiscard]] understudy::expected<void> give_up_vote(const Node& node,
-                                                      understudy::interval limit) {
-  using understudy::errc;
-  const auto reaches_leader = [](const auto& now) { return now.leader && !now.cut_off; };
+void give_up_vote(Node& node, understudy::interval limit, const detail::vote_taker& then) {
   // After a restart the committed roster may be outdated, but the voters are the newest ones.
   if (const auto now = node.status();
       now.members.size() < 2 && !now.changing && now.voters.size() < 2)
-    return {};
-  const auto before = node.wait_until(reaches_leader, std::chrono::seconds{1});
-  if (!before && detail::may_vote(node.status()))
-    return understudy::fail(errc::rejected, "it reaches no leader that could take its vote");
-  const auto* own = before ? before->member(before->id) : nullptr;
-  if (!own && detail::may_vote(node.status()))
-    return understudy::fail(errc::rejected, "it votes, but has not caught up yet; try again");
-  if (!own)
-    return {};
-  if (own->pinned)
-    return detail::await_relief(node, limit);
-  const auto pinned = node.pin(own->id).get();
-  if (!pinned && pinned.error().code != errc::outcome_unknown)
-    return understudy::fail(errc::rejected, pinned.error().detail);
-  auto done = pinned.and_then([&](auto) { return detail::await_relief(node, limit); });
-  if (done || node.unpin(own->id).get())
-    return done.map_error([](auto why) { return understudy::failure{errc::rejected, why.detail}; });
-  return understudy::fail(errc::outcome_unknown,
-                          own->name + " does not leave, but may be pinned: unpin it. The cause is: "
-                              + done.error().detail);
+    return then({});
+  const auto reaches_leader = [](const auto& now) { return now.leader && !now.cut_off; };
+  node.await(reaches_leader, std::chrono::seconds{1}, [&node, limit, then](bool has_leader) {
+    const auto now = node.status();
+    const auto* own = has_leader ? now.member(now.id) : nullptr;
+    if (own && own->pinned)
+      detail::await_relief(node, std::chrono::steady_clock::now() + limit, then);
+    else if (own)
+      detail::pin_until_relieved(node, *own, limit, then);
+    else if (!detail::may_vote(now))
+      then({});
+    else
+      then(understudy::fail(understudy::errc::rejected,
+                            has_leader ? "it votes, but has not caught up yet; try again"
+                                       : "it reaches no leader that could take its vote"));
+  });
 }
 
 } // namespace node_program

@@ -2,9 +2,8 @@
 #pragma once
 
 /// \file
-/// Runs an API whose functions block in the worker threads of a loop.
-///
-/// Admin requests are rare, have several steps, and read files. They must not delay other callers.
+/// Reads the files of a response in the worker threads of a loop, so that a slow disk delays no
+/// other caller.
 
 #include "../http/error_answer.hpp"
 #include "../http/http_message.hpp"
@@ -18,42 +17,38 @@
 
 namespace node_program {
 
-/// `Api::answer` returns its response, and is safe from any thread.
-template <class Api> class in_workers {
-public:
-  in_workers(Api& api, io_loop& loop) : api_{api}, loop_{loop} {}
+namespace detail {
 
-  /// The `Api` must exist until `reply` is called.
-  void answer(const http_request& asked, http_reply reply) const {
-    loop_.offload([&api = api_, &loop = loop_, &asked, reply = std::move(reply)]() mutable {
-      auto result = or_internal_error([&] { return api.answer(asked); });
-      if (result.more && !result.is_event_stream())
-        result.more = offloaded(std::move(result.more), loop);
-      loop.post([reply = std::exchange(reply, nullptr), result = std::move(result)]() mutable {
-        reply(std::move(result));
+using part_source = std::function<void(part_taker)>;
+
+/// A worker reads each part of a file. A worker also closes it, which may free its disk space.
+[[nodiscard]] inline part_source offloaded(part_source more, io_loop& loop) {
+  const auto close = [&loop](part_source* open) {
+    loop.offload([last = std::shared_ptr<part_source>{open}] {});
+  };
+  const std::shared_ptr<part_source> file{new part_source{std::move(more)}, close};
+  return [&loop, file](part_taker take) {
+    loop.offload([&loop, file, take = std::move(take)] {
+      (*file)([&](std::optional<std::string> part) {
+        loop.post([take, part = std::move(part)]() mutable { take(std::move(part)); });
       });
     });
-  }
+  };
+}
 
-private:
-  using stream = std::function<void(part_taker)>;
+} // namespace detail
 
-  /// A worker reads each part of a file. A worker also closes it, which may free its disk space.
-  [[nodiscard]] static stream offloaded(stream more, io_loop& loop) {
-    const auto close
-        = [&loop](stream* open) { loop.offload([last = std::shared_ptr<stream>{open}] {}); };
-    const std::shared_ptr<stream> file{new stream{std::move(more)}, close};
-    return [&loop, file](part_taker take) {
-      loop.offload([&loop, file, take = std::move(take)] {
-        (*file)([&](std::optional<std::string> part) {
-          loop.post([take, part = std::move(part)]() mutable { take(std::move(part)); });
-        });
-      });
-    };
-  }
-
-  Api& api_;
-  io_loop& loop_;
-};
+/// Calls `open` and the `more` of its response in workers, where they may wait for the disk. The
+/// response and its parts arrive in the thread of the loop.
+inline void answer_in_workers(io_loop& loop, std::function<http_answer()> open, http_reply reply) {
+  loop.offload([&loop, open = std::move(open), reply = std::move(reply)]() mutable {
+    auto result = or_internal_error(open);
+    if (result.more)
+      result.more = detail::offloaded(std::move(result.more), loop);
+    loop.post([reply = std::exchange(reply, nullptr), result = std::move(result)]() mutable {
+      reply(std::move(result));
+    });
+  });
+}
 
 } // namespace node_program

@@ -12,8 +12,11 @@
 #include "../process/wake_up.hpp"
 
 #include <atomic>
-#include <future>
+#include <functional>
+#include <mutex>
+#include <optional>
 #include <utility>
+#include <vector>
 
 namespace node_program {
 
@@ -23,28 +26,36 @@ public:
 
   explicit leave_wish(const wake_up& main_thread) : main_thread_{main_thread} {}
 
-  /// Requests to leave, and waits for the outcome. Safe from any thread, and more than once.
-  [[nodiscard]] outcome make() {
+  /// Requests to leave. `then` receives the outcome in any thread, and must only hand it over. Safe
+  /// from any thread, and more than once.
+  void make(std::function<void(const outcome&)> then) {
+    const std::lock_guard lock{mutex_};
+    if (outcome_)
+      return then(*outcome_);
+    waiting_.push_back(std::move(then));
     made_ = true;
     main_thread_.notify();
-    return outcome_.get();
   }
 
   [[nodiscard]] bool is_made() const { return made_; }
 
   /// Sets the outcome. Later calls have no effect. The main thread must always call it before it
-  /// ends, because another thread may be waiting in `make`.
+  /// ends, because a request may be waiting.
   void answer(outcome what) {
-    if (!std::exchange(answered_, true))
-      promise_.set_value(std::move(what));
+    const std::lock_guard lock{mutex_};
+    if (outcome_)
+      return;
+    outcome_ = std::move(what);
+    for (const auto& then : std::exchange(waiting_, {}))
+      then(*outcome_);
   }
 
 private:
   const wake_up& main_thread_;
   std::atomic<bool> made_ = false;
-  std::promise<outcome> promise_;
-  const std::shared_future<outcome> outcome_ = promise_.get_future().share();
-  bool answered_ = false;
+  std::mutex mutex_;
+  std::optional<outcome> outcome_;
+  std::vector<std::function<void(const outcome&)>> waiting_;
 };
 
 } // namespace node_program

@@ -141,6 +141,8 @@ inline constexpr std::array admin_errors{
 inline constexpr std::array protocol_errors{
     http_error{"unauthorized", 401, not_applied, false,
                "the token of this port is missing or wrong"},
+    http_error{"forbidden", 403, not_applied, false,
+               "the token only reads, or the origin of a preflight request is not listed"},
     http_error{"no_such_route", 404, not_applied, false, "the path does not exist"},
     http_error{"method_not_allowed", 405, not_applied, false,
                "the path does not support this method; `Allow` lists the supported methods"},

@@ -10,11 +10,23 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace node_program {
+
+enum class body_kind : std::uint8_t { none, json, bytes, text, events };
+
+/// The properties of a route that only `/openapi.json` needs.
+struct route_shape {
+  body_kind takes = body_kind::none; ///< a route whose help begins with JSON always takes JSON
+  body_kind gives = body_kind::json;
+  std::vector<std::string> headers = {};  ///< the request headers that the route honors
+  std::vector<std::string> required = {}; ///< the parameters that a request must have
+};
 
 /// One line of the table of an API.
 template <class Handler> struct http_route {
@@ -25,6 +37,7 @@ template <class Handler> struct http_route {
   Handler serve = nullptr;
   std::string parameters = {};
   std::string_view help = {};
+  route_shape shape = {};
 };
 
 /// Returns the route of a request, or the response that refuses it.

@@ -175,6 +175,10 @@ void http_server::demand_tls(certificate_source from) {
   port_->port.certificate = std::move(from);
 }
 
+void http_server::allow(cors_rules origins) {
+  port_->port.origins = std::move(origins);
+}
+
 void http_server::start(answerer answer, trouble_listener trouble) {
   port_->port.answer = std::move(answer);
   port_->port.trouble = std::move(trouble);

@@ -9,6 +9,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
+#include "cors_rules.hpp"
 #include "http_limits.hpp"
 #include "http_message.hpp"
 #include "io_loop.hpp"
@@ -56,6 +57,9 @@ public:
 
   /// Makes all connections use TLS. Call it before `start`.
   void demand_tls(certificate_source from);
+
+  /// Adds the headers of CORS to all responses, also to refusals. Call it before `start`.
+  void allow(cors_rules origins);
 
   void start(answerer answer, trouble_listener trouble = {});
 

@@ -6,18 +6,24 @@
 
 #include <understudy/protocol/endpoint.hpp>
 
+#include "cors_rules.hpp"
+
 #include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace node_program {
 
 struct port_options {
   std::string certificate = {}; ///< empty: plain HTTP
   std::string key = {};
-  std::string token_file = {}; ///< empty: requests need no token
-  std::string url = {};        ///< empty: derived from the address of the port
+  std::string token_file = {};      ///< empty: requests need no token
+  std::string url = {};             ///< empty: derived from the address of the port
+  std::string read_token_file = {}; ///< with the tokens that only read
+  std::vector<std::string> allowed_origins = {};
 
   friend bool operator==(const port_options&, const port_options&) = default;
 };
@@ -45,6 +51,14 @@ struct port_options {
   if (place.ends_with(default_port))
     place.resize(place.size() - default_port.size());
   return scheme + place;
+}
+
+/// Returns the origins whose web pages may use a port.
+[[nodiscard]] inline cors_rules origins_of(const port_options& port) {
+  std::vector<std::string> all;
+  for (const auto& url : port.allowed_origins)
+    all.push_back(origin_of(url).value_or(url));
+  return cors_rules{std::move(all)};
 }
 
 /// Returns the URL at which browsers reach a port, in the form of `origin_of`. `own_host` replaces

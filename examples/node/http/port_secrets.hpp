@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Keeps the certificate and the token of a port, and renews them from their files.
+/// Keeps the certificate and the tokens of a port, and renews them from their files.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/security/tls_context.hpp>
@@ -12,6 +12,7 @@
 #include <openssl/crypto.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -21,7 +22,10 @@
 
 namespace node_program {
 
-/// The certificate and the token of one port. Safe from any thread.
+/// The requests that a token admits. Each right includes the previous ones.
+enum class access_right : std::uint8_t { none, read, full };
+
+/// The certificate and the tokens of one port. Safe from any thread.
 class port_secrets {
 public:
   using tls_context = understudy::security::tls_context;
@@ -29,16 +33,20 @@ public:
   /// Call `load` before the port serves.
   explicit port_secrets(port_options from) : from_{std::move(from)} {}
 
-  /// Reads the files. If a file is invalid, its previous content stays in use. An invalid
-  /// certificate never prevents the change of a token, and vice versa.
+  /// Reads the files. If a file is invalid, its previous content stays in use. An invalid file
+  /// never prevents the change of another file.
   [[nodiscard]] understudy::expected<void> load() {
-    auto token = demands_token() ? load_token() : understudy::expected<void>{};
-    const auto certificate = demands_tls() ? load_certificate() : understudy::expected<void>{};
-    if (!token && !certificate)
-      token.error().detail += "; " + certificate.error().detail;
-    return token ? certificate : token;
+    understudy::expected<void> all;
+    for (const auto& one : {load_tokens(from_.read_token_file, read_tokens_),
+                            load_tokens(from_.token_file, full_tokens_), load_certificate()})
+      if (all)
+        all = one;
+      else if (!one)
+        all.error().detail += "; " + one.error().detail;
+    return all;
   }
 
+  [[nodiscard]] const port_options& options() const { return from_; }
   [[nodiscard]] bool demands_tls() const { return !from_.certificate.empty(); }
   [[nodiscard]] bool demands_token() const { return !from_.token_file.empty(); }
   [[nodiscard]] bool has_files() const { return demands_tls() || demands_token(); }
@@ -57,22 +65,32 @@ public:
           = use;
   }
 
-  /// Returns true if `claimed` is the token. The time is independent of where they differ.
-  [[nodiscard]] bool is_token(std::string_view claimed) const {
+  /// Returns the right of a token. A token that is in both files only reads.
+  [[nodiscard]] access_right right_of(std::string_view claimed) const {
+    // The time is independent of where two tokens differ.
+    const auto is_claimed = [&](const std::string& token) {
+      return claimed.size() == token.size()
+             && CRYPTO_memcmp(claimed.data(), token.data(), token.size()) == 0;
+    };
     const std::lock_guard lock{mutex_};
-    return !token_.empty() && claimed.size() == token_.size()
-           && CRYPTO_memcmp(claimed.data(), token_.data(), token_.size()) == 0;
+    if (std::ranges::any_of(read_tokens_, is_claimed))
+      return access_right::read;
+    return std::ranges::any_of(full_tokens_, is_claimed) ? access_right::full : access_right::none;
   }
 
 private:
-  understudy::expected<void> load_token() {
-    return read_token_file(from_.token_file).map([this](std::string next) {
+  understudy::expected<void> load_tokens(const std::string& path, std::vector<std::string>& to) {
+    if (path.empty())
+      return {};
+    return read_token_file(path).map([&](std::vector<std::string> next) {
       const std::lock_guard lock{mutex_};
-      token_ = std::move(next);
+      to = std::move(next);
     });
   }
 
   understudy::expected<void> load_certificate() {
+    if (!demands_tls())
+      return {};
     auto next = tls_context::load_for_server(from_.certificate, from_.key);
     if (!next)
       return tl::unexpected{std::move(next.error())};
@@ -87,7 +105,8 @@ private:
   const port_options from_;
   mutable std::mutex mutex_;
   std::shared_ptr<const tls_context> certificate_;
-  std::string token_;
+  std::vector<std::string> read_tokens_;
+  std::vector<std::string> full_tokens_;
 };
 
 } // namespace node_program

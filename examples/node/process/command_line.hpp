@@ -124,7 +124,8 @@ inline void add_cluster_options(CLI::App& app, program_options& o) {
       ->group(group);
   app.add_option("--restore", o.restore,
                  "found a new cluster with a file from nodectl backup, if\n"
-                 "--data is empty; later starts resume from --data")
+                 "--data is empty; later starts resume from --data; with\n"
+                 "--expect, one node that has the file restores it for all")
       ->type_name("FILE")
       ->group(group);
   app.add_option("--seed", o.seeds, "a node to enter the cluster through; can be repeated")
@@ -185,8 +186,16 @@ inline void add_port_options(CLI::App& app, const std::string& prefix, port_opti
   };
   add("-certificate", "FILE", port.certificate, "demand TLS, with this certificate (PEM)");
   add("-key", "FILE", port.key, "private key of that certificate (PEM)");
-  add("-token-file", "FILE", port.token_file, "demand the bearer token in this file");
+  add("-token-file", "FILE", port.token_file,
+      "demand a bearer token; the file has one on each line");
+  add("-read-token-file", "FILE", port.read_token_file,
+      "also admit these tokens, but only to read");
   add("-url", "URL", port.url, "URL at which browsers reach the port, if not its address");
+  app.add_option(prefix + "-allow-origin", port.allowed_origins,
+                 "let web pages of this origin use the port (CORS); * is\n"
+                 "any origin; can be repeated")
+      ->type_name("URL")
+      ->group("HTTP");
 }
 
 inline void add_service_options(CLI::App& app, program_options& o) {

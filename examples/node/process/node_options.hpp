@@ -81,7 +81,9 @@ make_node_options(const program_options& from, const trust& trusted,
   made.rules.command_bytes_max = key_value::command_bytes_max;
   if (from.leave_limit > 0)
     made.monitor.leave_limit = seconds(from.leave_limit);
-  if (!from.recover.empty()) {
+  if (from.expect > 0) { // the nodes choose the one that restores
+    made.restore = from.restore;
+  } else if (!from.recover.empty()) {
     auto left = understudy::open_remains(from.recover, made.on_loading);
     if (!left)
       return tl::unexpected<understudy::failure>{std::move(left.error())};

@@ -135,9 +135,10 @@ inline void check_beginning(const program_options& o, complaint_list& found) {
 inline void check_restore(const program_options& o, complaint_list& found) {
   if (o.restore.empty())
     return;
-  if (o.found || o.expect != 0 || !o.seeds.empty() || !o.recover.empty())
-    found.emplace_back(
-        "--restore founds a new cluster, so remove --found, --expect, --seed and --recover");
+  if (o.found || !o.recover.empty())
+    found.emplace_back("--restore founds a new cluster, so remove --found and --recover");
+  if (!o.seeds.empty() && o.expect == 0)
+    found.emplace_back("--restore with --seed needs --expect, so that only one node restores");
   if (o.data.empty())
     found.emplace_back("--restore needs --data, or each restart would return to the backup; "
                        "--recover works without a directory");
@@ -188,6 +189,15 @@ inline void check_port(const std::string& prefix, const port_options& port, comp
   check_file(prefix + "-certificate", port.certificate, found);
   check_file(prefix + "-key", port.key, found);
   check_file(prefix + "-token-file", port.token_file, found);
+  check_file(prefix + "-read-token-file", port.read_token_file, found);
+  if (!port.read_token_file.empty() && port.token_file.empty())
+    found.push_back(prefix + "-read-token-file needs " + prefix
+                    + "-token-file, or callers without a token could write");
+  for (const auto& url : port.allowed_origins)
+    if (url != cors_rules::any && !origin_of(url))
+      found.push_back(
+          prefix + "-allow-origin must be http://HOST[:PORT], https://HOST[:PORT] or *, but is "
+          + in_quotes(url));
   if (!port.url.empty() && !origin_of(port.url))
     found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
                     + in_quotes(port.url));
@@ -198,8 +208,9 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   const auto admin = address_of("--admin", o.admin, found);
   check_port("--admin", o.admin_port, found);
   if (o.admin.empty() && o.admin_port != port_options{})
-    found.emplace_back(
-        "--admin-certificate, --admin-key, --admin-token-file and --admin-url need --admin");
+    found.emplace_back("the options that begin with --admin- need --admin");
+  if (!o.admin_port.allowed_origins.empty() && o.admin_port.token_file.empty())
+    found.emplace_back("--admin-allow-origin needs --admin-token-file");
   const bool is_protected = !o.admin_port.certificate.empty() && !o.admin_port.token_file.empty();
   if (admin && !understudy::protocol::is_loopback(admin->host) && !is_protected && !o.insecure)
     found.push_back("--admin " + in_quotes(o.admin)

@@ -59,7 +59,7 @@ stored_index(const std::string& directory) {
   return understudy::fail(understudy::errc::cluster_mismatch,
                           directory
                               + " contains the data of a cluster, which --restore never replaces; "
-                                "set --data to an empty directory");
+                                "set --data to an empty directory, or remove --restore");
 }
 
 } // namespace node_program

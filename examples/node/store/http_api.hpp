@@ -12,6 +12,7 @@
 #include "../http/error_answer.hpp"
 #include "../http/http_message.hpp"
 #include "../http/http_routes.hpp"
+#include "../http/openapi.hpp"
 #include "http_call.hpp"
 #include "key_handlers.hpp"
 #include "lock_handlers.hpp"
@@ -84,6 +85,7 @@ private:
   }
 
   static void list_routes(http_call& c) { c.reply(list_of(routes)); }
+  static void describe_routes(http_call& c) { c.reply(openapi_answer("understudy store", routes)); }
 
   void count(int status, clock::duration took) {
     auto& counters = state_.counters;
@@ -96,11 +98,15 @@ private:
   api_state state_;
 };
 
+// clang-format off
 inline const std::vector<http_api::route> http_api::routes{
     {"GET", "/kv/", true, "KEY", key_handlers::get, of_read(),
-     "returns the value of a key, with its revision as `ETag`"},
-    {"PUT", "/kv/", true, "KEY", key_handlers::put, "`ttl`, `timeout`", "sets a key to the body"},
-    {"DELETE", "/kv/", true, "KEY", key_handlers::erase, "`timeout`", "deletes a key"},
+     "returns the value of a key, with its revision as `ETag`",
+     {.gives = body_kind::bytes, .headers = {"If-Match", "If-None-Match"}}},
+    {"PUT", "/kv/", true, "KEY", key_handlers::put, "`ttl`, `timeout`", "sets a key to the body",
+     {.takes = body_kind::bytes, .headers = {"If-Match", "If-None-Match"}}},
+    {"DELETE", "/kv/", true, "KEY", key_handlers::erase, "`timeout`", "deletes a key",
+     {.headers = {"If-Match", "If-None-Match"}}},
     {"GET", "/kv", false, "", key_handlers::list,
      of_read("`prefix`, `start`, `end`, `after`, `limit`, `values`"),
      "returns a page of keys, and the index from which to watch"},
@@ -117,43 +123,56 @@ inline const std::vector<http_api::route> http_api::routes{
     {"POST", "/transact", false, "", key_handlers::transact, "`timeout`",
      R"(`{"if": [...], "then": [...], "else": [...]}`: tests, reads and writes keys in one step)"},
     {"GET", "/watch", false, "", key_handlers::watch, "`prefix`, `from`",
-     "streams the changes of keys as server-sent events"},
+     "streams the changes of keys as server-sent events",
+     {.gives = body_kind::events, .headers = {"Last-Event-ID"}}},
     {"GET", "/locks/", true, "KEY", lock_handlers::describe, of_read(),
      "returns the value of a lock, and the number of its waiters"},
     {"PUT", "/locks/", true, "KEY", lock_handlers::lock, "`ttl`, `wait`, `timeout`",
-     "creates a key that ends with the caller's session, or waits in line for it"},
+     "creates a key that ends with the caller's session, or waits in line for it",
+     {.takes = body_kind::bytes, .headers = {"Understudy-Session", "Understudy-Number"}}},
     {"DELETE", "/locks/", true, "KEY", lock_handlers::unlock, "`timeout`",
-     "deletes a lock that the caller's session holds"},
+     "deletes a lock that the caller's session holds",
+     {.headers = {"Understudy-Session", "Understudy-Number"}}},
     {"POST", "/sessions", false, "", session_handlers::open, "`ttl`, `timeout`",
      "opens a session, in which retried writes are applied only once"},
     {"PUT", "/sessions/", true, "SESSION", session_handlers::keep, "`ttl`, `timeout`",
      "keeps a session alive"},
     {"DELETE", "/sessions/", true, "SESSION", session_handlers::close, "`timeout`",
-     "closes a session"},
+     "closes a session",
+     {.gives = body_kind::none}},
     {"POST", "/queues/", true, "QUEUE", queue_handlers::push, "`delay`, `attempts`, `timeout`",
-     "adds the body to a queue as a job"},
+     "adds the body to a queue as a job",
+     {.takes = body_kind::bytes}},
     {"GET", "/queues/", true, "QUEUE", queue_handlers::count, of_read(),
      "returns the number of jobs in each state, and of waiting workers"},
     {"POST", "/claim/", true, "QUEUE", queue_handlers::claim, "`ttl`, `wait`, `timeout`",
-     "returns the oldest ready job with a token, or 204"},
+     "returns the oldest ready job with a token, or 204",
+     {.gives = body_kind::bytes}},
     {"POST", "/acknowledge/", true, "QUEUE", queue_handlers::acknowledge, "`token`, `timeout`",
-     "removes a claimed job, because it is done"},
+     "removes a claimed job, because it is done",
+     {.required = {"token"}}},
     {"POST", "/extend/", true, "QUEUE", queue_handlers::extend, "`token`, `ttl`, `timeout`",
-     "gives a claim more time"},
+     "gives a claim more time",
+     {.required = {"token"}}},
     {"POST", "/retry/", true, "QUEUE", queue_handlers::retry, "`token`, `delay`, `timeout`",
-     "ends a claim as a failed attempt"},
+     "ends a claim as a failed attempt",
+     {.required = {"token"}}},
     {"GET", "/jobs/", true, "QUEUE", queue_handlers::list, of_read("`state`, `after`, `limit`"),
      "returns a page of jobs, by default of failed jobs"},
     {"DELETE", "/jobs/", true, "QUEUE", queue_handlers::erase, "`job`, `timeout`",
-     "removes a job in any state"},
+     "removes a job in any state",
+     {.required = {"job"}}},
     {"POST", "/revive/", true, "QUEUE", queue_handlers::revive, "`job`, `timeout`",
-     "gives a failed job its attempts again"},
+     "gives a failed job its attempts again",
+     {.required = {"job"}}},
     {"POST", "/rates/", true, "KEY", rate_handlers::take,
      "`rate`, `per`, `burst`, `permits`, `timeout`",
-     "takes permits from the bucket of a key, or returns 429"},
+     "takes permits from the bucket of a key, or returns 429",
+     {.required = {"rate"}}},
     {"GET", "/rates/", true, "KEY", rate_handlers::peek,
      of_read("`rate`, `per`, `burst`, `permits`"),
-     "returns the permits in a bucket, and takes none"},
+     "returns the permits in a bucket, and takes none",
+     {.required = {"rate"}}},
     {"DELETE", "/rates/", true, "KEY", rate_handlers::refill, "`timeout`", "fills a bucket"},
     {"GET", "/limits", false, "", key_handlers::get_limits, of_read(),
      "returns the size of the table and its limits"},
@@ -169,12 +188,17 @@ inline const std::vector<http_api::route> http_api::routes{
      R"(`{"keys_max": N, "bytes_max": N}`: sets the limits of all buckets together)"},
     {"GET", "/status", false, "", state_handlers::status, "",
      "returns the state of this node and its view of the cluster"},
-    {"GET", "/metrics", false, "", state_handlers::metrics, "", "returns metrics for Prometheus"},
+    {"GET", "/metrics", false, "", state_handlers::metrics, "", "returns metrics for Prometheus",
+     {.gives = body_kind::text}},
     {"GET", "/livez", false, "", state_handlers::live, "",
      "returns 200 unless the node or its table has stopped for good; then restart the process"},
     {"GET", "/readyz", false, "", state_handlers::readiness, "",
      "returns 200 if the node is a member, has caught up, reaches a leader and is not stopping"},
-    {"GET", "/", false, "", list_routes, "", "returns this list"},
+    {"GET", "/openapi.json", false, "", describe_routes, "",
+     "returns these routes as an OpenAPI document"},
+    {"GET", "/", false, "", list_routes, "", "returns this list",
+     {.gives = body_kind::text}},
 };
+// clang-format on
 
 } // namespace node_program

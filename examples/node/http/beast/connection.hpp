@@ -245,7 +245,8 @@ private:
     const auto event = as_retry_event(request(), given);
     const auto& answer = event ? *event : given;
     auto text = head_of(
-        answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt});
+        answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt},
+        port_.origins.headers_for(request(), answer));
     if (request().method != "HEAD")
       text += answer.body;
     send(std::move(text), keep_alive ? &http_connection::await_request : &http_connection::end);
@@ -282,7 +283,8 @@ private:
   void begin_stream(http_answer answer) {
     // Some clients hold back a body without chunks until their buffer is full.
     chunked_ = reader_->is_http_11() && answer.header("Content-Length").empty();
-    auto text = head_of(answer, {.chunked = chunked_});
+    auto text
+        = head_of(answer, {.chunked = chunked_}, port_.origins.headers_for(request(), answer));
     if (request().method == "HEAD")
       return send(std::move(text), &http_connection::end);
     text += framed(std::exchange(answer.body, {}));

@@ -4,6 +4,7 @@
 /// \file
 /// The state that the connections of one port share. Only the thread of the loop uses it.
 
+#include "../cors_rules.hpp"
 #include "../error_answer.hpp"
 #include "../http_limits.hpp"
 #include "../http_server.hpp"
@@ -33,6 +34,7 @@ struct port_state {
   http_server::answerer answer = {};
   http_server::trouble_listener trouble = {};
   http_server::certificate_source certificate = {};
+  cors_rules origins = {};
 
   // Each open connection is in one of these lists, oldest first.
   connection_list regular = {};

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace node_program {
 
@@ -35,7 +36,8 @@ struct response_framing {
   return text.data();
 }
 
-[[nodiscard]] inline std::string head_of(const http_answer& what, const response_framing& how) {
+[[nodiscard]] inline std::string head_of(const http_answer& what, const response_framing& how,
+                                         const std::vector<name_value>& extra) {
   namespace http = boost::beast::http;
   const auto reason = http::obsolete_reason(static_cast<http::status>(what.status));
   std::string text;
@@ -56,6 +58,8 @@ struct response_framing {
   if (!what.more && what.status != 204 && what.status != 304)
     add("Content-Length", std::to_string(what.body.size()));
   for (const auto& [name, value] : what.headers)
+    add(name, value);
+  for (const auto& [name, value] : extra)
     add(name, value);
   text += "\r\n";
   return text;
