@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Sends admin requests to nodes of the program `node`, for operators and scripts. docs/operating.md
-// is the manual.
+// Sends admin requests, reads and writes to nodes of the program `node`, for operators and scripts.
+// docs/operating.md is the manual.
 
 #include "node/http/token_file.hpp"
 #include "nodectl/commands.hpp"
 #include "nodectl/http_admin_client.hpp"
+#include "nodectl/key_commands.hpp"
 #include "nodectl/options.hpp"
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -14,6 +15,7 @@
 #include <cstddef>
 #include <iostream>
 #include <string>
+#include <vector>
 
 namespace nodectl {
 
@@ -26,19 +28,24 @@ std::size_t terminal_rows() {
 }
 
 exit_code run(const options& told) {
-  const auto token = told.token_file.empty() ? std::vector<std::string>(1)
-                                             : node_program::read_token_file(told.token_file);
-  if (!token) {
-    std::cerr << "nodectl: " << token.error().detail << '\n';
+  const auto tokens = told.token_file.empty() ? std::vector<std::string>(1)
+                                              : node_program::read_token_file(told.token_file);
+  if (!tokens) {
+    std::cerr << "nodectl: " << tokens.error().detail << '\n';
     return exit_code::bad_options;
   }
-  http_admin_client nodes{
-      {.timeout = as_duration(told.timeout), .authority = told.authority, .token = token->front()}};
+  http_admin_client nodes{{.timeout = as_duration(told.timeout),
+                           .authority = told.authority,
+                           .token = tokens->front(),
+                           .option = told.address_option()}};
+  const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  if (is_key_command(told.command))
+    return key_commands{told, nodes, std::cin, std::cout, std::cerr, is_terminal}.run();
   return commands{told,
                   nodes,
                   std::cout,
                   std::cerr,
-                  ::isatty(STDOUT_FILENO) ? terminal_rows : nullptr,
+                  is_terminal ? terminal_rows : nullptr,
                   ::isatty(STDERR_FILENO) == 1}
       .run();
 }
@@ -49,6 +56,7 @@ exit_code run(const options& told) {
 
 int main(int argc, char** argv) {
   using namespace nodectl;
+  std::ios::sync_with_stdio(false); // otherwise a read error looks like the end of the input
   const auto line = read_command_line(argc, argv);
   if (line.over) {
     (line.status == exit_code::done ? std::cout : std::cerr) << line.text << std::flush;

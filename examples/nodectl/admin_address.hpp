@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Parses the addresses in `--admin`.
+/// Parses the addresses in `--admin` and `--http`.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/protocol/endpoint.hpp>

@@ -31,6 +31,8 @@ struct request {
   /// Receives the parts of a response that is a file, and its approximate size. Returns false to
   /// end the transfer.
   std::function<bool(std::string_view, std::uint64_t size)> on_file = {};
+  std::vector<std::pair<std::string, std::string>> headers = {};
+  bool takes_bytes = false; ///< the response is a value
 };
 
 /// Returns the request of a command in `admin_table`, without arguments.
@@ -50,6 +52,7 @@ struct reply {
   int status = 0;
   nlohmann::json body = {}; ///< an object, if the node replied
   std::string why = {};     ///< reason, if the node did not reply
+  std::string bytes = {};   ///< the body, if it is a value
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }
 };
@@ -62,14 +65,14 @@ struct reply {
   if (got.how == contact::silent)
     return prefix + "sent no valid reply: " + got.why + '\n';
   const auto error = text_in(got.body, "error");
-  const auto* fix = error == "unauthorized" ? "; check --token-file"
+  const auto* fix = error == "unauthorized" || error == "forbidden" ? "; check --token-file"
                     : error == "no_such_route"
-                        ? "; the node is of an older release, or this is not its admin port"
+                        ? "; the node is of an older release, or this is its other port"
                         : "";
   return prefix + error + ": " + text_in(got.body, "detail") + fix + '\n';
 }
 
-/// Sends requests to the admin API of nodes.
+/// Sends requests to the admin port or the HTTP port of nodes.
 class admin_client {
 public:
   admin_client() = default;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Executes the commands of nodectl: chooses the nodes to ask, and prints their replies.
+/// Executes the admin commands of nodectl: chooses the nodes to ask, and prints their replies.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
@@ -17,6 +17,7 @@
 #include "backup_contents.hpp"
 #include "events.hpp"
 #include "json_text.hpp"
+#include "node_asker.hpp"
 #include "options.hpp"
 #include "progress_line.hpp"
 #include "restore.hpp"
@@ -116,7 +117,7 @@ private:
       if (got.succeeded())
         all.emplace_back(at, std::move(got.body));
       else
-        complain(at, got);
+        asker_.complain(at, got);
     }
     return all;
   }
@@ -126,7 +127,7 @@ private:
     for (auto& [at, said] : ask_all(what))
       all.push_back(std::move(said));
     out_ << status_table(all);
-    return show_complaints(all.empty() ? exit_code::unknown : exit_code::done);
+    return asker_.show_complaints(all.empty() ? exit_code::unknown : exit_code::done);
   }
 
   exit_code journal(const request& what) {
@@ -136,7 +137,7 @@ private:
     for (const auto& [at, said] : nodes) {
       const auto got = nodes_.ask(at, what);
       if (!got.succeeded()) {
-        complain(at, got);
+        asker_.complain(at, got);
         continue;
       }
       any = true;
@@ -147,7 +148,7 @@ private:
     }
     if (any)
       out_ << journal_table(std::move(lines));
-    return show_complaints(any ? exit_code::done : exit_code::unknown);
+    return asker_.show_complaints(any ? exit_code::done : exit_code::unknown);
   }
 
   exit_code events(request what) {
@@ -156,7 +157,7 @@ private:
     event_printer printer{out_, err_};
     printer.print(histories);
     if (histories.empty() || !follows)
-      return show_complaints(histories.empty() ? exit_code::unknown : exit_code::done);
+      return asker_.show_complaints(histories.empty() ? exit_code::unknown : exit_code::done);
     printer.follow(told_.addresses, nodes_);
     return exit_code::done;
   }
@@ -178,10 +179,10 @@ private:
                              : "several reachable nodes have the name ")
            << detail::in_quotes(told_.node)
            << (found.empty() ? understudy::hint_at(told_.node, names) : "; use an id") << '\n';
-      return show_complaints(nodes.size() < told_.addresses.size() ? exit_code::unknown
-                                                                   : exit_code::no);
+      return asker_.show_complaints(nodes.size() < told_.addresses.size() ? exit_code::unknown
+                                                                          : exit_code::no);
     }
-    complaints_.clear();
+    asker_.forget_complaints();
     return send(row, found);
   }
 
@@ -203,7 +204,7 @@ private:
       out_ << "saved " << draft.size() << " bytes, up to " << last_entry_of(**data) << '\n';
       return exit_code::done;
     }
-    return show_complaints(exit_code::unknown);
+    return asker_.show_complaints(exit_code::unknown);
   }
 
   /// Writes the data of one node to `draft`, and verifies it. Adds a complaint and returns nothing
@@ -229,7 +230,7 @@ private:
         return tl::unexpected{data.error()};
       got = {.how = contact::silent, .why = printable(data.error().detail)};
     }
-    complain(at, got);
+    asker_.complain(at, got);
     return std::nullopt;
   }
 
@@ -282,45 +283,8 @@ private:
   template <class Use>
   exit_code ask_until_answered(const std::vector<std::string>& places, const request& what,
                                Use use) {
-    for (const auto& at : places) {
-      const auto got = nodes_.ask(at, what);
-      if (got.succeeded())
-        return use(got.body);
-      complain(at, got);
-      if (is_for_others(got, what.method == "GET"))
-        continue;
-      if (is_certain(got))
-        return show_complaints(exit_code::no);
-      complaints_ += "nodectl: the outcome is unknown; the request may still be executed\n";
-      break;
-    }
-    return show_complaints(exit_code::unknown);
-  }
-
-  /// Returns true if the node certainly did not execute the request.
-  [[nodiscard]] static bool is_certain(const reply& got) {
-    return got.how == contact::unreachable || text_in(got.body, "certainty") == "not_applied";
-  }
-
-  /// Returns true if the next node may succeed, because this node is stopping or is not the leader.
-  ///
-  /// nodectl stops at a change that may have been executed. It also stops at a change that timed
-  /// out, because the change would time out again.
-  [[nodiscard]] static bool is_for_others(const reply& got, bool question) {
-    if (got.how != contact::answered)
-      return question || got.how == contact::unreachable;
-    if (question)
-      return got.status >= 500;
-    return (got.status == 500 || got.status == 503) && is_certain(got);
-  }
-
-  void complain(const std::string& at, const reply& got) {
-    complaints_ += complaint_about(at, got);
-  }
-
-  exit_code show_complaints(exit_code status) {
-    err_ << complaints_;
-    return status;
+    const auto got = asker_.ask(places, what);
+    return got ? use(got->body) : got.error();
   }
 
   const options& told_;
@@ -329,7 +293,7 @@ private:
   std::ostream& err_;
   terminal_height height_;
   std::ostream* terminal_; ///< shows the progress; may be null
-  std::string complaints_; ///< printed if no node replied, or if all nodes were asked
+  node_asker asker_{nodes_, err_};
 };
 
 } // namespace nodectl

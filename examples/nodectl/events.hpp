@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "admin_client.hpp"
+#include "event_reader.hpp"
 #include "json_text.hpp"
 #include "tables.hpp"
 
@@ -84,10 +85,10 @@ private:
 
   /// Reads one stream to its end. Returns true if the output is still open.
   bool read_stream(const std::string& at, admin_client& nodes) {
-    std::string unread;
+    event_reader reader{line_bytes_max};
     auto stream = plain_request("events");
     stream.query.emplace_back("follow", "true");
-    stream.on_stream = [&](std::string_view part) { return take_lines(at, unread += part); };
+    stream.on_stream = [&](std::string_view part) { return take(at, reader, part); };
     const auto got = nodes.ask(at, stream);
     const auto complaint = got.succeeded() ? "nodectl: " + at + ": the stream ended; reconnecting\n"
                                            : complaint_about(at, got);
@@ -97,21 +98,18 @@ private:
     return out_.good();
   }
 
-  /// Prints and removes the complete lines of `unread`. Returns true if the stream may continue.
-  bool take_lines(const std::string& at, std::string& unread) {
-    constexpr std::string_view field = "data: ";
+  /// Prints the events that `part` completes. Returns true if the stream may continue.
+  bool take(const std::string& at, event_reader& reader, std::string_view part) {
     const std::lock_guard lock{mutex_};
     if (!std::exchange(sources_[at].complaint, {}).empty())
       err_ << "nodectl: " << at << ": connected\n";
-    for (auto end = unread.find('\n'); end != unread.npos; end = unread.find('\n')) {
-      if (const std::string_view line{unread.data(), end}; line.starts_with(field)) {
-        const auto event = nlohmann::json::parse(line.substr(field.size()), nullptr, false);
-        if (event.is_object() && advance(at, event))
-          out_ << event_line(event);
-      }
-      unread.erase(0, end + 1);
-    }
-    return out_.flush() && unread.size() <= line_bytes_max;
+    const bool is_valid = reader.read(part, [&](const sent_event& sent) {
+      const auto event = nlohmann::json::parse(sent.data, nullptr, false);
+      if (event.is_object() && advance(at, event))
+        out_ << event_line(event);
+      return true;
+    });
+    return out_.flush() && is_valid;
   }
 
   /// Returns true if the event is new. Reports events that the node dropped before this event.

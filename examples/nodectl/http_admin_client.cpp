@@ -39,7 +39,7 @@ using std::chrono::milliseconds;
 using tcp = asio::ip::tcp;
 
 /// Maximum size of a response that is neither a stream nor a file.
-constexpr std::size_t json_bytes_max = std::size_t{64} << 20;
+constexpr std::size_t body_bytes_max = std::size_t{64} << 20;
 constexpr std::size_t part_bytes = std::size_t{64} << 10;
 
 reply unreachable(std::string why) {
@@ -68,8 +68,9 @@ public:
   }
 
   /// Begins TLS with a server that has a certificate for `host`. Returns the failure, if any.
-  std::optional<reply> secure(const std::string& host, const std::string& authority,
+  std::optional<reply> secure(const std::string& host, const http_options& with,
                               milliseconds limit) {
+    const auto& authority = with.authority;
     const understudy::security::detail::ssl_context_ptr rules{SSL_CTX_new(TLS_client_method())};
     if (!rules)
       return unreachable("TLS cannot be set up");
@@ -83,10 +84,10 @@ public:
     if (!await(limit, [&](auto done) { stream_.handshake(asio::ssl::stream_base::client, done); }))
       return std::nullopt;
     if (const auto verdict = SSL_get_verify_result(&session); verdict != X509_V_OK)
-      return unreachable(
-          std::string{"its certificate is not trusted; check --authority and the host in --admin ("}
-          + X509_verify_cert_error_string(verdict) + ')');
-    return unreachable("the TLS handshake failed; check that the node has --admin-certificate");
+      return unreachable("its certificate is not trusted; check --authority and the host in "
+                         + with.option + " (" + X509_verify_cert_error_string(verdict) + ')');
+    return unreachable("the TLS handshake failed; check that the node has " + with.option
+                       + "-certificate");
   }
 
   error_code write(std::string_view text, milliseconds limit) {
@@ -145,7 +146,7 @@ private:
 /// Reads a response, and passes a stream or a file on in parts.
 class response_reader {
 public:
-  explicit response_reader(const request& of) : asked_{of} {
+  response_reader(const request& of, const http_options& with) : asked_{of}, options_{with} {
     parser_.body_limit(std::numeric_limits<std::uint64_t>::max()); // a backup can have any size
   }
 
@@ -186,8 +187,8 @@ private:
     if (is_file())
       return asked_.on_file(part, std::max(number_in("Content-Length"),
                                            number_in(node_program::estimated_length_header)));
-    json_ += part;
-    return json_.size() <= json_bytes_max;
+    body_ += part;
+    return body_.size() <= body_bytes_max;
   }
 
   [[nodiscard]] reply result(error_code failed) const {
@@ -196,9 +197,11 @@ private:
     const auto status = static_cast<int>(parser_.get().result_int());
     if (is_stream() || is_file())
       return {.status = status, .body = nlohmann::json::object()};
-    auto parsed = nlohmann::json::parse(json_, nullptr, false);
-    if (!parsed.is_object())
-      return silent("the response is not from a node's admin API; check --admin");
+    if (asked_.takes_bytes && has_type("application/octet-stream"))
+      return {.status = status, .body = nlohmann::json::object(), .bytes = body_};
+    auto parsed = nlohmann::json::parse(body_, nullptr, false);
+    if (!parsed.is_object() || (asked_.takes_bytes && status < 400))
+      return silent("the response is not from a node's API; check " + options_.option);
     return {.status = status, .body = std::move(parsed)};
   }
 
@@ -217,9 +220,10 @@ private:
   }
 
   const request& asked_;
+  const http_options& options_;
   http::response_parser<http::buffer_body> parser_;
   std::vector<char> part_ = std::vector<char>(part_bytes);
-  std::string json_;
+  std::string body_;
 };
 
 std::string text_of(const request& what, const admin_address& to, const std::string& token) {
@@ -229,6 +233,8 @@ std::string text_of(const request& what, const admin_address& to, const std::str
               + std::to_string(what.body.size()) + "\r\n";
   if (!token.empty())
     text += "Authorization: Bearer " + token + "\r\n";
+  for (const auto& [name, value] : what.headers)
+    text += name + ": " + value + "\r\n";
   if (what.on_file)
     text += std::string{"Accept: "} + node_program::remains_type_2 + ", */*\r\n";
   return text + "\r\n" + what.body;
@@ -245,12 +251,13 @@ reply http_admin_client::ask(const std::string& address, const request& what) {
   if (auto failure = link.open(to->at, limit))
     return std::move(*failure);
   if (to->uses_tls())
-    if (auto failure = link.secure(to->at.host, options_.authority, limit))
+    if (auto failure = link.secure(to->at.host, options_, limit))
       return std::move(*failure);
   if (link.write(text_of(what, *to, options_.token), limit))
     return silent("the connection closed or timed out");
   // Longer than the node's own timeout, so that the node can report the timeout.
-  return response_reader{what}.read(link, what.timeout.value_or(limit + std::chrono::seconds{5}));
+  return response_reader{what, options_}.read(
+      link, what.timeout.value_or(limit + std::chrono::seconds{5}));
 }
 
 } // namespace nodectl

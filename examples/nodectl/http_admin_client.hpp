@@ -14,8 +14,9 @@ namespace nodectl {
 
 struct http_options {
   std::chrono::milliseconds timeout = {};
-  std::string authority = {}; ///< path of the trusted certificates; empty: those of the system
-  std::string token = {};     ///< empty: requests have no header `Authorization`
+  std::string authority = {};     ///< path of the trusted certificates; empty: those of the system
+  std::string token = {};         ///< empty: requests have no header `Authorization`
+  std::string option = "--admin"; ///< the option with the addresses, for error texts
 };
 
 /// Opens one connection for each request.

@@ -14,6 +14,8 @@
 #include "../node/process/command_line.hpp"
 #include "../node/process/program_options.hpp"
 #include "admin_address.hpp"
+#include "exit_code.hpp"
+#include "key_options.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -27,16 +29,8 @@
 
 namespace nodectl {
 
-/// The exit codes. --help and docs/operating.md also list them.
-enum class exit_code : int {
-  done = 0,        ///< done; `safe-to-stop`: yes
-  no = 1,          ///< rejected, nothing changed; `safe-to-stop`: no
-  bad_options = 2, ///< the options are invalid, and no request was sent
-  unknown = 3,     ///< no node replied, or the outcome is unknown
-};
-
 struct options {
-  std::vector<std::string> addresses = {}; ///< of the nodes' admin APIs
+  std::vector<std::string> addresses = {}; ///< of the nodes' ports that the command uses
   double timeout = 30;
   std::string authority = {}; ///< path of the certificates that are trusted for https
   std::string token_file = {};
@@ -50,7 +44,13 @@ struct options {
   std::string program = {};                         ///< for `restore`; empty: search beside nodectl
   std::vector<std::string> node_options = {};       ///< for `restore`
   double interval = 1;                              ///< seconds between two tables of `top`
-  std::uint32_t count = 0;                          ///< tables after which `top` ends; 0: no limit
+  std::uint32_t count = 0;                          ///< ends `top` and `watch`; 0: no limit
+  key_options keys = {};
+
+  /// Returns the option that has `addresses`.
+  [[nodiscard]] std::string address_option() const {
+    return is_key_command(command) ? "--http" : "--admin";
+  }
 };
 
 [[nodiscard]] inline std::chrono::milliseconds as_duration(double seconds) {
@@ -88,12 +88,16 @@ EXAMPLES
   nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
   nodectl recover d.left /var/lib/a /var/lib/b
+  nodectl --http 127.0.0.1:8081,127.0.0.1:8082 put colors/apple red
+  nodectl --http 127.0.0.1:8081 get logo > logo.png
+  nodectl --http 127.0.0.1:8081,127.0.0.1:8082 watch --initial colors/
 
 EXIT STATUS
   0   Done. For safe-to-stop: yes.
   1   Rejected, and nothing changed. For safe-to-stop: no. For verify: the file is unusable.
   2   The options are invalid. No request was sent.
-  3   No node replied, or the outcome is unknown. Requests can be repeated safely.
+  3   No node replied, or the outcome is unknown. Admin requests can be repeated safely.
+  4   The key does not exist, or --if-revision does not hold. Nothing changed.
 
 docs/operating.md is the complete manual.
 )";
@@ -138,8 +142,9 @@ inline void read_setting(const std::string& text, nlohmann::ordered_json& to,
 /// Checks one address. A forgotten `https://` must not skip TLS or expose the token.
 inline void check_address(const std::string& text, const options& o,
                           std::vector<std::string>& found) {
-  const auto complain
-      = [&](const std::string& why) { found.push_back("--admin " + in_quotes(text) + ": " + why); };
+  const auto complain = [&](const std::string& why) {
+    found.push_back(o.address_option() + ' ' + in_quotes(text) + ": " + why);
+  };
   const auto address = parse_admin_address(text);
   if (!address)
     return complain(address.error().detail);
@@ -155,6 +160,8 @@ inline void check_address(const std::string& text, const options& o,
   const auto* row = node_program::find_admin_request(o.command);
   if (o.addresses.empty() && (row || o.command == "top"))
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
+  if (o.addresses.empty() && is_key_command(o.command))
+    found.emplace_back("--http is missing; set it to the HOST:PORT of a node's HTTP API");
   for (const auto& at : o.addresses)
     check_address(at, o, found);
   node_program::detail::check_file("--authority", o.authority, found);
@@ -258,6 +265,11 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
   }
 }
 
+inline void add_addresses(CLI::App& app, const char* name, std::vector<std::string>& to,
+                          const char* help) {
+  app.add_option(name, to, help)->type_name("HOST:PORT")->delimiter(',')->allow_extra_args(false);
+}
+
 inline void add_top(CLI::App& app, options& o) {
   auto* top = app.add_subcommand("top", "show the members and refresh the table until Ctrl-C");
   top->add_option("--interval", o.interval, "time between two tables, from 0.1 to 3600")
@@ -294,24 +306,26 @@ inline void add_file_commands(CLI::App& app, options& o) {
   command_line result;
   auto& o = result.options;
   std::vector<std::string> settings;
-  CLI::App app{"Manages the nodes of a cluster through their admin APIs.", "nodectl"};
+  std::vector<std::string> http_addresses;
+  CLI::App app{"Manages the nodes of a cluster, and reads and writes its keys.", "nodectl"};
   app.get_formatter()->column_width(33);
   app.set_help_flag("--help", "print this help");
   app.set_version_flag("--version", node_program::version_text(), "print the version");
   app.fallthrough();
   app.require_subcommand(0, 1); // `explain` reports a missing or misspelt command
-  app.add_option("--admin", o.addresses,
-                 "admin APIs of one or more nodes, separated by commas;\n"
-                 "if a node does not reply, nodectl asks the next one;\n"
-                 "use https://HOST:PORT for a port with TLS")
-      ->type_name("HOST:PORT")
-      ->delimiter(',')
-      ->allow_extra_args(false);
+  detail::add_addresses(app, "--admin", o.addresses,
+                        "admin APIs of one or more nodes, separated by commas;\n"
+                        "if a node does not reply, nodectl asks the next one;\n"
+                        "use https://HOST:PORT for a port with TLS");
+  detail::add_addresses(app, "--http", http_addresses,
+                        "HTTP APIs of nodes, in the form of --admin; for get,\n"
+                        "put, delete, list and watch");
   app.add_option("--authority", o.authority,
                  "PEM certificates of the authorities to trust for https;\n"
                  "default: those of the system")
       ->type_name("FILE");
-  app.add_option("--token-file", o.token_file, "file with the token of the admin APIs")
+  app.add_option("--token-file", o.token_file,
+                 "file with the token of these APIs on its first line")
       ->type_name("FILE");
   app.add_option("--timeout", o.timeout, "maximum time to wait for a silent node")
       ->type_name("SECONDS")
@@ -319,6 +333,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   detail::add_top(app, o);
   detail::add_admin_requests(app, o, settings);
   detail::add_file_commands(app, o);
+  detail::add_key_commands(app, o.keys, o.count);
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {
@@ -341,7 +356,11 @@ inline void add_file_commands(CLI::App& app, options& o) {
     return result;
   o.command = app.get_subcommands().front()->get_name();
   std::erase(o.node_options, "--"); // a customary separator, which CLI11 keeps after FILE
+  if (is_key_command(o.command))
+    o.addresses = std::move(http_addresses);
   auto found = detail::complaints(o);
+  if (is_key_command(o.command))
+    detail::read_key_arguments(o.command, o.keys, found);
   for (const auto& one : settings)
     detail::read_setting(one, o.settings, found);
   std::string text;

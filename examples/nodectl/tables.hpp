@@ -77,18 +77,56 @@ inline void add_remark(std::string& to, const std::string& what) {
     to += (to.empty() ? "" : "; ") + what;
 }
 
-/// Returns the remarks on a member. `own` is the status that it reports itself, or null.
-[[nodiscard]] inline std::string remarks_on(const nlohmann::json& member,
-                                            const nlohmann::json& own) {
+/// The state of one member, according to all nodes that replied to nodectl.
+struct member_view {
+  nlohmann::json member = {}; ///< its row in the most current status
+  nlohmann::json own = {};    ///< its own status, or null
+  nlohmann::json report = {}; ///< its report to another node, or null
+  std::string missed_by = {}; ///< names of the nodes that have no contact with it
+};
+
+/// Returns true if the node with this status has no contact with a member in it. Without a survey,
+/// only a leader knows that, and only of voters.
+[[nodiscard]] inline bool misses(const nlohmann::json& status, const nlohmann::json& member) {
+  if (const auto replies = part_in(member, "replies"); replies.is_boolean())
+    return replies == false;
+  return text_in(status, "role") == "leader" && text_in(member, "role") == "follower"
+         && part_in(member, "in_contact") == false;
+}
+
+[[nodiscard]] inline member_view view_of(const nlohmann::json& member,
+                                         const std::vector<nlohmann::json>& all) {
+  member_view view;
+  view.member = member;
+  const auto id = text_in(member, "id");
+  for (const auto& status : all) {
+    if (text_in(status, "id") == id)
+      view.own = status;
+    for (const auto& row : items_in(status, "members")) {
+      if (text_in(row, "id") != id)
+        continue;
+      if (misses(status, row))
+        view.missed_by += (view.missed_by.empty() ? "" : ", ") + called(status);
+      else if (row.contains("report"))
+        view.report = row.at("report");
+    }
+  }
+  return view;
+}
+
+[[nodiscard]] inline std::string remarks_on(const member_view& view) {
+  const auto& [member, own, report, missed_by] = view;
   std::string text;
-  if (own.is_null())
-    add_remark(text, "no report");
+  if (own.is_null() && report.is_null())
+    add_remark(text, missed_by.empty() ? "no report" : "no contact");
+  else if (!missed_by.empty())
+    add_remark(text, "no contact with " + missed_by);
   if (part_in(member, "present") == false)
     add_remark(text, "marked as leaving or evicted");
   const auto leaving = text_in(own, "leaving");
   if (const auto progress = text_in(part_in(own, "catch_up"), "detail"); !progress.empty())
     add_remark(text, "catching up: " + progress);
-  add_remark(text, text_in(own, "why_not_voter"));
+  add_remark(text, text_in(own.is_null() ? report : own, "why_not_voter"));
   if (is_true(member, "pinned") && text.find("pinned") == std::string::npos)
     add_remark(text, "pinned");
   if (is_true(own, "draining") || (!leaving.empty() && leaving != "none"))
@@ -96,15 +134,17 @@ inline void add_remark(std::string& to, const std::string& what) {
   const auto trouble = part_in(own, "trouble");
   if (trouble.is_object())
     add_remark(text, text_in(trouble, "error") + ": " + text_in(trouble, "detail"));
+  if (const auto problem = text_in(report, "problem"); text.find(problem) == std::string::npos)
+    add_remark(text, problem);
   return text;
 }
 
 /// Returns the lag that the member reports, or else the lag that the leader knows.
-[[nodiscard]] inline std::string lag_of(const nlohmann::json& member, const nlohmann::json& own,
-                                        const nlohmann::json& best) {
-  if (!own.is_null())
-    return text_in(own, "lag");
-  const auto match = number_in(member, "match");
+[[nodiscard]] inline std::string lag_of(const member_view& view, const nlohmann::json& best) {
+  if (!view.own.is_null())
+    return text_in(view.own, "lag");
+  const auto match
+      = view.report.is_null() ? number_in(view.member, "match") : number_in(view.report, "applied");
   const auto commit = number_in(part_in(best, "log"), "commit");
   if (match == 0)
     return {};
@@ -131,23 +171,27 @@ inline void add_remark(std::string& to, const std::string& what) {
   return "all members are updated: finish with use-protocol " + std::to_string(usable) + '\n';
 }
 
-[[nodiscard]] inline std::vector<std::string>
-row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::json& best) {
+[[nodiscard]] inline std::vector<std::string> row_of(const member_view& view,
+                                                     const nlohmann::json& best) {
+  const auto& [member, own, report, missed_by] = view;
   return {called(member),
-          text_in(own.is_null() ? member : own, "role"),
+          text_in(!own.is_null()      ? own
+                  : !report.is_null() ? report
+                                      : member,
+                  "role"),
           text_in(member, "rank"),
-          lag_of(member, own, best),
+          lag_of(view, best),
           text_in(own.is_null() ? member : own, "machine_version"),
           place_of(member),
-          remarks_on(member, own)};
+          remarks_on(view)};
 }
 
 } // namespace detail
 
 /// Returns the status of a cluster as a table.
 ///
-/// Each node that replied describes itself. The most current node describes the other members.
-/// Nodes that are missing from the roster come last.
+/// Each node that replied describes itself. Other members are described by their reports to these
+/// nodes, or else by the most current node. Nodes that are missing from the roster come last.
 [[nodiscard]] inline std::string status_table(const std::vector<nlohmann::json>& all) {
   if (all.empty())
     return {};
@@ -159,15 +203,13 @@ row_of(const nlohmann::json& member, const nlohmann::json& own, const nlohmann::
   for (const auto& m : items_in(best, "members")) {
     const auto id = text_in(m, "id");
     listed.push_back(id);
-    const auto own
-        = std::ranges::find_if(all, [&](const auto& s) { return text_in(s, "id") == id; });
-    rows.push_back(detail::row_of(m, own == all.end() ? nlohmann::json{} : *own, best));
+    rows.push_back(detail::row_of(detail::view_of(m, all), best));
     if (!id.empty() && id == text_in(best, "leader"))
       leader = called(m);
   }
   for (const auto& s : all)
     if (std::ranges::find(listed, text_in(s, "id")) == listed.end())
-      rows.push_back(detail::row_of(s, s, best));
+      rows.push_back(detail::row_of(detail::view_of(s, all), best));
   std::string text = table(rows) + leader + " leads in term " + text_in(best, "term") + ", "
                      + std::to_string(items_in(best, "voters").size()) + " vote, entry "
                      + text_in(part_in(best, "log"), "commit") + " is committed";

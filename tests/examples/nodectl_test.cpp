@@ -304,6 +304,29 @@ TEST_CASE("of who does not answer the leader's word counts, and no strange answe
   CHECK(status_table({}).empty());
 }
 
+TEST_CASE("a member without contact is marked, whichever node was asked") {
+  for (const auto* role : {"leader", "follower", "listener"}) {
+    CAPTURE(role);
+    auto cleo = status_of("13", "cleo", role);
+    cleo["members"][0]["replies"] = true;
+    cleo["members"][0]["report"] = {{"role", "candidate"}, {"applied", 8}, {"problem", "ill"}};
+    cleo["members"][1]["replies"] = false;
+    const auto text = status_table({cleo});
+    CHECK(says(text, "ann   candidate  1     1    2        10.0.0.1:7000  ill\n"));
+    CHECK(says(text, "10.0.0.1:7000  no contact\n"));
+    CHECK(says(status_table({cleo, status_of("12", "bob", "follower")}), "no contact with cleo\n"));
+  }
+}
+
+TEST_CASE("without a survey, only the leader can mark a voter") {
+  auto ann = status_of("11", "ann", "leader");
+  ann["members"][0]["in_contact"] = ann["members"][1]["in_contact"] = false;
+  CHECK(says(status_table({ann}),
+             "7000\nbob   follower  2     2    2        10.0.0.1:7000  no contact"));
+  ann["role"] = "follower";
+  CHECK_FALSE(says(status_table({ann}), "no contact"));
+}
+
 TEST_CASE_FIXTURE(fixture, "the status shows who answers, and tells of who does not") {
   nodes.answer("b:2 GET /admin/status", status_of("11", "ann", "leader"));
   CHECK(run({"status"}) == exit_code::done);

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The exit codes of nodectl. --help and docs/operating.md also list them.
+
+namespace nodectl {
+
+enum class exit_code : int {
+  done = 0,        ///< done; `safe-to-stop`: yes
+  no = 1,          ///< rejected, nothing changed; `safe-to-stop`: no
+  bad_options = 2, ///< the options are invalid, and no request was sent
+  unknown = 3,     ///< no node replied, or the outcome is unknown
+  unmet = 4,       ///< the key does not exist, or lacks the required revision
+};
+
+} // namespace nodectl

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Sends a request to one node after another, and collects the complaints about nodes that fail.
+
+#include <tl/expected.hpp>
+
+#include "admin_client.hpp"
+#include "exit_code.hpp"
+#include "json_text.hpp"
+
+#include <ostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace nodectl {
+
+class node_asker {
+public:
+  node_asker(admin_client& nodes, std::ostream& err) : nodes_{nodes}, err_{err} {}
+
+  /// Returns the reply of the first node that executes the request. Prints the complaints if a node
+  /// rejects the request, or if no node executes it.
+  [[nodiscard]] tl::expected<reply, exit_code> ask(const std::vector<std::string>& places,
+                                                   const request& what) {
+    for (const auto& at : places) {
+      auto got = nodes_.ask(at, what);
+      if (got.succeeded()) {
+        forget_complaints();
+        return got;
+      }
+      complain(at, got);
+      if (is_for_others(got, what.method == "GET"))
+        continue;
+      if (is_certain(got))
+        return tl::unexpected{show_complaints(is_unmet(got) ? exit_code::unmet : exit_code::no)};
+      complaints_ += "nodectl: the outcome is unknown; the request may still be executed\n";
+      break;
+    }
+    return tl::unexpected{show_complaints(exit_code::unknown)};
+  }
+
+  void complain(const std::string& at, const reply& got) {
+    complaints_ += complaint_about(at, got);
+  }
+
+  void forget_complaints() { complaints_.clear(); }
+
+  /// Prints the complaints, and returns `status`.
+  exit_code show_complaints(exit_code status) {
+    err_ << std::exchange(complaints_, {});
+    return status;
+  }
+
+private:
+  /// Returns true if the node certainly did not execute the request.
+  [[nodiscard]] static bool is_certain(const reply& got) {
+    return got.how == contact::unreachable || text_in(got.body, "certainty") == "not_applied";
+  }
+
+  /// Returns true if the request failed because of the state of its key.
+  [[nodiscard]] static bool is_unmet(const reply& got) {
+    return got.status == 412 || text_in(got.body, "error") == "key_missing";
+  }
+
+  /// Returns true if the next node may succeed, because this node is stopping or is not the leader.
+  ///
+  /// nodectl stops at a change that may have been executed. It also stops at a change that timed
+  /// out, because the change would time out again.
+  [[nodiscard]] static bool is_for_others(const reply& got, bool question) {
+    if (got.how != contact::answered)
+      return question || got.how == contact::unreachable;
+    if (question)
+      return got.status >= 500;
+    return (got.status == 500 || got.status == 503) && is_certain(got);
+  }
+
+  admin_client& nodes_;
+  std::ostream& err_;
+  std::string complaints_;
+};
+
+} // namespace nodectl
