@@ -105,9 +105,13 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/understudy}
             - {name: key, mountPath: /etc/understudy, readOnly: true}
+            - {name: restore, mountPath: /var/lib/understudy-restore}
       volumes:
         - name: key
           secret: {secretName: store, defaultMode: 0440}
+        # Receives a backup for the steps in docs/backups.md.
+        - name: restore
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

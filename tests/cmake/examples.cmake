@@ -81,7 +81,8 @@ if(TARGET node)
       "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})
     set_tests_properties(example.node.${case} PROPERTIES LABELS example TIMEOUT 60)
   endforeach()
-  foreach(script IN ITEMS operate stays_away recover backup large remote_admin)
+  foreach(script IN ITEMS operate stays_away recover backup large remote_admin keys contact
+      restore_together)
     add_test(NAME example.node.${script} COMMAND
       "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" $<TARGET_FILE:node>
       $<TARGET_FILE:nodectl>)

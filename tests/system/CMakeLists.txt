@@ -57,6 +57,7 @@ understudy_system_test(example.cluster_demo.paused 300
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_system_test(ui.browser 400 "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
 understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" ${node})
+understudy_system_test(example.node.openapi 60 "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale)
@@ -68,7 +69,7 @@ foreach(script IN ITEMS cut_off_leader seed_names)
 endforeach()
 foreach(recipe IN ITEMS systemd compose kubernetes)
   understudy_system_test(namespaces.deploy.${recipe} 300
-    "${tests}/namespaces/deploy" ${recipe} ${node})
+    "${tests}/namespaces/deploy" ${recipe} ${node} ${nodectl})
 endforeach()
 
 foreach(script IN ITEMS container systemd)
