@@ -119,7 +119,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
                         threads.detaches_replica()));
   join<snapshot_writer>(all,
                         spawn_actor<shell<snapshot_writer>>(
-                            system, detached && writes, shared,
+                            system, threads.detaches_snapshot_writer(writes), shared,
                             snapshot_writer{start.store ? start.store->stager() : snapshot_stager{},
                                             drafts, options.core.snapshot_bytes_max}));
   if (!start.store)

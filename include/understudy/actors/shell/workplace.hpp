@@ -83,6 +83,12 @@ public:
   /// Returns true if each actor that waits for the disk has a thread of its own.
   [[nodiscard]] bool detaches_writers() const { return detaches_; }
 
+  /// Returns true if the snapshot writer has a thread of its own. Even without `writes` it frees
+  /// memory after each snapshot, and each message makes one of CAF's threads poll for 50 ms.
+  [[nodiscard]] bool detaches_snapshot_writer(bool writes) const {
+    return writes ? detaches_ : loop_ != nullptr;
+  }
+
   /// Returns true if the replica has a thread of its own. A message to CAF's shared threads would
   /// wake all of them.
   [[nodiscard]] bool detaches_replica() const { return loop_ != nullptr; }
