@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/data_age.hpp>
 #include <understudy/core/freshness.hpp>
 
 #include <doctest/doctest.h>

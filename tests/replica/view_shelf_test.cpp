@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/data_age.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/replica/view_shelf.hpp>
@@ -179,22 +180,22 @@ TEST_CASE_FIXTURE(fixture, "a new incarnation replaces the view only when it has
 }
 
 TEST_CASE_FIXTURE(fixture, "a view is as old as the last report whose entries it has") {
+  const auto note = [&](const core_view& core) { shelf->note(commit_report_of(core).value()); };
   const auto reader = open().value();
   const auto first = reader.view();
   CHECK(first.age(now) == interval::max());
-  shelf->note({.fresh_at = now - 5ms, .applied = {1}});
+  note({.fresh_at = now - 5ms, .applied = {1}});
   CHECK(first.age(now) == 5ms);
   transfer();
-  shelf->note({.fresh_at = now, .applied = {2}});
+  note({.fresh_at = now, .applied = {2}});
   CHECK(first.age(now) == 5ms);
   pass(1ms);
   CHECK(reader.view().age(now) == 1ms);
   CHECK(first.age(now) == 6ms);
 
-  shelf->note({.fresh_at = now, .leads = true, .commit = {2}, .applied = {2}});
-  CHECK(reader.view().age(now) == 1ms); // it has not committed an entry of its term
-  shelf->note(
-      {.fresh_at = now, .leads = true, .term_committed = true, .commit = {3}, .applied = {2}});
+  // This leader has not committed an entry of its term.
+  CHECK_FALSE(commit_report_of({.fresh_at = now, .leads = true, .commit = {2}, .applied = {2}}));
+  note({.fresh_at = now, .leads = true, .term_committed = true, .commit = {3}, .applied = {2}});
   CHECK(reader.view().age(now) == 1ms);
   transfer(20ms);
   pass(lag_max);
@@ -245,7 +246,7 @@ TEST_CASE_FIXTURE(fixture, "threads that open, read and close see whole entries 
     faults.push_back(std::async(std::launch::async, read));
   const auto core = std::async(std::launch::async, [&] {
     for (instant at{}; readers > 0; std::this_thread::yield())
-      shelf->note({.fresh_at = at += 1ms});
+      shelf->note({.at = at += 1ms});
   });
   random_source random{seed};
   const auto account = [&] { return static_cast<int>(random.next() % 200); };

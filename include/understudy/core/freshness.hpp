@@ -4,17 +4,19 @@
 /// \file
 /// Determines the age of a node's data, for queries that the node serves locally.
 ///
-/// The raft core keeps a `freshness`, and publishes its time as `core_view::fresh_at`. The request
-/// forwarder computes the age from that view.
+/// The raft core keeps a `freshness`, and publishes its time as `core_view::fresh_at`. The other
+/// components compute the age from that view: see core/data_age.hpp.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/messages.hpp>
-#include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 
-#include <algorithm>
-
 namespace understudy {
+
+/// An index that includes all entries which were committed by a time.
+struct commit_report {
+  log_index through = {};
+  instant at = {};
+};
 
 /// Bounds the age of the data on a node that does not lead.
 ///
@@ -51,22 +53,5 @@ private:
   instant promised_at_ = {};
   bool waits_ = false;
 };
-
-/// Returns the time since the data was last up to date with the leader, or the maximum if it never
-/// was. A leader that has lost the majority may be unaware of its successor for an election
-/// timeout.
-[[nodiscard]] inline interval data_age(const core_view& view, instant now) {
-  if (view.leads)
-    return interval{0};
-  if (view.fresh_at == instant{})
-    return interval::max();
-  return std::max<interval>(interval{0}, now - view.fresh_at);
-}
-
-/// Returns true if `asked` is a local query and `age` exceeds its `age_max`.
-[[nodiscard]] inline bool is_too_old(const query& asked, interval age) {
-  return asked.consistency == consistency::local && asked.age_max > interval{0}
-         && age > asked.age_max;
-}
 
 } // namespace understudy

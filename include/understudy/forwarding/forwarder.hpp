@@ -14,7 +14,7 @@
 /// `open_session` has no number. If its reply is lost, the retry may open a second session. The
 /// unused session expires.
 
-#include <understudy/core/freshness.hpp>
+#include <understudy/core/data_age.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>

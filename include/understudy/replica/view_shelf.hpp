@@ -8,7 +8,6 @@
 #include <understudy/core/freshness.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 
 #include <algorithm>
@@ -132,12 +131,9 @@ public:
   }
 
   /// Updates the age of the newest copy. It never waits for a reader.
-  void note(const core_view& core) {
-    if (core.leads && !core.term_committed)
-      return; // a new leader does not know the commit index yet
+  void note(commit_report newest) {
     const std::lock_guard lock{dating_mutex_};
-    reported_ = core.leads ? core.commit : core.applied;
-    reported_at_ = core.fresh_at;
+    reported_ = newest;
     if (date_)
       update_age();
   }
@@ -158,7 +154,7 @@ private:
   }
 
   void update_age() {
-    fresh_.told(reported_, reported_at_, date_->at.index);
+    fresh_.told(reported_.through, reported_.at, date_->at.index);
     // After a rejoin without readers, a copy can be older than the previous copy.
     if (date_->at.index >= dated_through_)
       date_->fresh_at = fresh_.at();
@@ -177,8 +173,7 @@ private:
   std::mutex dating_mutex_;         ///< separate, because the thread that sends heartbeats takes it
   std::shared_ptr<copy_date> date_; ///< of the newest copy
   log_index dated_through_;         ///< the highest index of any copy
-  log_index reported_;              ///< includes all entries that were committed by `reported_at_`
-  instant reported_at_ = {};
+  commit_report reported_;
   freshness fresh_;
 };
 

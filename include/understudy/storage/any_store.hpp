@@ -19,7 +19,7 @@
 #include <understudy/storage/counters.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/storage/retired_files.hpp>
+#include <understudy/storage/retirement.hpp>
 
 #include <chrono>
 #include <concepts>

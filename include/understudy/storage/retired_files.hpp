@@ -12,17 +12,11 @@
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/new_file.hpp>
+#include <understudy/storage/retirement.hpp>
 
-#include <cstdint>
 #include <string>
 
 namespace understudy::storage {
-
-/// The reason why an id ends.
-enum class retirement : std::uint8_t {
-  departed, ///< the node has left or was evicted
-  refused   ///< members have refused the directory as a copy, so its log may have forked
-};
 
 /// Moves retired files aside, if there are any. This also completes a move that a crash
 /// interrupted.

@@ -22,6 +22,7 @@
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/post.hpp>
 #include <understudy/actors/shell/shell_handle.hpp>
+#include <understudy/core/data_age.hpp>
 #include <understudy/core/ensemble.hpp>
 #include <understudy/status/report.hpp>
 
@@ -246,8 +247,8 @@ private:
       post_changes(from, supervisor(),
                    shared_->peers.learn(view->committed.content, view->newest.content));
       shared_->board.update([&](status_notes& notes) { notes.core = *view; });
-      if (shared_->views)
-        shared_->views->note(*view);
+      if (const auto commit = commit_report_of(*view); commit && shared_->views)
+        shared_->views->note(*commit);
     } else if (const auto* entered = notice.as<entered_cluster>();
                entered && entered->roster.content) {
       post_changes(from, supervisor(), shared_->peers.learn_from_afar(*entered->roster.content));
