@@ -25,6 +25,7 @@
 namespace cow_map_test {
 
 using namespace understudy;
+using namespace std::string_literals;
 
 namespace {
 
@@ -89,6 +90,27 @@ TEST_CASE("lookups take other key types if the comparison is transparent") {
   CHECK(std::as_const(map).at("ac") == 2);
   CHECK_THROWS_AS(map.at("c"), std::out_of_range);
   CHECK_THROWS_AS(std::as_const(map).at("c"), std::out_of_range);
+}
+
+TEST_CASE_TEMPLATE("strings have the order of std::map, wherever they differ", Compare, std::less<>,
+                   std::less<std::string>, std::greater<>) {
+  std::vector<std::string> keys;
+  for (std::size_t common = 0; common <= 18; ++common)
+    for (const auto& end : {""s, "\0"s, "\0\0"s, "\0a"s, "\1"s, "k"s, "\x7f"s, "\x80"s, "\xff"s})
+      keys.push_back(std::string(common, 'k') + end);
+  cow_map<std::string, int, Compare> map;
+  std::map<std::string, int, Compare> model;
+  for (std::size_t i = 0; i < keys.size(); i += 2) {
+    map.try_emplace(keys[i]);
+    model.try_emplace(keys[i]);
+  }
+  CHECK(std::ranges::equal(map, model));
+  for (const auto& key : keys) {
+    CHECK(std::distance(map.begin(), map.lower_bound(key))
+          == std::distance(model.begin(), model.lower_bound(key)));
+    CHECK(map.contains(key.c_str()) == model.contains(key.c_str()));
+    CHECK(map.erase(key) == model.erase(key));
+  }
 }
 
 TEST_CASE("an insertion keeps an existing value, and leaves the arguments of try_emplace alone") {

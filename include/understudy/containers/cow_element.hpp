@@ -6,10 +6,13 @@
 ///
 /// Each element has its own allocation. So it never moves, and a copy of a node copies no element.
 
+#include <understudy/containers/string_head.hpp>
+
 #include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -96,6 +99,17 @@ template <small_key Key, class Value> struct cow_slot<Key, Value> {
 
   cow_element<Key, Value>* element = nullptr;
   Key copy = Key();
+};
+
+/// Repeats the head of a string, so that a search reads only the elements with an equal head.
+template <class Value> struct cow_slot<std::string, Value> {
+  cow_slot() = default;
+  explicit cow_slot(cow_element<std::string, Value>* to) : element{to}, head{to->key()} {}
+
+  [[nodiscard]] const std::string& key() const { return element->key(); }
+
+  cow_element<std::string, Value>* element = nullptr;
+  string_head head;
 };
 
 /// Keeps a key for an iterator, even after the container has replaced the element with a copy.

@@ -63,17 +63,17 @@ public:
   [[nodiscard]] slot& operator[](std::size_t i) { return slots_[i]; }
   [[nodiscard]] cow_node*& child(std::size_t i) { return links()[i]; }
 
-  /// Returns the number of keys for which `before` is true. These must be the first keys.
+  /// Returns the number of slots for which `before` is true. These must be the first slots.
   template <class Before> [[nodiscard]] std::size_t count(Before before) const {
+    prefetch();
     const slot* first = slots_.data();
     if constexpr (small_key<Key>) { // a wrong branch would cost more than the comparison
       std::size_t left = size_;
       for (; left > 1; left -= left / 2)
-        first += left / 2 * static_cast<std::size_t>(before(first[left / 2].key()));
-      first += left == 1 && before(first->key());
+        first += left / 2 * static_cast<std::size_t>(before(first[left / 2]));
+      first += left == 1 && before(*first);
     } else {
-      first = std::partition_point(first, first + size_,
-                                   [&](const slot& one) { return before(one.key()); });
+      first = std::partition_point(first, first + size_, before);
     }
     return static_cast<std::size_t>(first - slots_.data());
   }
@@ -142,6 +142,13 @@ private:
     const T one = all[i];
     std::copy(all + i + 1, all + size, all + i);
     return one;
+  }
+
+  /// Loads all slots at once. A binary search would wait for one cache miss after another.
+  void prefetch() const {
+    constexpr std::size_t slots_per_line = 64 / sizeof(slot);
+    for (std::size_t i = 0; i < capacity; i += slots_per_line)
+      __builtin_prefetch(&slots_[i]);
   }
 
   [[nodiscard]] cow_node** links() {

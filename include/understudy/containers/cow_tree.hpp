@@ -10,6 +10,7 @@
 
 #include <understudy/containers/cow_element.hpp>
 #include <understudy/containers/cow_node.hpp>
+#include <understudy/containers/string_head.hpp>
 
 #include <algorithm>
 #include <array>
@@ -27,6 +28,7 @@ public:
   using value_type = Value;
   using element = cow_element<Key, Value>;
   using node = cow_node<Key, Value>;
+  using slot_type = cow_slot<Key, Value>;
 
   /// Number of the latest mutable references whose elements a copy does not share.
   static constexpr std::size_t lent_max = 8;
@@ -37,7 +39,7 @@ public:
     node* holder = nullptr;
     std::size_t index = 0;
 
-    [[nodiscard]] cow_slot<Key, Value>& slot() const { return (*holder)[index]; }
+    [[nodiscard]] slot_type& slot() const { return (*holder)[index]; }
     [[nodiscard]] Value& value() const { return slot().element->value(); }
     explicit operator bool() const { return holder != nullptr; }
     bool operator==(const cursor&) const = default;
@@ -83,11 +85,11 @@ public:
   // -- searches, in a tree that is const or not ---------------------------------------------------
 
   template <class Self> [[nodiscard]] static cursor first(Self& self) {
-    return seek<side::after>(self, [](const Key&) { return false; });
+    return seek<side::after>(self, [](const slot_type&) { return false; });
   }
 
   template <class Self> [[nodiscard]] static cursor last(Self& self) {
-    return seek<side::before>(self, [](const Key&) { return true; });
+    return seek<side::before>(self, [](const slot_type&) { return true; });
   }
 
   template <class Self, class K> [[nodiscard]] static cursor lower_bound(Self& self, const K& key) {
@@ -95,7 +97,8 @@ public:
   }
 
   template <class Self, class K> [[nodiscard]] static cursor upper_bound(Self& self, const K& key) {
-    return seek<side::after>(self, [&](const Key& one) -> bool { return !self.less_(key, one); });
+    return seek<side::after>(
+        self, [&](const slot_type& one) -> bool { return !self.less_(key, one.key()); });
   }
 
   template <class Self> [[nodiscard]] static cursor predecessor(Self& self, const Key& key) {
@@ -120,10 +123,10 @@ public:
     const bool appends
         = likely_last && size_ > 0 && less_(last(std::as_const(*this)).slot().key(), key);
     const auto [gap, next]
-        = appends ? make_space([](const Key&) { return true; }) : make_space(below(key));
+        = appends ? make_space([](const slot_type&) { return true; }) : make_space(below(key));
     if (matches(next, key))
       return {next, false};
-    gap.holder->insert(gap.index, cow_slot<Key, Value>{create().release()});
+    gap.holder->insert(gap.index, slot_type{create().release()});
     ++size_;
     revise();
     return {gap, true};
@@ -173,7 +176,12 @@ private:
   };
 
   template <class K> [[nodiscard]] auto below(const K& key) const {
-    return [this, &key](const Key& one) -> bool { return less_(one, key); };
+    if constexpr (orders_as_heads<Compare, Key, K>)
+      return [this, &key, head = string_head{key}](const slot_type& one) -> bool {
+        return one.head == head ? less_(one.key(), key) : one.head < head;
+      };
+    else
+      return [this, &key](const slot_type& one) -> bool { return less_(one.key(), key); };
   }
 
   template <class K> [[nodiscard]] bool matches(cursor bound, const K& key) const {
