@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "http_load.hpp"
 #include "scratch_directory.hpp"
 #include "served_store.hpp"
 #include "support/child_process.hpp"
@@ -111,11 +112,16 @@ public:
   }
 
   bool put(httplib::Client& at, const std::string& key, const std::string& value) const override {
-    const auto got
-        = at.Post("/v3/kv/put",
-                  R"({"key":")" + as_base64(key) + R"(","value":")" + as_base64(value) + R"("})",
-                  "application/json");
+    const auto got = at.Post("/v3/kv/put", put_body(key, value), "application/json");
     return got && got->status == 200;
+  }
+
+  std::string put_request(const std::string& key, const std::string& value) const override {
+    return http_request("POST /v3/kv/put", put_body(key, value));
+  }
+
+  std::string get_request(const std::string& key) const override {
+    return http_request("POST /v3/kv/range", R"({"key":")" + as_base64(key) + R"("})");
   }
 
   /// Writes a value under up to 128 keys, in one transaction.
@@ -201,6 +207,10 @@ private:
                                         static_cast<int>(plain.size()));
     text.resize(static_cast<std::size_t>(size));
     return text;
+  }
+
+  [[nodiscard]] static std::string put_body(const std::string& key, const std::string& value) {
+    return R"({"key":")" + as_base64(key) + R"(","value":")" + as_base64(value) + R"("})";
   }
 
   [[nodiscard]] static std::string place(std::uint16_t port) {

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "http_load.hpp"
 #include "scratch_directory.hpp"
 #include "served_store.hpp"
 #include "support/child_process.hpp"
@@ -128,6 +129,14 @@ public:
     return got && got->status / 100 == 2;
   }
 
+  std::string put_request(const std::string& key, const std::string& value) const override {
+    return http_request("PUT /kv/" + key, value);
+  }
+
+  std::string get_request(const std::string& key) const override {
+    return http_request("GET /kv/" + key);
+  }
+
 private:
   struct running_node {
     std::string name = {};
@@ -155,9 +164,7 @@ private:
                    "--admin",
                    place(one.admin),
                    "--max-voters",
-                   std::to_string(seats),
-                   "--http-connections",
-                   "512"};
+                   std::to_string(seats)};
     one.command.insert(one.command.end(), setup_.flags.begin(), setup_.flags.end());
     if (setup_.round_trip.count() > 0) {
       one.proxy = std::make_unique<test_support::tcp_proxy>(one.link);

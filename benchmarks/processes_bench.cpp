@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Compares nodes in separate processes with etcd, which must be installed (Debian: etcd-server).
-// Everything runs on this host with default settings. Values have 256 bytes.
+// Compares nodes in separate processes with etcd and Redis, which `tools/setup --benchmarks`
+// installs. Everything runs on this host with default settings. Values have 256 bytes by default.
 //
 //   failover   The time from killing the leader (SIGKILL) until another node acknowledges a new
 //              write over HTTP. `ms` is the median of the trials, with `p99_ms`, `min_ms` and
@@ -17,6 +17,17 @@
 //              the nodes, and `etcd_...` describes etcd. `ratio` is the median ratio of the rates.
 //              `memory`: the nodes have no directories, and etcd uses a RAM disk. `durable`: both
 //              use UNDERSTUDY_BENCH_DIR, or the system's directory for temporary files.
+//
+//   server     One thread keeps a request open on each of `connections` connections to the leader.
+//              Each connection has its own key, with 100 bytes. Rounds of the nodes, Redis and etcd
+//              alternate, all with three processes and their data in memory. `writes`: Redis gets
+//              `WAIT 1` after each. `reads` are linearizable, except in Redis. `of_redis` and
+//              `of_etcd` are the median ratios of the rates. `failed` counts refused requests and
+//              broken connections in all rounds, and should be 0.
+//
+//   watchers   The writes of `server` at two clusters in turn. At one leader, 1,000 streams watch
+//              other prefixes. `cpu_us` is that leader's processor time for a write, and
+//              `cpu_ratio` divides it by the time at the leader without watchers.
 //
 //   client     Like `writes`, but through the library's client. etcd still uses its JSON gateway,
 //              for lack of a C++ client. So the ratio applies to C++ programs, and does not show
@@ -47,13 +58,16 @@
 #include "etcd_processes.hpp"
 #include "figures.hpp"
 #include "guarded.hpp"
+#include "http_load.hpp"
 #include "node_cost.hpp"
 #include "node_processes.hpp"
 #include "own_client.hpp"
 #include "paced_writers.hpp"
+#include "redis_processes.hpp"
 #include "replacement.hpp"
 #include "scratch_directory.hpp"
 #include "served_store.hpp"
+#include "socket_load.hpp"
 #include "write_load.hpp"
 #include <demo/stall_meter.hpp>
 #include <signal.h>
@@ -247,6 +261,134 @@ BENCHMARK_CAPTURE(writes, memory, medium::memory)->Apply(loads);
 BENCHMARK_CAPTURE(writes, durable, medium::disk)->Apply(loads);
 BENCHMARK_CAPTURE(client, memory, medium::memory)->Apply(loads);
 BENCHMARK_CAPTURE(client, durable, medium::disk)->Apply(loads);
+
+// -- many connections -----------------------------------------------------------------------------
+
+enum class request_kind { write, read };
+
+const std::string small_value(100, 'v');
+
+[[nodiscard]] std::string key_of(std::size_t caller) {
+  return "caller" + std::to_string(caller);
+}
+
+[[nodiscard]] socket_load load_of(served_store& store, request_kind what) {
+  const auto next = [&store, what](std::size_t caller) {
+    return what == request_kind::write ? store.put_request(key_of(caller), small_value)
+                                       : store.get_request(key_of(caller));
+  };
+  return {store.doors()[store.leader()], next, http_response};
+}
+
+[[nodiscard]] socket_load load_of(const redis_processes& redis, request_kind what) {
+  if (what == request_kind::read)
+    return redis.reads([](std::size_t caller) { return redis_command({"GET", key_of(caller)}); });
+  return redis.writes(
+      [](std::size_t caller) { return redis_command({"SET", key_of(caller), small_value}); });
+}
+
+/// One of the servers in a comparison, with its rounds.
+class contestant {
+public:
+  /// Writes the keys of all connections.
+  template <class Store>
+  contestant(Store& store, request_kind what, std::size_t connections)
+      : load_{load_of(store, what)}, connections_{connections} {
+    failed_ = socket_callers{load_of(store, request_kind::write), connections}.run(0s).failed;
+  }
+
+  /// Returns the rate of a round. Its time begins when the server has answered each connection.
+  double run_round() {
+    socket_callers callers{load_, connections_};
+    failed_ += callers.run(0s).failed;
+    auto round = callers.run(length);
+    failed_ += round.failed;
+    const auto rate = round.per_second();
+    rounds_.add(std::move(round));
+    return rate;
+  }
+
+  void report(benchmark::State& state, const std::string& prefix) const {
+    state.counters[prefix + "per_s"] = rounds_.per_second();
+    state.counters[prefix + "p99_us"] = rounds_.wait(0.99).count();
+    state.counters[prefix + "failed"] = static_cast<double>(failed_);
+  }
+
+private:
+  socket_load load_;
+  std::size_t connections_;
+  series rounds_;
+  std::size_t failed_ = 0;
+};
+
+void server(benchmark::State& state, request_kind what) {
+  guarded(state, [&] {
+    raise_descriptor_limit();
+    const auto connections = static_cast<std::size_t>(state.range(0));
+    const auto nodes = make_nodes(medium::memory);
+    const redis_processes redis;
+    const auto etcd = make_etcd(memory_disk());
+    contestant ours{*nodes, what, connections};
+    contestant at_redis{redis, what, connections};
+    contestant at_etcd{*etcd, what, connections};
+    std::vector<double> of_redis;
+    std::vector<double> of_etcd;
+    for (auto _ : state) {
+      const auto rate = ours.run_round();
+      of_redis.push_back(rate / at_redis.run_round());
+      of_etcd.push_back(rate / at_etcd.run_round());
+      state.SetIterationTime(1 / rate);
+    }
+    ours.report(state, "");
+    at_redis.report(state, "redis_");
+    at_etcd.report(state, "etcd_");
+    state.counters["of_redis"] = median(of_redis);
+    state.counters["of_etcd"] = median(of_etcd);
+  });
+}
+
+/// Returns the leader's processor time for a write.
+[[nodiscard]] microseconds cost_of_write(node_processes& nodes, std::size_t connections) {
+  const auto process = nodes.process_of(nodes.leader());
+  socket_callers callers{load_of(nodes, request_kind::write), connections};
+  const auto before = processor_time_of(process);
+  const auto round = callers.run(length);
+  if (round.failed != 0)
+    throw std::runtime_error{"a write has failed: " + round.why};
+  return (processor_time_of(process) - before) / static_cast<double>(round.waits.size());
+}
+
+void watchers(benchmark::State& state) {
+  guarded(state, [&] {
+    raise_descriptor_limit();
+    const auto connections = static_cast<std::size_t>(state.range(0));
+    const auto plain = make_nodes(medium::memory);
+    const auto watched = make_nodes(medium::memory);
+    const auto door = watched->doors()[watched->leader()];
+    std::vector<request_socket> streams;
+    for (int i = 0; i < 1'000; ++i)
+      streams.emplace_back(door).ask(http_request("GET /watch?prefix=other" + std::to_string(i)),
+                                     http_head);
+    std::vector<double> costs;
+    std::vector<double> ratios;
+    for (auto _ : state) {
+      costs.push_back(cost_of_write(*watched, connections).count());
+      ratios.push_back(costs.back() / cost_of_write(*plain, connections).count());
+      state.SetIterationTime(costs.back() / 1e6);
+    }
+    state.counters["cpu_us"] = median(costs);
+    state.counters["cpu_ratio"] = median(ratios);
+  });
+}
+
+template <std::int64_t... Counts> void with_connections(benchmark::internal::Benchmark* of) {
+  of->ArgName("connections")->ArgsProduct({{Counts...}})->Iterations(rounds)->UseManualTime();
+}
+
+BENCHMARK_CAPTURE(server, writes, request_kind::write)
+    ->Apply(with_connections<1, 64, 1'000, 5'000>);
+BENCHMARK_CAPTURE(server, reads, request_kind::read)->Apply(with_connections<1, 64, 1'000, 5'000>);
+BENCHMARK(watchers)->Apply(with_connections<1, 64>);
 
 // -- rolling replacement --------------------------------------------------------------------------
 

@@ -43,6 +43,14 @@ public:
                                  const std::string& value) const
       = 0;
 
+  /// Returns a write as the bytes of an HTTP request.
+  [[nodiscard]] virtual std::string put_request(const std::string& key,
+                                                const std::string& value) const
+      = 0;
+
+  /// Returns a linearizable read as the bytes of an HTTP request.
+  [[nodiscard]] virtual std::string get_request(const std::string& key) const = 0;
+
 protected:
   /// Waits for `condition`. Throws `otherwise` after two minutes.
   template <class Condition>

@@ -33,6 +33,7 @@
 #include "guarded.hpp"
 #include "redis_processes.hpp"
 #include "remote_followers.hpp"
+#include "socket_load.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -202,6 +203,13 @@ template <class Load>
   return seen;
 }
 
+[[nodiscard]] round_figures round_of(socket_load load) {
+  auto seen = socket_callers{std::move(load), callers}.run(round_length);
+  if (seen.failed != 0)
+    throw std::runtime_error{"a command has failed in Redis: " + seen.why};
+  return seen;
+}
+
 template <class Load>
 [[nodiscard]] round_figures their_round(const redis_processes& at, std::vector<caller>& all) {
   const auto next = [&](std::size_t i) {
@@ -209,7 +217,7 @@ template <class Load>
     ++all[i].step;
     return command;
   };
-  return at.load(callers, next, true, round_length);
+  return round_of(at.writes(next));
 }
 
 /// Three voters, one of which is in this process, and the processes of Redis.
@@ -281,7 +289,7 @@ understudy::log_index fill(const both_sides& both) {
   const auto map = both.own.member<texts>();
   const auto* set_all
       = "for i = 0, ARGV[1] - 1 do redis.call('SET', 'key:' .. i, ARGV[2]) end return 1";
-  both.redis.connect().ask(redis_command({"EVAL", set_all, "0", std::to_string(keys), value}));
+  both.redis.run(redis_command({"EVAL", set_all, "0", std::to_string(keys), value}));
   understudy::log_index last;
   for (std::uint64_t next = 0; next < keys;) {
     text_map::transact batch;
@@ -320,7 +328,7 @@ void measure_reads(benchmark::State& state) {
   std::vector<double> ratios;
   for (auto round : state) {
     ours.push_back(read_views(reader, who));
-    theirs.push_back(both.redis.load(callers, get, false, round_length).per_second());
+    theirs.push_back(round_of(both.redis.reads(get)).per_second());
     state.SetIterationTime(1 / ours.back());
     ratios.push_back(ours.back() / theirs.back());
   }
