@@ -42,6 +42,8 @@
 /// - `serialize` covers all state that `apply` and `query` read. The node loads a snapshot into a
 ///   copy of the initial state machine, so omitted members keep their initial values. With ordered
 ///   containers, equal states have equal bytes and can be compared by digest.
+/// - With `static constexpr bool quick_checks = true`, the node calls `check` in the thread that
+///   sends heartbeats. It must then never block, and take about as long as decoding the command.
 /// - The position in its list identifies a command or query. Append, and never reorder or remove.
 /// - Nodes and clients accept only peers of the same service. The service is named after the state
 ///   machine's type, unless that declares a name: see core/service_name.hpp.

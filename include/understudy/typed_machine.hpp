@@ -31,9 +31,12 @@ namespace detail {
 template <class M, class C>
 inline constexpr bool has_check = requires(const C& what) { M::check(what); };
 
-/// Returns true if `M` has a `check` for one of the commands.
-template <class M, class... Cs> [[nodiscard]] constexpr bool has_any_check(commands<Cs...>) {
-  return (has_check<M, Cs> || ...);
+/// Returns true if `M` has a `check` for one of the commands, unless it declares `quick_checks`.
+template <class M, class... Cs> [[nodiscard]] constexpr bool has_slow_check(commands<Cs...>) {
+  if constexpr (requires { requires M::quick_checks; })
+    return false;
+  else
+    return (has_check<M, Cs> || ...);
 }
 
 template <class M> inline constexpr bool reads_time = queries_traits<M>::template timed_by<M>;
@@ -157,7 +160,7 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .version = version_of<M>,
             .accepts_offline = allows_offline<M>,
             .can_freeze = freezable<M>,
-            .calls_check = has_any_check<M>(typename M::commands{}),
+            .calls_check = has_slow_check<M>(typename M::commands{}),
             .reads_time = reads_time<M> && ticks_when_idle<M>,
             .follows_sessions = follows_sessions<M>,
             .time_step = time_step_of<M>(),

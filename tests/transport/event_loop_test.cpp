@@ -7,7 +7,9 @@
 #include <doctest/doctest.h>
 
 #include "support/nodes.hpp"
+#include <pthread.h>
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -79,6 +81,17 @@ struct checked_ledger : ledger {
   }
 };
 
+/// Refuses each command with the name of the thread that checks it.
+struct quick_ledger : ledger {
+  static constexpr bool quick_checks = true;
+
+  static std::optional<std::string> check(const book&) {
+    std::array<char, 16> name{};
+    ::pthread_getname_np(::pthread_self(), name.data(), name.size());
+    return name.data();
+  }
+};
+
 } // namespace event_loop_test
 
 UNDERSTUDY_MESSAGES(event_loop_test, event_loop_test::ledger::book)
@@ -140,6 +153,15 @@ TEST_CASE("a state machine that takes a second for a command delays no heartbeat
   all.expect_heartbeats();
   applying.open();
   CHECK(value(std::move(booked)) == 5);
+}
+
+TEST_CASE("the event loop calls a check that the state machine declares as quick") {
+  cluster<quick_ledger> all;
+  all.add();
+  const caf::scoped_actor self{all.hosts[0].system};
+  ask(self, all.nodes[0].actor(), caf::infinite, ledger::book{5})
+      .receive([](int) { FAIL("the check has accepted the command"); },
+               [](const caf::error& why) { CHECK(as_failure(why).detail == "understudy.loop"); });
 }
 
 TEST_CASE("callbacks that take a second delay no heartbeat") {

@@ -49,7 +49,7 @@ struct machine_kind {
   std::uint32_t version = 1;    ///< newest that this build knows: see core/machine_version.hpp
   bool accepts_offline = false; ///< takes commands while there is no leader
   bool can_freeze = false;
-  bool calls_check = false;      ///< the application has a `check` for commands
+  bool calls_check = false;      ///< the application has a `check` that may take long
   bool reads_time = false;       ///< a query takes `read_at`
   bool follows_sessions = false; ///< has `end_session`
   interval time_step{0}; ///< maximum time between entries while the state machine needs time

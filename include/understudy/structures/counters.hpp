@@ -150,6 +150,8 @@ public:
 
   // -- the state machine --------------------------------------------------------------------------
 
+  static constexpr bool quick_checks = true;
+
   [[nodiscard]] static std::optional<std::string> check(const add& c) {
     if (c.least > c.most)
       return "least is " + std::to_string(c.least) + ", which is above most, "

@@ -87,6 +87,8 @@ public:
 
   // -- the state machine --------------------------------------------------------------------------
 
+  static constexpr bool quick_checks = true;
+
   [[nodiscard]] static std::optional<std::string> check(const take& c) {
     return detail::token_bucket::check(c.rate, c.permits);
   }

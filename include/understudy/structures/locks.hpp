@@ -171,6 +171,8 @@ public:
 
   // -- commands -----------------------------------------------------------------------------------
 
+  static constexpr bool quick_checks = true;
+
   [[nodiscard]] static detail::complaint check(const acquire& c) {
     if (c.permits == 0 || c.permits > permits_max)
       return "permits is " + std::to_string(c.permits) + ", but must be from 1 to "

@@ -207,6 +207,8 @@ public:
 
   // -- the state machine --------------------------------------------------------------------------
 
+  static constexpr bool quick_checks = true;
+
   [[nodiscard]] static std::optional<std::string> check(const put& c) {
     return detail::check_duration("ttl", c.ttl);
   }

@@ -276,6 +276,8 @@ public:
 
   // -- commands -----------------------------------------------------------------------------------
 
+  static constexpr bool quick_checks = true;
+
   [[nodiscard]] static detail::complaint check(const push& c) {
     if (c.attempts_max == 0)
       return "attempts_max is 0, but must be at least 1";

@@ -162,7 +162,7 @@ template <class M> struct combination {
                      .version = version_of<M>,
                      .accepts_offline = commands_traits<M>::size == 0 || allows_offline<M>,
                      .can_freeze = true,
-                     .calls_check = has_any_check<M>(typename M::commands{}),
+                     .calls_check = has_slow_check<M>(typename M::commands{}),
                      .reads_time = reads_time<M>,
                      .time_step = time_step_of<M>(),
                      .since_in = since_in,
