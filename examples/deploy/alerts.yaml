@@ -77,6 +77,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no listener that can step in. Restart or add a node."
 
+      # The leader also knows which voters reply. The time exceeds the longest wait of a zone.
+      - alert: UnderstudyZoneAtRisk
+        expr: max by (job) (understudy_zone_at_risk and understudy_leads == 1) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} would not survive the loss of a zone. `nodectl status` shows the remedy."
+
       - alert: UnderstudyNodeDown
         expr: instance:understudy_up:bool == 0
         for: 5m

@@ -58,8 +58,13 @@ spec:
         runAsGroup: 1000
         fsGroup: 1000
         seccompProfile: {type: RuntimeDefault}
-      # Pods share a host only if they must, for example because their volumes are there.
+      # Pods share a zone or a host only if they must, for example because their volumes are there.
       topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: store}
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
@@ -79,6 +84,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # Kubernetes 1.35 and later copy this label from the host. Without it, the zone is empty.
+            - name: POD_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
           # --expect is the number of replicas at the first start. Later it has no effect, so keep it
           # when you scale. --advertise gives the other nodes the pod's DNS name, because its IP
           # address changes with every restart.
@@ -89,7 +97,7 @@ spec:
             - /bin/sh
             - -c
             - >-
-              exec understudy-node --name "$POD_NAME" --expect 3 --listen 0.0.0.0:7000
+              exec understudy-node --name "$POD_NAME" --zone "$POD_ZONE" --expect 3 --listen 0.0.0.0:7000
               --seed "store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --advertise "$POD_NAME.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy

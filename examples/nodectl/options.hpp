@@ -219,6 +219,7 @@ inline void add_parameter(CLI::App& command, const node_program::admin_parameter
   switch (p.kind) {
   case parameter_kind::member:
   case parameter_kind::successor:
+  case parameter_kind::text:
     command.add_option_function<std::string>(p.option, add_name, p.help);
     break;
   case parameter_kind::members:

@@ -171,6 +171,28 @@ struct member_view {
   return "all members are updated: finish with use-protocol " + std::to_string(usable) + '\n';
 }
 
+/// Returns a line about the loss of a zone, if `reply` has one.
+[[nodiscard]] inline std::string survival_line(const nlohmann::json& reply) {
+  const auto zones = part_in(reply, "zones");
+  if (!zones.is_object())
+    return {};
+  const auto remedy = text_in(zones, "remedy");
+  return text_in(zones, "detail") + (remedy.empty() ? "" : ": ") + remedy + '\n';
+}
+
+/// Inserts the zones of `members` after their names, if any has a zone. Row 0 is the heading.
+inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
+                            const std::vector<nlohmann::json>& members) {
+  std::vector<std::string> column{"zone"};
+  for (const auto& m : members)
+    column.push_back(text_in(m, "zone"));
+  if (std::all_of(column.begin() + 1, column.end(), [](const auto& z) { return z.empty(); }))
+    return;
+  column.resize(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    rows[i].insert(rows[i].begin() + 1, column[i]);
+}
+
 [[nodiscard]] inline std::vector<std::string> row_of(const member_view& view,
                                                      const nlohmann::json& best) {
   const auto& [member, own, report, missed_by] = view;
@@ -210,6 +232,7 @@ struct member_view {
   for (const auto& s : all)
     if (std::ranges::find(listed, text_in(s, "id")) == listed.end())
       rows.push_back(detail::row_of(detail::view_of(s, all), best));
+  detail::add_zone_column(rows, items_in(best, "members"));
   std::string text = table(rows) + leader + " leads in term " + text_in(best, "term") + ", "
                      + std::to_string(items_in(best, "voters").size()) + " vote, entry "
                      + text_in(part_in(best, "log"), "commit") + " is committed";
@@ -220,6 +243,9 @@ struct member_view {
     for (const auto& d : items_in(s, "divergences"))
       text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
               + " to " + text_in(d, "last") + '\n';
+  text += detail::survival_line(best);
+  if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
+    text += "the leader should be in " + zone + '\n';
   text += detail::protocol_hint(best);
   if (detail::is_true(best, "changing"))
     text += "a change of the voters or the roster is in progress\n";
@@ -269,7 +295,7 @@ namespace detail {
                                                 : "\ntoo few of them reply for a majority";
   text += detail::is_true(forecast, "complete") ? ", and every seat is filled\n"
                                                 : ", and a seat stays empty\n";
-  return text;
+  return text + detail::survival_line(forecast);
 }
 
 [[nodiscard]] inline std::string leave_text(const nlohmann::json& end) {
@@ -283,9 +309,11 @@ namespace detail {
 
 [[nodiscard]] inline std::string safety_text(const nlohmann::json& verdict) {
   const auto name = called(part_in(verdict, "member"));
-  if (detail::is_true(verdict, "safe"))
-    return name + " can be stopped\n";
-  return name + " should not be stopped: " + text_in(verdict, "why") + '\n';
+  const auto text = detail::is_true(verdict, "safe")
+                        ? name + " can be stopped\n"
+                        : name + " should not be stopped: " + text_in(verdict, "why") + '\n';
+  const auto zones = detail::survival_line(verdict);
+  return zones.empty() ? text : text + "without it, " + zones;
 }
 
 /// Returns `pattern` as a line, with the value from `body` for each `{field}`. The value of a
@@ -299,7 +327,10 @@ namespace detail {
     const auto part = part_in(body, field.c_str());
     const auto value = part.is_object() ? called(part) : text_in(body, field.c_str());
     text += pattern.substr(0, begin);
-    text += value.empty() && field == "member" ? "the member" : value;
+    text += !value.empty()      ? value
+            : field == "member" ? "the member"
+            : field == "zone"   ? "any zone"
+                                : "";
     pattern.remove_prefix(end + 1);
   }
   return text + std::string{pattern} + '\n';

@@ -179,6 +179,14 @@ TEST_CASE_FIXTURE(fixture, "a node serves its remains in version 1, with their l
   CHECK(ask("GET", "/admin/remains").status == 504);
 }
 
+TEST_CASE_FIXTURE(fixture, "the leader's zone is a name, or any zone without the parameter") {
+  CHECK(json_of(ask("POST", "/admin/leader-zone", {{"zone", "west"}}))
+        == nlohmann::json{{"done", "leader-zone"}, {"zone", "west"}, {"index", 7}});
+  CHECK(ask("POST", "/admin/leader-zone").status == 200);
+  CHECK(node.executed.at(0) == "prefer a leader in zone west");
+  CHECK(node.executed.at(1) == "prefer a leader in any zone");
+}
+
 TEST_CASE_FIXTURE(fixture, "a version to be used is a number from 1 on") {
   const auto used = ask("POST", "/admin/use-version", {{"version", "2"}, {"timeout", "2"}});
   CHECK(used.status == 200);

@@ -165,6 +165,12 @@ TEST_CASE("addresses are read as people write them") {
              "--http: 'here' is not HOST:PORT: the port is missing"));
 }
 
+TEST_CASE("a zone is a short name or empty, as Kubernetes passes it without the label") {
+  CHECK(read({"--found", "--zone", "eu-west-1a"}).options.zone == "eu-west-1a");
+  CHECK_FALSE(read({"--zone", "", "--found"}).over);
+  CHECK(says(refused({"--found", "--zone", "a b"}), "--zone must consist of visible ASCII"));
+}
+
 TEST_CASE("incomplete network and security flags are refused") {
   CHECK(says(refused({"--seed", "a:1"}), "--seed needs --listen"));
   CHECK(says(refused({"--found", "--listen", "a:1"}), "--insecure admits all peers"));

@@ -646,6 +646,22 @@ TEST_CASE("following prints each event once across reconnections and restarts, a
   CHECK(says(err.str(), "a:1: the node has dropped events 2 to 4"));
 }
 
+TEST_CASE("status, plan and safe-to-stop show the zones and their remedy, only if there are any") {
+  auto status = status_of("11", "ann", "leader");
+  CHECK_FALSE(says(nodectl::status_table({status}), "zone"));
+  const nlohmann::json zones{{"survives", false}, {"detail", "at risk"}, {"remedy", "add a node"}};
+  status["members"][0]["zone"] = "west";
+  status["zones"] = zones;
+  status["leader_zone"] = "east";
+  const auto text = nodectl::status_table({status});
+  CHECK(text.starts_with("name  zone  role"));
+  CHECK(says(text, "ann   west  leader"));
+  CHECK(says(text, "at risk: add a node\nthe leader should be in east\n"));
+  CHECK(nodectl::plan_text({{"zones", zones}}).ends_with("\nat risk: add a node\n"));
+  CHECK(nodectl::safety_text({{"safe", true}, {"zones", zones}})
+            .ends_with("can be stopped\nwithout it, at risk: add a node\n"));
+}
+
 TEST_CASE("the status names the last step of an update once all members are updated") {
   auto status = status_of("11", "ann", "leader");
   const auto hints

@@ -50,6 +50,22 @@ tests:
             exp_annotations:
               summary: a differs from b in entries 7 to 9. Save both, and replace the wrong node.
 
+  - name: a zone at risk fires by the leader's view, after a quarter of an hour
+    interval: 1m
+    input_series:
+      - {series: 'understudy_leads{job="understudy",instance="a"}', values: 1x30}
+      - {series: 'understudy_leads{job="understudy",instance="b"}', values: 0x30}
+      - {series: 'understudy_zone_at_risk{job="understudy",instance="a"}', values: 0x9 1x20}
+      - {series: 'understudy_zone_at_risk{job="understudy",instance="b"}', values: 1x30}
+    alert_rule_test:
+      - {alertname: UnderstudyZoneAtRisk, eval_time: 24m, exp_alerts: []}
+      - alertname: UnderstudyZoneAtRisk
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy would not survive the loss of a zone. `nodectl status` shows the remedy.
+
   - name: a stopped state machine fires at once
     interval: 1m
     input_series:

@@ -142,6 +142,8 @@ private:
     const auto invalid = [](const std::string& why) {
       return tl::unexpected{error_answer("invalid_option", why)};
     };
+    if (parameter.kind == parameter_kind::text)
+      return admin_argument{.name = parameter.name, .text = text};
     if (parameter.kind == parameter_kind::flag) {
       if (text != "true" && text != "false")
         return invalid(name + " must be true or false, but is '" + text.substr(0, 80) + "'");

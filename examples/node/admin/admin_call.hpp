@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -28,6 +29,7 @@ struct admin_argument {
   understudy::member_id member = {};
   std::uint32_t number = 0;
   bool flag = false;
+  std::string text = {};
 };
 
 /// A request whose parameters are valid. A copy stays valid until its reply.

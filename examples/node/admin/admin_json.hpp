@@ -84,10 +84,13 @@ journal_as_json(const std::vector<understudy::journal_line>& lines,
     steps.push_back({{"reason", to_string(step.reason)},
                      {"voters", members(step.voters)},
                      {"detail", with_names(step.detail, now)}});
-  return {{"voters", members(from.voters)},
-          {"majority", from.majority},
-          {"complete", from.complete},
-          {"steps", std::move(steps)}};
+  nlohmann::ordered_json body{{"voters", members(from.voters)},
+                              {"majority", from.majority},
+                              {"complete", from.complete},
+                              {"steps", std::move(steps)}};
+  if (from.zones)
+    body["zones"] = detail::as_json(from.zones);
+  return body;
 }
 
 [[nodiscard]] inline nlohmann::ordered_json settings_as_json(const understudy::settings& from) {

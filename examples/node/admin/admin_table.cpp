@@ -112,6 +112,8 @@ nlohmann::ordered_json argument_as_json(const admin_call& call, const admin_para
     return given.number;
   if (parameter.kind == parameter_kind::flag)
     return given.flag;
+  if (parameter.kind == parameter_kind::text)
+    return given.text;
   if (parameter.kind == parameter_kind::successor && !given.member) {
     const auto now = call.node.status();
     return member_as_json(now.leader, now);
@@ -176,10 +178,13 @@ std::string why_not_safe(const understudy::expected<understudy::forecast>& then,
 void report_safety(const admin_call& call, bool safe) {
   const auto who = call["member"].member;
   nlohmann::ordered_json body{{"member", member_as_json(who, call.before)}, {"safe", safe}};
-  if (safe)
+  if (safe && !call.before.zones)
     return call.reply(json_answer(body));
   call.node.plan_if({{who, fate::leaves}}, call.limit, [=](const auto& then) mutable {
-    body["why"] = why_not_safe(then, who);
+    if (!safe)
+      body["why"] = why_not_safe(then, who);
+    if (then && then->zones)
+      body["zones"] = detail::as_json(then->zones);
     call.reply(json_answer(body));
   });
 }
@@ -268,6 +273,15 @@ const admin_request rows[]{
      .command = {.help = "hand leadership to a voter; without NAME, to the voter\n"
                          "with the most entries",
                  .sentence = "{member} leads (entry {index})"}},
+
+    {.method = "POST", .name = "leader-zone",
+     .parameters = {{parameter_kind::text, "zone", "ZONE", "name of the zone"}},
+     .help = "keeps the leader in a zone; without `zone`, any zone may lead",
+     .serve = [](const admin_call& call) {
+       execute(call, understudy::prefer_leader_zone{call["zone"].text});
+     },
+     .command = {.help = "keep the leader in a zone; without ZONE, any zone may lead",
+                 .sentence = "the leader should be in {zone} (entry {index})"}},
 
     {.method = "POST", .name = "use-version",
      .parameters = {{parameter_kind::number, "version", "VERSION",

@@ -31,6 +31,7 @@ enum class parameter_kind : std::uint8_t {
   members,   ///< a member; the parameter can be omitted or repeated
   number,    ///< a positive 32-bit integer
   flag,      ///< `true`, or by default `false`
+  text,      ///< any text, which is empty by default
 };
 
 /// A parameter in the query of a route, and an argument of its command.

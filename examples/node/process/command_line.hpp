@@ -110,6 +110,11 @@ inline void add_cluster_options(CLI::App& app, program_options& o) {
   app.add_option("--name", o.name, "name for logs and /status; the default is the host name")
       ->type_name("NAME")
       ->group(group);
+  app.add_option("--zone", o.zone,
+                 "zone, rack or data center of this node; the cluster spreads its\n"
+                 "voters over the zones")
+      ->type_name("NAME")
+      ->group(group);
   app.add_flag("--found", o.found, "found a new cluster, unless a seed already belongs to one")
       ->group(group);
   app.add_option("--expect", o.expect,

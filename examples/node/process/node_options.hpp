@@ -76,6 +76,7 @@ make_node_options(const program_options& from, const trust& trusted,
                                 .on_loading = std::move(on_loading),
                                 .log = {},
                                 .rejoin = true};
+  made.zone = from.zone;
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;

@@ -7,6 +7,7 @@
 #include <understudy/core/text_file.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/protocol/endpoint.hpp>
+#include <understudy/roster/roster.hpp>
 #include <understudy/roster/settings.hpp>
 
 #include "../http/port_options.hpp"
@@ -30,6 +31,7 @@ namespace node_program {
 /// Numbers are wide and signed, so that an error text can repeat an invalid value.
 struct program_options {
   std::string name = {};
+  std::string zone = {};
 
   bool found = false;
   std::int64_t expect = 0; ///< 0: not set
@@ -234,6 +236,8 @@ inline void check_admin(const program_options& o, complaint_list& found) {
     found.emplace_back("--name must not be empty");
   if (o.name.size() > name_max)
     found.push_back("--name has " + std::to_string(o.name.size()) + " bytes; the maximum is 255");
+  if (const auto good = understudy::validate_zone(o.zone); !good)
+    found.push_back("--" + good.error().detail);
   detail::check_beginning(o, found);
   detail::check_restore(o, found);
   within("--max-voters", o.max_voters, understudy::voters_limit);

@@ -13,6 +13,7 @@
 
 #include "key_value.hpp"
 
+#include <optional>
 #include <string>
 
 namespace node_program {
@@ -27,6 +28,7 @@ namespace detail {
   return {{"id", as_text(m.id)},
           {"name", m.name},
           {"address", m.address},
+          {"zone", m.zone},
           {"rank", m.rank},
           {"role", to_string(m.role)},
           {"present", m.status == understudy::standing::present},
@@ -41,6 +43,14 @@ namespace detail {
   if (f.code == understudy::errc::none)
     return nullptr;
   return {{"error", to_string(f.code)}, {"detail", f.detail}};
+}
+
+/// Returns null if no zone is named.
+[[nodiscard]] inline nlohmann::ordered_json
+as_json(const std::optional<understudy::zone_survival>& zones) {
+  if (!zones)
+    return nullptr;
+  return {{"survives", zones->survives}, {"detail", zones->detail}, {"remedy", zones->remedy}};
 }
 
 /// Returns null unless the node catches up.
@@ -97,6 +107,9 @@ namespace detail {
       {"changing", s.changing},
       {"plan", s.plan},
       {"plan_settled", s.plan_settled},
+      {"zone", s.zone},
+      {"leader_zone", s.leader_zone},
+      {"zones", detail::as_json(s.zones)},
       {"members", std::move(members)},
       {"source", detail::as_text(s.source)},
       {"sessions", s.sessions},
