@@ -9,6 +9,7 @@
 #include <understudy/api/receiver.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/coordination/lease_clock.hpp>
+#include <understudy/coordination/lease_timer.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/structures/contender_pool.hpp>
@@ -22,7 +23,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <random>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -96,8 +96,8 @@ public:
       task.run();
       if (has_no_source_ || (is_closed_ && orders_.empty()))
         quit();
-      else
-        set_timer();
+      else if (const auto wake = pool_.wake_time())
+        timer_.set(*this, pool_, *wake);
     }};
   }
 
@@ -109,21 +109,12 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.contenders"; }
 
 private:
-  /// CAF's clock pauses while the host sleeps. So this is the longest delay of a notification after
-  /// the host has resumed.
-  static constexpr interval sleep_max = std::chrono::seconds{1};
-
   struct open_order {
     std::shared_ptr<lease_order> order = nullptr;
     std::optional<std::stop_callback<std::function<void()>>> on_stop = {};
   };
 
   [[nodiscard]] static failure cancelled() { return {errc::stopped, "the wait was cancelled"}; }
-
-  [[nodiscard]] static std::uint64_t draw_seed() {
-    std::random_device source;
-    return std::uint64_t{source()} << 32 | source();
-  }
 
   [[nodiscard]] caf::actor handle() { return caf::actor_cast<caf::actor>(this); }
 
@@ -177,27 +168,11 @@ private:
     return stays;
   }
 
-  void set_timer() {
-    const auto wake = pool_.wake_time();
-    if (!wake)
-      return;
-    const auto now = lease_clock_now();
-    const auto at = std::min(*wake, now + sleep_max);
-    if (timer_ && *timer_ <= at)
-      return;
-    timer_ = at;
-    post_to_self_at(*this, clock().now() + (at - now), actor_task{[this, at] {
-      if (timer_ == at)
-        timer_.reset();
-      pool_.on_time(lease_clock_now());
-    }});
-  }
-
   lease_source source_;
   contender_pool pool_{*this};
   std::map<holder_id, open_order> orders_;
-  random_source ids_{draw_seed()};
-  std::optional<instant> timer_; ///< the earliest timer that is set
+  random_source ids_{draw_holder_seed()};
+  lease_timer timer_;
   bool is_closed_ = false;
   bool has_no_source_ = false;
 };

@@ -11,6 +11,7 @@
 #include <understudy/api/result_slot.hpp>
 #include <understudy/coordination/contender_actor.hpp>
 #include <understudy/coordination/lease_clock.hpp>
+#include <understudy/coordination/lease_timer.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/events.hpp>
@@ -25,7 +26,6 @@
 #include <future>
 #include <memory>
 #include <optional>
-#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,7 +50,7 @@ class singleton_manager final : public caf::event_based_actor, private singleton
 public:
   singleton_manager(caf::actor_config& config, singleton_job job)
       : caf::event_based_actor(config), job_{std::move(job)},
-        runner_{*this, job_.times, draw_seed()} {}
+        runner_{*this, job_.times, draw_holder_seed()} {}
 
   caf::behavior make_behavior() override {
     run([this] { runner_.on_time(lease_clock_now()); });
@@ -72,35 +72,14 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.singleton_manager"; }
 
 private:
-  /// Maximum time until the manager notices that its host has slept, or that its node has ended.
-  static constexpr interval sleep_max = std::chrono::seconds{1};
-
-  [[nodiscard]] static std::uint64_t draw_seed() {
-    std::random_device source;
-    return std::uint64_t{source()} << 32 | source();
-  }
-
   [[nodiscard]] executor here() { return run_in(caf::actor_cast<caf::actor>(this)); }
 
   void run(const std::function<void()>& task) {
     task();
     if (job_.source.ended.wait_for(interval{0}) == std::future_status::ready)
       runner_.on_node_ended();
-    if (!is_finished_)
-      set_timer();
-  }
-
-  void set_timer() {
-    const auto now = lease_clock_now();
-    const auto at = std::clamp(runner_.wake_time().value_or(instant::max()), now, now + sleep_max);
-    if (timer_ && *timer_ <= at)
-      return;
-    timer_ = at;
-    post_to_self_at(*this, clock().now() + (at - now), actor_task{[this, at] {
-      if (timer_ == at)
-        timer_.reset();
-      runner_.on_time(lease_clock_now());
-    }});
+    if (!is_finished_) // it also wakes without a reason, to notice the end of the node
+      timer_.set(*this, runner_, runner_.wake_time().value_or(instant::max()));
   }
 
   void send(holder_id who, const lease_call& call) override {
@@ -162,7 +141,7 @@ private:
   caf::actor actor_;
   std::shared_ptr<std::atomic<instant>> held_until_; ///< of the newest actor
   std::vector<caf::response_promise> leaves_;
-  std::optional<instant> timer_; ///< the earliest timer that is set
+  lease_timer timer_;
   bool is_finished_ = false;
 };
 

@@ -53,6 +53,21 @@ inline void refuse_if(const complaint& why) {
          + ": raise it with set_limits";
 }
 
+/// Complains if the encoded key or payload `what` is larger than the limit `name`.
+[[nodiscard]] inline complaint check_size(std::string_view what, std::uint64_t size,
+                                          std::string_view name, std::uint64_t limit) {
+  if (size <= limit)
+    return std::nullopt;
+  return std::string{what} + " has " + std::to_string(size) + " bytes, but " + std::string{name}
+         + " is " + std::to_string(limit) + ": raise it with set_limits";
+}
+
+/// Complains if one more of `what` would exceed the limit `name`.
+[[nodiscard]] inline complaint check_one_more(std::string_view what, std::uint64_t before,
+                                              std::string_view name, std::uint64_t limit) {
+  return check_growth(what, before, before + 1, name, limit);
+}
+
 /// Returns the size of the encoded values. It omits their `added_in` fields, because old and new
 /// builds must count alike.
 template <class... Ts> [[nodiscard]] std::uint64_t counted_bytes(const Ts&... values) {

@@ -28,21 +28,6 @@ namespace understudy::structures::detail {
   return std::string{name} + " is 0, but must be a random id";
 }
 
-/// Complains if the encoded key or payload `what` is larger than the limit `name`.
-[[nodiscard]] inline complaint check_size(std::string_view what, std::uint64_t size,
-                                          std::string_view name, std::uint64_t limit) {
-  if (size <= limit)
-    return std::nullopt;
-  return std::string{what} + " has " + std::to_string(size) + " bytes, but " + std::string{name}
-         + " is " + std::to_string(limit) + ": raise it with set_limits";
-}
-
-/// Complains if one more of `what` would exceed the limit `name`.
-[[nodiscard]] inline complaint check_one_more(std::string_view what, std::uint64_t before,
-                                              std::string_view name, std::uint64_t limit) {
-  return check_growth(what, before, before + 1, name, limit);
-}
-
 /// Numbers that rise, also after a restore. A number is at least the index of its entry, and a
 /// restored log skips more indexes than the lost log can have had.
 class rising_numbers {
