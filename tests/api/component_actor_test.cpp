@@ -106,4 +106,10 @@ TEST_CASE("a part fails without an actor, and in the simulator") {
   CHECK_THROWS_WITH(own.make({}), "the simulator cannot run an actor: use a pure component");
 }
 
+TEST_CASE("the interfaces of the built-in components keep the signatures of the release") {
+  CHECK(caf::detail::tl_size<component_actor<puller>::signatures>::value == 5);
+  CHECK(caf::detail::tl_size<component_actor<monitor>::signatures>::value == 20);
+  CHECK(caf::detail::tl_size<component_actor<forwarder>::signatures>::value == 12);
+}
+
 } // namespace component_actor_test

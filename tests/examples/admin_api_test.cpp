@@ -471,7 +471,8 @@ TEST_CASE_FIXTURE(fixture, "each route refuses invalid parameters before it call
     CHECK(says(detail_of(ask(row.method, row.path(), {{"timeout", "0"}})),
                row.takes_timeout ? "timeout must be" : "unknown parameter"));
     for (const auto& parameter : row.parameters)
-      CHECK(says(detail_of(ask(row.method, row.path(), {{parameter.name, "?"}})), "'?'"));
+      if (parameter.kind != parameter_kind::text) // the leader checks texts
+        CHECK(says(detail_of(ask(row.method, row.path(), {{parameter.name, "?"}})), "'?'"));
   }
   CHECK(node.told.empty());
 }

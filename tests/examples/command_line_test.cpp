@@ -165,6 +165,11 @@ TEST_CASE("addresses are read as people write them") {
              "--http: 'here' is not HOST:PORT: the port is missing"));
 }
 
+TEST_CASE("the timing is the name of a profile") {
+  CHECK(read({"--found", "--timing", "fast"}).options.timing == "fast");
+  CHECK(says(refused({"--found", "--timing", "quick"}), "--timing must be fast, standard or slow"));
+}
+
 TEST_CASE("a zone is a short name or empty, as Kubernetes passes it without the label") {
   CHECK(read({"--found", "--zone", "eu-west-1a"}).options.zone == "eu-west-1a");
   CHECK_FALSE(read({"--zone", "", "--found"}).over);

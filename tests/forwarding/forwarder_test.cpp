@@ -660,7 +660,9 @@ TEST_CASE("a linearizable query is tried again where the machine has not stopped
 
 TEST_CASE("a local query is answered by this node, with the age of its data") {
   fixture s;
-  s.follows(a);
+  s.view({.term = {3},
+          .leader = a,
+          .committed = placed(5, {{.id = self, .entered = {4}}}, {}, {self})});
   s.pass(80ms);
   s.call(1, query{.body = bytes{"q"}, .consistency = consistency::local, .age_max = 100ms});
   CHECK(s.out.letters.empty());
@@ -692,6 +694,45 @@ TEST_CASE("a local query is answered by this node, with the age of its data") {
     s.call(2, query{.consistency = consistency::local});
     CHECK(s.told<ask_replica>().size() == 1);
   }
+}
+
+TEST_CASE(
+    "the first query with age_max at a listener waits for fresher data, and later ones do not") {
+  fixture s;
+  const query fresh{.consistency = consistency::local, .age_max = 100ms};
+  s.follows(a);
+  s.pass(400ms);
+  s.call(1, fresh);
+  CHECK(s.told<keep_fresh>().size() == 1);
+  const auto id = s.told<ask_replica>().at(0).id;
+  s.notice(replica_answer{id, bytes{"old"}, {12}});
+  CHECK(s.told<local_answer>().empty());
+  s.follows(a);
+  CHECK(s.told<ask_replica>().size() == 1);
+  s.notice(replica_answer{id, bytes{"new"}, {12}});
+  CHECK(s.answer_to(1)->body == bytes{"new"});
+  s.pass(400ms);
+  s.call(2, fresh);
+  CHECK(code_of(s.answer_to(2)) == errc::stale);
+  CHECK(s.told<keep_fresh>().empty());
+}
+
+TEST_CASE("a relay refuses the calls of strangers, and those in the session of another member") {
+  fixture s;
+  s.view({.term = {3},
+          .leader = a,
+          .committed = placed(9, {{.id = self, .entered = {4}},
+                                  {.id = a, .entered = {1}, .protocol_version = relays_since},
+                                  {.id = b, .entered = {7}}})});
+  const auto relay = [&](member_id from, std::uint64_t id, std::uint64_t session) {
+    relayed_requests batch{.batch = {{{id}, command{.session = {session}, .number = {1}}, 1s}}};
+    s.it.on(from, batch, s.now, s.out);
+    s.it.settle(s.now, s.out);
+    return s.sent<relayed_requests>(a).size();
+  };
+  CHECK(relay(outsider, 1, 50) == 0);
+  CHECK(relay(b, 2, 4) == 0);
+  CHECK(relay(b, 3, 7) == 1);
 }
 
 TEST_CASE("C7: a node that never heard a leader cannot say how old its data is") {

@@ -472,8 +472,8 @@ TEST_CASE("silence is asked about, and then it is the end") {
   p.b.it.send(presence{});
   exchange(p.a, p.b, start);
   p.a.take_output();
-  CHECK(p.a.wake_at == start + 300ms);
-  p.a.pass_time(start + 300ms);
+  CHECK(p.a.wake_at == start + 500ms);
+  p.a.pass_time(start + 500ms);
   p.a.take_output();
   CHECK(p.a.frames.back() == frame_kind::ping);
   p.a.pass_time(start + 999ms);
@@ -706,7 +706,7 @@ TEST_CASE("garbage in the middle of a conversation ends it, and hurts nobody") {
 TEST_CASE("options that make no sense are named") {
   CHECK(complaints(connection_options{}).empty());
   connection_options o;
-  o.silence_max = o.probe_after;
+  o.silence_max = {};
   o.write_bytes = 0;
   CHECK(complaints(o).size() == 2);
 }

@@ -142,6 +142,30 @@ TEST_CASE("each peer receives every change once, and not too often") {
   CHECK(count == many);
 }
 
+TEST_CASE(
+    "the entries of a listener are passed on once it is no listener, and its starts at once") {
+  peer_register it{self, {}};
+  peer_register::reader voter;
+  peer_register::reader listener;
+  instant now{1h};
+  const auto records_for = [&](peer_register::reader& to) {
+    const auto news = it.news_for(to, now += 1s, &to == &listener);
+    return news ? news->others.size() : 0;
+  };
+  it.accept({10}, report_of({1}));
+  it.confirm({10}, at(5, 1));
+  it.mark_listeners([](member_id) { return true; });
+  CHECK(records_for(voter) == 1);
+  CHECK(records_for(listener) == 1);
+  it.confirm({10}, at(5, 2));
+  CHECK(records_for(voter) == 0);
+  it.mark_listeners([](member_id) { return false; });
+  CHECK(records_for(voter) == 1);
+  CHECK(records_for(listener) == 0);
+  it.accept({11}, report_of({1}));
+  CHECK(records_for(listener) == 2);
+}
+
 TEST_CASE("votes and confirmed entries count as soon as they arrive") {
   for (const peer_message& sent : std::initializer_list<peer_message>{
            request_vote{.term = {6}}, append_entries{.term = {6}},

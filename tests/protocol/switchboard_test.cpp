@@ -219,9 +219,9 @@ TEST_CASE("a silent wire is given up after a second") {
   hall.run_for(5s);
   CHECK(hall.at(1).lost.empty()); // both send pings
   hall.deaf = true;
-  hall.run_for(600ms);
+  hall.run_for(450ms);
   CHECK(hall.at(1).lost.empty()); // it may be slow
-  hall.run_for(800ms);
+  hall.run_for(950ms);
   CHECK(hall.at(1).lost.size() == 1);
   CHECK(hall.at(2).lost.size() == 1);
 }

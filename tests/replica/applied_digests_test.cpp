@@ -89,4 +89,13 @@ TEST_CASE("an idle member repeats its sample until the leader has compared the l
   CHECK(member.digests.sample().empty());
 }
 
+TEST_CASE("a follower still sends its own sample after it has compared that of a listener") {
+  member_log follower;
+  member_log listener;
+  follower.apply_through(3);
+  listener.apply_through(3);
+  CHECK_FALSE(follower.digests.compare(peer, listener.digests.sample(), false));
+  CHECK_FALSE(follower.digests.sample().empty());
+}
+
 } // namespace applied_digests_test

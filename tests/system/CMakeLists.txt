@@ -64,7 +64,7 @@ foreach(script IN ITEMS store scale)
   understudy_system_test(example.node.${script} 300 "${tests}/node_program/${script}" ${node})
 endforeach()
 
-foreach(script IN ITEMS cut_off_leader seed_names)
+foreach(script IN ITEMS broken_link cut_off_leader seed_names zones)
   understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
 endforeach()
 foreach(recipe IN ITEMS systemd compose kubernetes)

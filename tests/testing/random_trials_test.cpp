@@ -64,12 +64,13 @@ TEST_CASE("L3: a leadership that goes round among them is found") {
   CHECK(all.rule_broken([&] { all.trials.stay_led(10s); }) == "L3");
 }
 
-TEST_CASE("L7: a node is cut off two election timeouts after its link to the leader failed") {
+TEST_CASE("L7: a node is cut off two election timeouts after its links to the voters failed") {
   bench all{5, {.rules = {.max_voters = 3}, .membership = {.election_timeout = 600ms}}};
   auto& x = all.x;
   x.run.run_for(100ms);
   for (const auto id : {x.b, x.e}) {
-    x.run.net().cut(id, x.a); // heartbeats and second-hand reports still arrive
+    for (const auto to : x.run.nodes()) // heartbeats still arrive
+      x.run.net().cut(id, to);
     x.run.run_for(800ms);
     CHECK_FALSE(x.place(id).cut_off);
     CHECK(all.rule_broken([&] { all.trials.check_readiness(x.a); }) == "L7");

@@ -48,12 +48,14 @@ std::string error_of(std::vector<std::string> arguments, const std::string& line
 TEST_CASE("the command line overrides the file, which overrides the program's defaults") {
   const test_support::scratch data;
   const parsed config{{"--name=shop", "--understudy.name=b", "--understudy.rejoin",
+                       "--understudy.timing=fast",
                        "--understudy.seeds=127.0.0.1:7001,127.0.0.1:7002"},
                       "name=\"a\"\nheartbeat=20ms\nexpect=3\ndirectory=\"" + data.path() + '"'};
   const auto o = node_options_from(config, {.name = "c", .watch_bytes = 7}).value();
   CHECK(config.own_name == "shop");
   CHECK(o.name == "b");
   CHECK(o.rejoin);
+  CHECK(o.timing == timing::fast);
   CHECK(o.expect == 3);
   CHECK(o.directory == data.path());
   CHECK(o.core.heartbeat == 20ms);
@@ -75,7 +77,7 @@ TEST_CASE("an error names the option as the user wrote it") {
            "(300 ms)");
   for (const std::string wrong :
        {"seeds=nowhere", "listen=nowhere", "advertise=nowhere", "directory=/no/such", "expect=65",
-        "cluster-key=/no/such", "deadline=0s", "heartbeat=1s"}) {
+        "cluster-key=/no/such", "deadline=0s", "heartbeat=1s", "timing=quick"}) {
     const auto text = error_of({"--understudy.seeds=127.0.0.1:7001", "--understudy." + wrong});
     CHECK_MESSAGE(text.starts_with("understudy." + wrong.substr(0, wrong.find('='))), text);
   }

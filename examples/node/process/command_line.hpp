@@ -172,6 +172,10 @@ inline void add_link_options(CLI::App& app, program_options& o) {
       ->type_name("FILE")
       ->group(group);
   app.add_flag("--insecure", o.insecure, "admit all peers")->group(group);
+  app.add_option("--timing", o.timing,
+                 "fast: one data center; standard (default); slow: round trips of\n"
+                 "up to 200 ms")
+      ->type_name("PROFILE");
   app.add_flag("--no-polling", o.no_polling,
                "save processor time under load, and accept more latency")
       ->group(group);

@@ -77,6 +77,7 @@ make_node_options(const program_options& from, const trust& trusted,
                                 .log = {},
                                 .rejoin = true};
   made.zone = from.zone;
+  made.timing = understudy::timing_named(from.timing).value_or(made.timing);
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;

@@ -5,6 +5,7 @@
 /// The node program's options, and their validation.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/core/timing.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/roster/roster.hpp>
@@ -48,6 +49,7 @@ struct program_options {
   std::string cluster_name = {};
   std::string cluster_key = {};
   bool insecure = false;
+  std::string timing = "standard";
   bool no_polling = false;
   bool tolerate_refusals = false;
 
@@ -236,6 +238,9 @@ inline void check_admin(const program_options& o, complaint_list& found) {
     found.emplace_back("--name must not be empty");
   if (o.name.size() > name_max)
     found.push_back("--name has " + std::to_string(o.name.size()) + " bytes; the maximum is 255");
+  if (!understudy::timing_named(o.timing))
+    found.push_back("--timing must be fast, standard or slow, but is "
+                    + detail::in_quotes(o.timing));
   if (const auto good = understudy::validate_zone(o.zone); !good)
     found.push_back("--" + good.error().detail);
   detail::check_beginning(o, found);

@@ -222,14 +222,19 @@ private:
   /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
   /// every state machine. A node or client of another version can send such a command.
   void screen(member_id from, peer_message& letter) override {
-    auto* what = letter.as<requests>();
-    if (!what)
-      return;
+    if (auto* what = letter.as<requests>())
+      screen_batch(from, what->batch, !what->forwarded);
+    else if (auto* passed = letter.as<relayed_requests>())
+      screen_batch(from, passed->batch, false);
+  }
+
+  /// `enters_here` is false if another node counts the refusals.
+  void screen_batch(member_id from, std::vector<understudy::request>& batch, bool enters_here) {
     answers refused;
-    std::erase_if(what->batch, [&](const understudy::request& r) {
+    std::erase_if(batch, [&](const understudy::request& r) {
       const auto* written = std::get_if<command>(&r.body);
       auto good = written ? machine_.kind->check(written->body) : expected<void>{};
-      if (!good && !what->forwarded)
+      if (!good && enters_here)
         this->shared().board.count_refused(good.error().code);
       if (!good)
         refused.batch.push_back({r.id, tl::unexpected<failure>{std::move(good.error())}});

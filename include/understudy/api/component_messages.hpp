@@ -42,7 +42,8 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::peer_connected, understudy::enter_again, understudy::compare_digests,
     understudy::digests_compared, understudy::entries_stored, understudy::read_stored,
     understudy::stored_read, understudy::store_chunk, understudy::drop_chunks,
-    understudy::chunk_stored, understudy::discard_later)
+    understudy::chunk_stored, understudy::discard_later, understudy::relay_chosen,
+    understudy::keep_fresh)
 
 // The macro needs the name of each type. So these templates declare the rows of `message_table`.
 #if UNDERSTUDY_CAF_1

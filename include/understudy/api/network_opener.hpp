@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/starts.hpp>
+#include <understudy/core/timing.hpp>
 #include <understudy/observe/events.hpp>
 
 #include <cstdint>
@@ -36,6 +37,7 @@ struct network_wish {
   std::function<void(const bytes&)> store_records = {}; ///< may block
   std::vector<member_place> voters = {};                ///< the other voters, if the node resumes
   std::string former_address = {}; ///< the node's address in its own log, if it resumes
+  understudy::timing timing = timing::standard;
 };
 
 /// The open network of one node or client.

@@ -8,6 +8,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_event.hpp>
+#include <understudy/core/timing.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/listener/options.hpp>
 #include <understudy/membership/options.hpp>
@@ -62,7 +63,7 @@ struct node_options {
   puller_options puller = {};
   forwarder_options forwarder = {};
   /// The node overwrites `self`, `returning`, `found`, `expect`, `restore`, `suspect_after`,
-  /// `rules`, `contacts`, `election_timeout` and `rejoin`.
+  /// `rules`, `contacts`, `election_timeout`, `rejoin` and `relays`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
@@ -95,6 +96,10 @@ struct node_options {
   /// have the file restores it, and the other nodes enter. They wait if no node has the file, or if
   /// the files differ. It has no effect if `directory` or a seed has a cluster.
   std::string restore = {};
+
+  /// Adapts the times of elections, heartbeats, pulls and connections to the network. Times that
+  /// differ from their defaults stay, and so do the cluster's `rules`.
+  understudy::timing timing = timing::standard;
 };
 
 } // namespace understudy

@@ -317,6 +317,16 @@ struct digest_report {
   void fields(auto visit) { visit(is_reply, sums); }
 };
 
+/// A message between the leader and a member that cannot reach it (membership/relaying.hpp).
+struct relayed {
+  /// On the first hop, the receiver; none: the relay's leader. On the last hop, the origin.
+  member_id peer = {};
+  bool is_last_hop = false;
+  std::variant<census_request, census_reply, order_request, order_reply> what = {};
+
+  void fields(auto visit) { visit(peer, is_last_hop, what); }
+};
+
 // -- surveyor to surveyor ------------------------------------------------------------------------
 
 /// Asks a member for its report.
@@ -345,6 +355,15 @@ struct request {
 
 /// A batch of requests. The receiver never forwards a batch that is already `forwarded` (C5).
 struct requests {
+  bool forwarded = false;
+  std::vector<request> batch = {};
+
+  void fields(auto visit) { visit(forwarded, batch); }
+};
+
+/// The requests of a member that cannot reach the leader, on their way to or from its relay. The
+/// relay checks that they use no other member's session, and sets `forwarded`.
+struct relayed_requests {
   bool forwarded = false;
   std::vector<request> batch = {};
 
@@ -452,6 +471,8 @@ inline constexpr table messages{
     row<turn_request>{{"turn_request", 45, snapshot_turns_since, core, core}},
     row<turn_reply>{{"turn_reply", 46, snapshot_turns_since, core, core}},
     row<restore_report>{{"restore_report", 47, restores_since, monitor, monitor}},
+    row<relayed>{{"relayed", 48, relays_since, monitor, monitor}},
+    row<relayed_requests>{{"relayed_requests", 49, relays_since, forwarder, forwarder}},
 };
 
 } // namespace detail::message_rows

@@ -22,7 +22,7 @@ enum class decision : std::uint8_t {
   plan = 0,          ///< the plan for the voters has changed
   eviction = 1,      ///< a member is marked as evicted
   drop = 2,          ///< a departed member is removed from the roster
-  passed_over = 3,   ///< a claimant did not catch up, so the next in line may claim the seat
+  passed_over = 3,   ///< a member lags or is out of reach, so the next in line gets the seat
   hand_back = 4,     ///< leadership goes to a voter
   instruction = 5,   ///< an operator or a leaving node sent an admin request
   leave = 6,         ///< a step of this node's own leave

@@ -262,6 +262,7 @@ struct leader_hint {
   term_number term = {};
   instant heard = {};    ///< time of the source's last contact with that leader
   log_index commit = {}; ///< the source's commit index
+  interval pause{0}; ///< time for which the source may hold the next request of an idle listener
 };
 
 // -- membership monitor <-> raft core ------------------------------------------------------------
@@ -337,6 +338,18 @@ struct digests_compared {
   member_id peer = {};
   digest_report own = {}; ///< for `peer`, unless it is empty
   std::optional<divergence> difference = {};
+};
+
+// -- membership monitor -> request forwarder -> listener puller ----------------------------------
+
+/// The node reaches the leader only through the voter `via`. None: it needs or has no relay.
+struct relay_chosen {
+  member_id via = {};
+};
+
+/// The node gets queries with `age_max`, so it must not pull less often before `until`.
+struct keep_fresh {
+  instant until = {};
 };
 
 // -- request forwarder <-> raft core -------------------------------------------------------------
@@ -543,7 +556,8 @@ struct notice_types
                 leave_cluster, leave_ended, sent_away, drain_calls, calls_drained, members_heard,
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
-                read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later> {};
+                read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
+                relay_chosen, keep_fresh> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

@@ -30,8 +30,9 @@ public:
   /// Sends a message to another node. It may be lost, duplicated, delayed or reordered. It may even
   /// reach a later process with the same id.
   ///
-  /// `requests` must reach only the process that ran when they were sent, as any connection between
-  /// processes ensures. That process may have reported that it did not apply them (C4).
+  /// `requests` and `relayed_requests` must reach only the process that ran when they were sent, as
+  /// any connection between processes ensures. That process may have reported that it did not apply
+  /// them (C4).
   void send(member_id to, peer_message what) { letters.push_back({to, std::move(what)}); }
   /// Sends a message with one move less. `what` must not be a part of `letters`.
   template <is_peer_message M> void send(member_id to, M&& what) {

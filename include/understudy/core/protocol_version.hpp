@@ -41,6 +41,9 @@ inline constexpr std::uint32_t snapshot_turns_since = 6;
 /// The first version whose nodes restore a backup together.
 inline constexpr std::uint32_t restores_since = 6;
 
+/// The first version with `relayed` and `relayed_requests`. Other members need not know it.
+inline constexpr std::uint32_t relays_since = 6;
+
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
 /// entries and snapshots of version 1.
 [[nodiscard]] constexpr std::uint32_t protocol_to_use(std::uint32_t known) {

@@ -40,6 +40,7 @@ struct call {
   std::uint32_t misses = 0;     ///< nodes that could not serve this watcher
   call_phase phase = call_phase::held;
   bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
+  bool relayed = false;  ///< made by a member that cannot reach the leader
   bool own = false;      ///< a command whose session and number this component assigns
   bool internal = false; ///< made by this component itself, so it has no caller
   bool doubtful = false; ///< an earlier attempt has an unknown outcome, and may have been applied

@@ -8,6 +8,10 @@
 /// linearizable reads once it has confirmed its leadership. Every other node forwards both to the
 /// leader and relays the replies. A forwarded request is never forwarded again (C5).
 ///
+/// A node that cannot reach the leader sends its calls to a relay, which forwards them like those
+/// of a client. The relay sends them only to the leader, so a call makes at most this one extra
+/// hop.
+///
 /// Each command is applied once (C6). If the leader is lost, the node sends the command to the next
 /// leader under the same number. It retries until the outcome is known or the deadline passes.
 ///
@@ -20,6 +24,7 @@
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
+#include <understudy/forwarding/fresh_data.hpp>
 #include <understudy/forwarding/leader_finder.hpp>
 #include <understudy/forwarding/members_server.hpp>
 #include <understudy/forwarding/own_membership.hpp>
@@ -41,15 +46,16 @@ namespace understudy {
 /// The request forwarder of one node.
 class forwarder {
 public:
-  using peer_messages = type_list<requests, answers, members_request>;
+  using peer_messages = type_list<requests, relayed_requests, answers, members_request>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
-                            local_call, peer_lost, sent_away, drain_calls>;
+                            local_call, peer_lost, sent_away, drain_calls, relay_chosen>;
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
       : self_{self}, options_{options}, finder_{self}, membership_{self, life},
         calls_{options.calls, options.suspect_after, random.next()},
         to_leader_{options.calls, requests{.forwarded = true, .batch = {}}},
+        to_relay_{options.calls}, for_members_{options.calls, relayed_requests{.forwarded = true}},
         to_callers_{options.calls} {}
 
   // -- callers -----------------------------------------------------------------------------------
@@ -70,14 +76,13 @@ public:
   }
 
   void on(member_id from, requests& m, instant now, outbox& out) {
-    if (m.batch.empty() || !seen_.first_time(from, m.batch.front().id))
-      return;
-    for (auto& r : m.batch) {
-      call c{.origin = from, .caller = r.id, .body = std::move(r.body)};
-      c.deadline = calls_.deadline_for(r.time_left, now);
-      c.last_hop = m.forwarded;
-      take(std::move(c), now, out);
-    }
+    take_all(m.batch, {.origin = from, .last_hop = m.forwarded}, now, out);
+  }
+
+  /// Only members may relay, because their gates have checked the requests.
+  void on(member_id from, relayed_requests& m, instant now, outbox& out) {
+    if (roster() && find(*roster(), from))
+      take_all(m.batch, {.origin = from, .last_hop = m.forwarded, .relayed = true}, now, out);
   }
 
   void on(member_id from, members_request& m, instant, outbox&) { members_.ask(from, m); }
@@ -100,7 +105,7 @@ public:
 
   // -- raft core ---------------------------------------------------------------------------------
 
-  void on(core_view& v, instant, outbox&) {
+  void on(core_view& v, instant, outbox& out) {
     const bool new_term = v.term != view().term;
     const bool was_leading = view().leads;
     const bool new_leader = finder_.update(v);
@@ -119,6 +124,9 @@ public:
       calls_.resume_all();
     members_.update(v.committed);
     follow_roster(v.committed);
+    for (const auto id : fresh_.release())
+      if (auto* c = calls_.find(id))
+        ask(id, *c, {}, out);
   }
 
   void on(proposed& m, instant now, outbox&) {
@@ -164,7 +172,8 @@ public:
     }
     const auto age = data_age(view(), now);
     if (m.result && is_too_old(asked, age))
-      return calls_.close(m.id, fail(errc::stale, {}, view().leader));
+      return fresh_.is_expected(now) ? fresh_.hold(m.id)
+                                     : calls_.close(m.id, fail(errc::stale, {}, view().leader));
     if (m.result && is_cut_off_watch(asked, m.applied, age))
       return calls_.close(
           m.id, fail(errc::no_leader,
@@ -172,6 +181,15 @@ public:
     calls_.close(m.id, std::move(m.result).map([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
+  }
+
+  // -- membership monitor ------------------------------------------------------------------------
+
+  /// Does not wait for the attempts at a leader that has already missed a reply.
+  void on(relay_chosen& m, instant, outbox&) {
+    if (m.via && !finder_.known())
+      calls_.lose_attempts_at([&](member_id at) { return at == view().leader; });
+    finder_.use_relay(m.via);
   }
 
   // -- driver ------------------------------------------------------------------------------------
@@ -272,10 +290,24 @@ private:
     return {};
   }
 
+  /// Takes the requests of a peer. Each call starts as a copy of `blank`.
+  void take_all(std::vector<request>& batch, const call& blank, instant now, outbox& out) {
+    if (batch.empty() || !seen_.first_time(blank.origin, batch.front().id))
+      return;
+    for (auto& r : batch) {
+      auto c = blank;
+      c.caller = r.id;
+      c.body = std::move(r.body);
+      c.deadline = calls_.deadline_for(r.time_left, now);
+      take(std::move(c), now, out);
+    }
+  }
+
   void take(call&& c, instant now, outbox& out) {
     if (draining_.begun())
       return calls_.refuse(c, errc::stopped, "");
-    if (roster() && uses_anothers_session(*roster(), c.origin, c.body))
+    const bool is_checked = c.relayed && c.last_hop;
+    if (!is_checked && roster() && uses_anothers_session(*roster(), c.origin, c.body))
       return refuse_anothers_session(c);
     if (std::holds_alternative<resume_session>(c.body) && !resumes_sessions())
       return calls_.refuse(c, errc::busy, "this node does not use protocol version 6 yet");
@@ -286,7 +318,8 @@ private:
       if (auto why = complaint(*written, c); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
-    calls_.counters().taken += c.last_hop || (asked && wire::is_watch(asked->body)) ? 0 : 1;
+    calls_.counters().taken
+        += c.last_hop || c.relayed || (asked && wire::is_watch(asked->body)) ? 0 : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.last_hop && !view().leads)
@@ -328,7 +361,9 @@ private:
   /// Passes a query to this node's own replica, whichever node leads.
   void take_local_query(call c, instant now, outbox& out) {
     const auto& asked = std::get<query>(c.body);
-    if (is_too_old(asked, data_age(view(), now)))
+    if (asked.consistency == consistency::local && asked.age_max > interval{0})
+      fresh_.wanted(roster() && !has_vote(*roster(), self_), now, out);
+    if (is_too_old(asked, data_age(view(), now)) && !fresh_.is_expected(now))
       return calls_.refuse(c, errc::stale, "", view().leader);
     const auto at_least = asked.consistency == consistency::session ? asked.at_least : log_index{};
     if (const auto id = calls_.admit(std::move(c)))
@@ -396,16 +431,23 @@ private:
           serve(id, c);
       });
     const auto to = finder_.target(now);
-    if (!to) {
-      if (const auto later = finder_.next_target(now))
-        out.wake(*later);
+    const auto relay = finder_.relay();
+    if (const auto later = to ? std::nullopt : finder_.next_target(now))
+      out.wake(*later);
+    if (!to && !relay)
       return;
-    }
     calls_.each_held([&](ticket id, call& c) {
-      const auto bytes = c.weight_bytes;
-      to_leader_.add(to, calls_.begin_attempt(id, to, now), bytes, out);
+      const auto send = [&, bytes = c.weight_bytes](auto& batches, member_id at) {
+        batches.add(at, calls_.begin_attempt(id, at, now), bytes, out);
+      };
+      if (!c.relayed)
+        relay ? send(to_relay_, relay) : send(to_leader_, to);
+      else if (knows_protocol(*roster(), to, relays_since))
+        send(for_members_, to);
     });
     to_leader_.flush(out);
+    to_relay_.flush(out);
+    for_members_.flush(out);
   }
 
   /// Returns true if the cluster uses a version of the state machine that has the command. A new
@@ -479,7 +521,10 @@ private:
   duplicate_filter seen_;
   members_server members_;
   peer_batches<requests> to_leader_;
+  peer_batches<relayed_requests> to_relay_;
+  peer_batches<relayed_requests> for_members_;
   peer_batches<answers> to_callers_;
+  fresh_data fresh_{options_.suspect_after};
 };
 
 } // namespace understudy

@@ -7,6 +7,8 @@
 /// The raft core reports the leader, but may be out of date. A listener learns of a new leader only
 /// when it pulls (M15), and an evicted node never does. Hints in the replies of other nodes fill
 /// the gap until the core reports a new leader or term.
+///
+/// If the monitor reaches the leader only through a voter, the calls go to that relay.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
@@ -48,9 +50,17 @@ public:
 
   /// Records a reply from `from`, whatever its result.
   void answered(member_id from) {
-    if (from == view_.leader)
-      silent_ = false;
+    if (from != view_.leader)
+      return;
+    silent_ = false;
+    relay_ = {};
   }
+
+  /// Sets the relay, which may be none. A removed node has none.
+  void use_relay(member_id via) { relay_ = others_.empty() ? via : member_id{}; }
+
+  /// Returns the voter that passes calls on to the leader, or none.
+  [[nodiscard]] member_id relay() const { return relay_ == view_.leader ? member_id{} : relay_; }
 
   /// Records that `who` did not reply in time.
   void silent(member_id who) {
@@ -68,6 +78,8 @@ public:
       ask_next();
     if (who == hint_)
       hint_ = {};
+    if (who == relay_)
+      relay_ = {};
     if (who != view_.leader)
       return;
     lost_until_ = until;
@@ -80,6 +92,7 @@ public:
     others_ = std::move(others);
     std::erase(others_, self_);
     turn_ = 0;
+    relay_ = {};
   }
 
   /// Returns the node to send to now, or none.
@@ -95,7 +108,7 @@ public:
 
   /// Returns true if there is a leader that seems reachable. The core of a node that is cut off
   /// still reports its last leader, so missing replies count too.
-  [[nodiscard]] bool known() const { return view_.leader && !silent_; }
+  [[nodiscard]] bool known() const { return relay_ || (view_.leader && !silent_); }
 
   /// Returns the state that the raft core reported last.
   [[nodiscard]] const core_view& view() const { return view_; }
@@ -114,6 +127,7 @@ private:
   member_id self_;
   core_view view_ = {};
   member_id hint_ = {}; ///< the leader that another node reported
+  member_id relay_ = {};
   bool silent_ = false; ///< the leader's reply is overdue, or its connection broke
   std::optional<instant> lost_until_ = {};
   std::vector<member_id> others_;

@@ -11,7 +11,7 @@
 
 namespace understudy {
 
-/// Batches the items for each peer into one message. `Batch` is `requests` or `answers`.
+/// Batches the items for each peer into one message. `Batch` has a vector `batch`.
 template <class Batch> class peer_batches {
 public:
   /// Every message starts as a copy of `blank`.
@@ -32,6 +32,8 @@ public:
 
   /// Sends the remaining messages, in the order in which their peers were first added.
   void flush(outbox& out) {
+    if (drafts_.empty())
+      return;
     for (auto& d : drafts_)
       if (!d.what.batch.empty())
         send(d, out);

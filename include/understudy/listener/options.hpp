@@ -42,11 +42,14 @@ struct puller_options {
   interval backoff_max = std::chrono::seconds{2};
   /// A voter that has not heard from a leader for this long starts to pull; > 0.
   interval leaderless_after = std::chrono::milliseconds{300};
-  /// Prefers the nearest sources; none: all sources are equal.
+  /// Prefers the nearest sources; none: those in the zone of this node.
   source_distance distance = {};
   /// Maximum bytes that a lagging node requests ahead of its disk. It always requests one reply.
   /// More than the source's `queue_bytes_max` makes the source drop replies.
   std::uint32_t window_bytes = 14 << 20;
+  /// Takes the place of `wait` if it is longer, unless the node is next in line for a seat or gets
+  /// queries with `age_max`. The `source_timeout` of such a request is longer by the difference.
+  interval idle_wait = std::chrono::milliseconds{450};
 };
 
 /// Returns the errors in the options, each with the name and the value; empty if they are valid.

@@ -10,6 +10,9 @@
 /// almost nothing. `from` in a request is never ahead of the disk, because a cluster of two relies
 /// on it for the second copy.
 ///
+/// Most listeners only need the entries, and let their source hold a request for longer. The next
+/// in line must notice the loss of the leader at once, and queries with `age_max` need recent news.
+///
 /// A node that lags lets the source send several replies in a row (`pull_more`). So its catch-up is
 /// not limited to one reply for each round trip. A gap among these replies ends the request.
 ///
@@ -24,6 +27,7 @@
 #include <understudy/listener/pull_stream.hpp>
 #include <understudy/listener/source_choice.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -40,7 +44,7 @@ namespace understudy {
 class puller {
 public:
   using peer_messages = type_list<pull_reply>;
-  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost>;
+  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost, keep_fresh>;
 
   /// Request numbers start at `random`, so that replies to a previous incarnation do not match.
   puller(member_id self, puller_options options, std::uint64_t random = 0)
@@ -85,7 +89,8 @@ public:
       stream_.reset();
     note_leader(m.leader); // a refusing source may name the only usable source
     // Sent after the entries, because a new term makes the core forget the leader.
-    out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit});
+    out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit,
+                         in_reserve_ ? options_.idle_wait : interval{0}});
   }
 
   void on(core_view& v, instant, outbox&) {
@@ -118,6 +123,12 @@ public:
     else
       choice_.failed(lost.who, now);
     if (stream_ && stream_->source() == lost.who)
+      stream_.reset();
+  }
+
+  void on(keep_fresh& m, instant, outbox&) {
+    fresh_until_ = m.until;
+    if (stream_ && stream_->is_new() && wait_ > options_.wait)
       stream_.reset();
   }
 
@@ -171,17 +182,16 @@ public:
 private:
   /// Returns the time at which the source counts as silent; the maximum if no reply is awaited.
   [[nodiscard]] instant timeout() const {
-    return stream_ && stream_->awaited() > 0 ? stream_->waits_since() + options_.source_timeout
-                                             : instant::max();
+    if (!stream_ || stream_->awaited() == 0)
+      return instant::max();
+    const auto longer = stream_->is_new() ? wait_ - options_.wait : interval{0};
+    return stream_->waits_since() + options_.source_timeout + longer;
   }
 
   /// Returns true if this node and `source` both know `pull_more`.
   [[nodiscard]] bool can_stream_from(member_id source) const {
-    const auto knows = [&](member_id id) {
-      const auto* who = members_ ? find(*members_, id) : nullptr;
-      return who && who->protocol_version >= pull_streams_since;
-    };
-    return knows(self_) && knows(source);
+    return members_ && knows_protocol(*members_, self_, pull_streams_since)
+           && knows_protocol(*members_, source, pull_streams_since);
   }
 
   /// Returns the newest configuration in the log, which may still be rolled back. A new node uses
@@ -200,6 +210,7 @@ private:
       return std::find(half.begin(), half.end(), self_) != half.end();
     };
     votes_ = lists(members_->voters);
+    in_reserve_ = is_in_reserve(*members_, self_);
     choice_.update(*members_, last_leader_);
   }
 
@@ -217,6 +228,10 @@ private:
       return;
     if (pick->not_before > now)
       return out.wake(pick->not_before);
+    // A source that is new or has failed may have nothing to send, which must show soon.
+    const bool idles = in_reserve_ && now >= fresh_until_ && pick->source == source_
+                       && choice_.is_sound(source_);
+    wait_ = idles ? std::max(options_.wait, options_.idle_wait) : options_.wait;
     if (pick->source != source_) {
       source_ = pick->source;
       const auto& roster = newest_roster().content;
@@ -230,7 +245,7 @@ private:
     out.send(source_, pull_request{.cluster = cluster_,
                                    .ask = last_ask_,
                                    .from = stored_.last,
-                                   .wait = options_.wait,
+                                   .wait = wait_,
                                    .bytes_max = size_.bytes(),
                                    .resume = stored_.resume,
                                    .received = stored_.received});
@@ -320,6 +335,9 @@ private:
   placed_configuration roster_ = {}; ///< the configuration that admitted this node
   configuration_ptr members_ = nullptr;
   bool votes_ = false;
+  bool in_reserve_ = false;
+  instant fresh_until_ = {};
+  interval wait_{0}; ///< of the last request
 
   stored_through stored_ = {};
   std::size_t unstored_ = 0; ///< replies that wait for a `stored_through` from the core

@@ -9,17 +9,19 @@
 /// known voters have failed, the node also asks the other members, because the voters may have
 /// changed. A member without a vote refuses.
 ///
-/// With `puller_options::distance`, the nearest followers that reply take turns. The leader still
-/// comes after all followers.
+/// The nearest followers that reply take turns: those in this node's zone, or those that
+/// `puller_options::distance` selects. The leader still comes after all followers.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/listener/options.hpp>
+#include <understudy/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -41,13 +43,14 @@ public:
   /// `leader` stays a source even if `known` lacks it.
   void update(const configuration& known, member_id leader = {}) {
     std::vector<source> next;
+    const std::string zone{zone_of(known, self_)};
     const auto add = [&](member_id id, bool votes) {
       if (id == self_ || find(next, id))
         return;
       next.push_back(find(sources_, id) ? *find(sources_, id) : source{.id = id});
       next.back().votes = votes;
       next.back().gone = is_gone(id);
-      next.back().distance = distance_of(known, id);
+      next.back().distance = distance_of(known, id, zone);
     };
     for (const auto* half : {&known.voters, &known.outgoing})
       for (const auto id : *half)
@@ -132,13 +135,19 @@ public:
       *s = source{.id = id, .votes = s->votes, .distance = s->distance};
   }
 
+  /// Returns true if `id` has not failed since its last usable reply.
+  [[nodiscard]] bool is_sound(member_id id) const {
+    const auto* s = find(sources_, id);
+    return s && s->pause == interval{0};
+  }
+
   [[nodiscard]] std::size_t size() const { return sources_.size(); }
 
 private:
   struct source {
     member_id id = {};
     bool votes = true;          ///< as far as this node knows
-    std::uint32_t distance = 0; ///< the result of `puller_options::distance`
+    std::uint32_t distance = 0; ///< see `distance_of`
     bool gone = false;          ///< its process has ended, as far as this node knows
     interval pause{0};          ///< current backoff; 0: no failure since the last usable reply
     instant failed = {};
@@ -178,10 +187,13 @@ private:
     return best;
   }
 
-  [[nodiscard]] std::uint32_t distance_of(const configuration& known, member_id id) const {
+  [[nodiscard]] std::uint32_t distance_of(const configuration& known, member_id id,
+                                          const std::string& own_zone) const {
     const auto who = std::ranges::find(known.members, id, &member::id);
-    if (!options_.distance || who == known.members.end())
+    if (who == known.members.end())
       return 0;
+    if (!options_.distance)
+      return who->zone == own_zone ? 0 : 1;
     try {
       return options_.distance(*who);
     } catch (...) {

@@ -7,11 +7,14 @@
 /// Each member sends a sample of its digests once a second, until its last entry is compared.
 /// The leader replies with its own, and both replicas compare (replica/applied_digests.hpp). Two
 /// members cannot tell which of them is wrong, so both report the difference, and both continue.
+///
+/// Listeners that are not next in line compare with a follower, to spare the leader.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -41,7 +44,7 @@ public:
       return;
     if (s.now >= next_) {
       next_ = s.now + pause;
-      s.out.tell(compare_digests{leader->id});
+      s.out.tell(compare_digests{partner(s)});
     }
     s.out.wake(next_);
   }
@@ -70,6 +73,17 @@ public:
   [[nodiscard]] const std::vector<divergence>& found() const { return found_; }
 
 private:
+  /// Returns the member to compare with. This node's random id spreads the listeners.
+  [[nodiscard]] static member_id partner(const monitor_context& s) {
+    auto followers = s.roster().voters;
+    std::erase_if(followers, [&](member_id id) {
+      return id == s.view.leader || !knows_protocol(s.roster(), id, digests_since);
+    });
+    if (followers.empty() || !is_in_reserve(s.roster(), s.self))
+      return s.view.leader;
+    return followers[s.self.value % followers.size()];
+  }
+
   bool samples_;
   instant next_ = {};
   std::vector<divergence> found_ = {};

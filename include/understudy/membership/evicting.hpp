@@ -13,6 +13,9 @@
 /// successor must have been ready for `evict_after_ms`. If one fault stops all voters, no successor
 /// is ready and all of them stay.
 ///
+/// A member that still sends messages through a voter is not evicted, because its callers depend on
+/// it. If it votes, its successor takes the seat, and the member stays as a listener.
+///
 /// The monitor's view may be old. So the core checks that the configuration is unchanged, and that
 /// a required successor is ready. If one listener takes the seat, the core performs the whole
 /// replacement on this one request (raft/replacement.hpp).
@@ -49,7 +52,7 @@ public:
   /// Takes the core's result of a change. The journal records an eviction that the core accepted.
   void taken(const change_taken& what, monitor_context s) {
     if (slot_.taken(what, s.now + options_->seat_retry) && what.index)
-      s.note(decision::eviction, requested_.who, requested_.text);
+      s.note(requested_.what, requested_.who, requested_.text);
     replacement_.taken(what, s);
   }
 
@@ -59,6 +62,7 @@ public:
   }
 
   void pump(monitor_context s, const seat_giver& giver) {
+    find_replaced(s.view.newest);
     watch_unfit(s);
     watch_substitutes(s);
     set_alarms(s);
@@ -66,8 +70,13 @@ public:
       return;
     for (const auto judge : {&evictor::why_gone, &evictor::why_silent, &evictor::why_unfit})
       for (const auto& m : s.roster().members)
-        if (const auto found = m.status == standing::present ? (this->*judge)(m, s) : std::nullopt)
-          return evict(m.id, *found, giver, s);
+        if (const auto found
+            = m.status == standing::present ? (this->*judge)(m, s) : std::nullopt) {
+          if (judge == &evictor::why_gone || !is_only_relayed(m.id, s))
+            return evict(m.id, *found, giver, s);
+          if (const auto next = has_vote(s.roster(), m.id) ? ready_successor(m, s) : member_id{})
+            return unseat(m.id, next, s);
+        }
   }
 
   /// Returns true while a mark is not in the log yet. The voters must not change until then.
@@ -101,6 +110,7 @@ private:
   struct eviction {
     member_id who;
     std::string text; ///< for the journal
+    decision what = decision::eviction;
   };
 
   [[nodiscard]] static interval evict_after(const monitor_context& s) {
@@ -111,9 +121,15 @@ private:
     return s.now - s.signs.last(who.id);
   }
 
+  [[nodiscard]] static bool is_only_relayed(member_id id, const monitor_context& s) {
+    return s.signs.was_relayed(id, s.now - evict_after(s)) && !detail::is_in_contact(s.view, id);
+  }
+
   [[nodiscard]] bool passed_over(member_id id, const monitor_context& s) const {
     if (id == s.self)
       return s.view.unfit;
+    if (needs_relay(id, options_->election_timeout, s))
+      return true;
     const auto found = std::ranges::find(substitutes_, id, &substitute::id);
     return found != substitutes_.end() && s.now - found->since >= options_->catch_up_limit;
   }
@@ -143,12 +159,24 @@ private:
     requested_ = {who, s.label(who) + " " + found.why};
   }
 
+  void unseat(member_id who, member_id successor, monitor_context& s) {
+    auto voters = s.roster().voters;
+    std::erase(voters, who);
+    voters.push_back(successor);
+    const auto base = s.view.newest.index;
+    s.out.tell(change_voters{.base = base, .voters = voters, .id = slot_.begin(s.tickets, base)});
+    requested_ = {who,
+                  s.label(who) + " reaches the leader only through another member, so "
+                      + s.label(successor) + " takes its seat",
+                  decision::passed_over};
+  }
+
   [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
     if (who.id == s.self)
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return ground{"is gone: its process has ended"};
-    if (is_replaced(*s.view.newest.content, who)
+    if (detail::is_among(replaced_, who.id)
         && silence(who, s) >= suspect_replaced_after(*options_, s, who))
       return ground{"is gone: " + who.name + " has rejoined as a new member, and the old one was "
                     + "silent for " + in_ms(silence(who, s))};
@@ -222,6 +250,16 @@ private:
     return peer && gives_signs ? defect::mute : defect::none;
   }
 
+  /// Compares all members with each other, but only once for each configuration.
+  void find_replaced(const placed_configuration& newest) {
+    if (std::exchange(compared_, newest.content) == newest.content)
+      return;
+    replaced_.clear();
+    for (const auto& m : compared_->members)
+      if (is_replaced(*compared_, m))
+        replaced_.push_back(m.id);
+  }
+
   /// Updates the list of voters with a defect, and since when this leader has known it.
   void watch_unfit(monitor_context& s) {
     const auto before = std::exchange(unfit_, {});
@@ -287,7 +325,7 @@ private:
       wake_after(evict_after(s));
       if (has_vote(*s.view.newest.content, m.id))
         wake_after(evict_after(s) / 2);
-      if (is_replaced(*s.view.newest.content, m))
+      if (detail::is_among(replaced_, m.id))
         wake_after(suspect_replaced_after(*options_, s, m));
     }
   }
@@ -298,6 +336,8 @@ private:
   replacement_tracker replacement_;
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};
+  configuration_ptr compared_ = nullptr;
+  std::vector<member_id> replaced_ = {}; ///< the members of `compared_` that have rejoined
 };
 
 } // namespace understudy

@@ -28,6 +28,7 @@
 #include <understudy/membership/own_mark.hpp>
 #include <understudy/membership/reentry.hpp>
 #include <understudy/membership/reinstating.hpp>
+#include <understudy/membership/relaying.hpp>
 #include <understudy/membership/reminders.hpp>
 #include <understudy/membership/restoring_together.hpp>
 #include <understudy/membership/seating.hpp>
@@ -45,6 +46,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace understudy {
@@ -83,14 +85,15 @@ struct membership_status {
   std::optional<plan_result> plan = {}; ///< the newest plan; only on the leader
   bool cut_off = false;                 ///< the node has no proof that its requests reach a leader
   std::vector<divergence> divergences = {};
+  member_id relay = {}; ///< the voter through which the node reaches the leader; none: directly
 };
 
 /// The component that runs all membership tasks of a node.
 class monitor {
 public:
-  using peer_messages
-      = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
-                  order_request, order_reply, founding_report, digest_report, restore_report>;
+  using peer_messages = type_list<census_request, census_reply, enter_request, enter_reply,
+                                  seat_request, presence, order_request, order_reply,
+                                  founding_report, digest_report, restore_report, relayed>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
                             peer_connected, digests_compared>;
@@ -187,6 +190,14 @@ public:
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
     divergence_watch::heard(from, what, context_at(now, out));
+  }
+
+  void on(member_id from, relayed& m, instant now, outbox& out) {
+    if (!options_->relays || !find(context_at(now, out).roster(), from))
+      return;
+    if (!m.is_last_hop)
+      return pass_on(from, m, context_at(now, out));
+    std::visit([&](auto& what) { on_relayed(from, m.peer, what, now, out); }, m.what);
   }
 
   // -- from this node --------------------------------------------------------------------------
@@ -305,7 +316,7 @@ public:
     }
     if (is_member() || entering_.accepted())
       reminders_.repeat(reminder::of_presence, presence_pause(), presence{}, s);
-    requests_.pump(s, admin_);
+    requests_.pump(s, admin_, probe_.relay());
     admin_.pump(s);
     requests_.collect(s, admin_);
   }
@@ -316,6 +327,7 @@ public:
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
     result.divergences = divergences_.found();
+    result.relay = probe_.relay();
     if (leadership_)
       result.plan = leadership_->plan();
     if (undecided())
@@ -350,6 +362,24 @@ public:
   }
 
 private:
+  void on_relayed(member_id via, member_id from, census_request&, instant now, outbox& out) {
+    signs_.saw_relayed(from, now, 2 * options_->election_timeout);
+    out.send(via, relayed{.peer = from, .what = census(false, now)});
+  }
+
+  void on_relayed(member_id via, member_id from, census_reply& what, instant now, outbox&) {
+    probe_.heard_through(via, from, what, now);
+  }
+
+  void on_relayed(member_id via, member_id from, order_request& what, instant now, outbox& out) {
+    admin_.take(from, what.id, std::move(what.what), context_at(now, out));
+    reply_through(via, from, out);
+  }
+
+  void on_relayed(member_id, member_id from, order_reply& what, instant now, outbox& out) {
+    on(from, what, now, out);
+  }
+
   /// Returns true if the node was started with `found` set, and has neither founded nor given up.
   [[nodiscard]] bool undecided() const { return state_ == membership::founding && !founded_; }
 
@@ -497,7 +527,7 @@ private:
   seat_asker asker_;
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
   reminders reminders_ = {};
-  leader_probe probe_{options_->election_timeout};
+  leader_probe probe_{options_->election_timeout, options_->relays};
   admin_handler admin_;
   admin_sender requests_;
   leaver leaver_;

@@ -93,4 +93,12 @@ namespace detail {
 
 } // namespace detail
 
+/// Returns true if `id` has depended on a relay for an election timeout, and still does. A healthy
+/// member sends single relayed messages after a pause.
+[[nodiscard]] inline bool needs_relay(member_id id, interval election_timeout,
+                                      const monitor_context& s) {
+  return s.signs.was_relayed(id, s.now - 2 * election_timeout, election_timeout)
+         && !detail::is_in_contact(s.view, id);
+}
+
 } // namespace understudy

@@ -74,6 +74,7 @@ struct monitor_options {
   rejoin_rule rejoin = rejoin_rule::never; ///< other values need a driver for `enter_again`
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
+  bool relays = true; ///< the node's forwarder knows `relayed_requests`
 };
 
 /// Maximum number of seeds.

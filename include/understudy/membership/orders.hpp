@@ -116,9 +116,10 @@ public:
   }
 
   /// Sends the due requests, to `handler` if this node leads, and ends those that are out of time.
-  void pump(monitor_context s, admin_handler& handler) {
-    std::erase_if(open_,
-                  [&](open_order& one) { return is_over(one, s) || !send(one, s, handler); });
+  /// With a `relay`, they travel through that member.
+  void pump(monitor_context s, admin_handler& handler, member_id relay = {}) {
+    std::erase_if(
+        open_, [&](open_order& one) { return is_over(one, s) || !send(one, s, handler, relay); });
     for (const auto& one : open_) {
       s.out.wake(one.deadline);
       if (s.view.leader && !s.view.leads)
@@ -157,7 +158,8 @@ private:
   };
 
   /// Sends the request if it is due. Returns false if it has ended, because the leader is too old.
-  [[nodiscard]] bool send(open_order& one, monitor_context& s, admin_handler& handler) {
+  [[nodiscard]] bool send(open_order& one, monitor_context& s, admin_handler& handler,
+                          member_id relay) {
     const auto leader = s.view.leader;
     if (!leader || (one.sent_to() == leader && one.term == s.view.term && s.now < one.next))
       return true;
@@ -174,6 +176,8 @@ private:
     one.next = s.now + options_->seat_retry;
     if (s.view.leads)
       handler.take(s.self, one.id, std::move(*what), s);
+    else if (relay && relay != leader)
+      s.out.send(relay, relayed{.peer = leader, .what = order_request{one.id, std::move(*what)}});
     else
       s.out.send(leader, order_request{one.id, std::move(*what)});
     return true;

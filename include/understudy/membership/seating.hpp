@@ -164,14 +164,21 @@ private:
   /// Updates `claims_`: the members that may take a seat, and those passed over.
   void refresh_claims(monitor_context& s) {
     const auto passed = [&](member_id id) { return passed_over(id, s.now); };
+    bool any_relayed = false;
     for (auto& c : claims_) {
       if ((c.id == options_->self.id && !s.view.unfit) || detail::is_caught_up(s.view, c.id)) {
         c.since = s.now;
         c.noted = false;
       }
+      const bool is_relayed = needs_relay(c.id, options_->election_timeout, s);
+      if (is_relayed)
+        c.since = std::min(c.since, s.now - options_->catch_up_limit);
+      any_relayed = any_relayed || is_relayed;
       if (passed(c.id) && !std::exchange(c.noted, true))
         s.note(decision::passed_over, c.id,
-               s.label(c.id) + " has not caught up for " + in_ms(s.now - c.since)
+               s.label(c.id)
+                   + (is_relayed ? " reaches the leader only through another member"
+                                 : " has not caught up for " + in_ms(s.now - c.since))
                    + ", so the next in line may take the seat");
     }
     const auto& known = *s.view.committed.content;
@@ -187,6 +194,9 @@ private:
     for (auto id : may)
       if (std::ranges::find(claims_, id, &claimant::id) == claims_.end())
         claims_.push_back({id, s.now});
+    if (any_relayed) // the next in line would ask only after `catch_up_limit`
+      for (auto id : may)
+        asked(id, s.view);
     for (const auto& c : claims_)
       if (!passed(c.id))
         s.out.wake(c.since + options_->catch_up_limit);

@@ -34,9 +34,17 @@ public:
     const auto found = seen_.find(who);
     if (found != seen_.end())
       found->second = now;
-    const auto end = gone_.find(who);
-    if (end != gone_.end() && now - end->second >= certain)
-      gone_.erase(end);
+    doubt_end(who, now);
+  }
+
+  /// Records a message from `who` that a voter has passed on. It does not count as contact. A
+  /// longer pause than `pause_max` begins a new series of such messages.
+  void saw_relayed(member_id who, instant now, interval pause_max) {
+    doubt_end(who, now);
+    if (!seen_.contains(who))
+      return;
+    auto& known = relayed_[who];
+    known = {now - known.last > pause_max ? now : known.first, now};
   }
 
   void lost(const peer_lost& what, instant now) {
@@ -54,6 +62,7 @@ public:
   /// Clears all contact, because a leadership has ended.
   void restart_clocks() {
     seen_.clear();
+    relayed_.clear();
     leaving_.clear();
     shown_ = committed_ = {};
   }
@@ -93,6 +102,14 @@ public:
            && (end == gone_.end() || end->second < contact->second);
   }
 
+  /// Returns true if the member has sent a message through a voter after `since`, in a series of at
+  /// least `length`.
+  [[nodiscard]] bool was_relayed(member_id who, instant since, interval length = {}) const {
+    const auto found = relayed_.find(who);
+    return found != relayed_.end() && found->second.last > since
+           && found->second.last - found->second.first >= length;
+  }
+
   /// Returns the time at which this leader first saw the committed mark of a leaving member.
   [[nodiscard]] std::optional<instant> leaving_since(member_id who) const {
     const auto found = leaving_.find(who);
@@ -100,6 +117,18 @@ public:
   }
 
 private:
+  struct series {
+    instant first = {};
+    instant last = {};
+  };
+
+  /// Forgets the end of a process that has sent a message since.
+  void doubt_end(member_id who, instant now) {
+    const auto end = gone_.find(who);
+    if (end != gone_.end() && now - end->second >= certain)
+      gone_.erase(end);
+  }
+
   /// Adapts the records to a changed roster.
   void meet(const core_view& view, instant now) {
     const auto& newest = *view.newest.content;
@@ -112,6 +141,7 @@ private:
         leaving_.try_emplace(m.id, now);
     const auto is_stranger = [&](const auto& one) { return !find(newest, one.first); };
     std::erase_if(seen_, is_stranger);
+    std::erase_if(relayed_, is_stranger);
     std::erase_if(leaving_, is_stranger);
     if (gone_.size() > members_limit)
       std::erase_if(gone_, is_stranger);
@@ -120,6 +150,7 @@ private:
   log_index shown_ = {};     ///< the newest configuration that `meet` has processed
   log_index committed_ = {}; ///< the newest committed configuration that `meet` has processed
   std::map<member_id, instant> seen_ = {};
+  std::map<member_id, series> relayed_ = {};
   std::map<member_id, instant> leaving_ = {};
   std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`
 };

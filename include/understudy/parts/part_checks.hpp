@@ -22,6 +22,12 @@ inline constexpr std::size_t part_backlog_min = 256;
   return found == all.end() ? nullptr : &*found;
 }
 
+/// Returns true if one of the parts takes the place of a built-in component.
+[[nodiscard]] inline bool has_stand_in(const std::vector<node_part>& parts, part_place place) {
+  const auto* own = part_at(parts, place);
+  return own && own->replaces;
+}
+
 /// Returns all errors in the parts of one node.
 [[nodiscard]] inline std::vector<std::string> complaints(const std::vector<node_part>& all) {
   if (all.size() > parts_max)

@@ -283,7 +283,8 @@ private:
   }
 
   [[nodiscard]] instant next_ping() const {
-    return std::max(std::min(heard_, wrote_), probed_) + options_.probe_after;
+    return std::max(std::min(heard_, wrote_), probed_)
+           + std::min(options_.probe_after, options_.silence_max / 2);
   }
 
   [[nodiscard]] instant next_wake() const {

@@ -27,9 +27,10 @@ struct trust_options {
 
 /// Limits of a connection.
 struct connection_options {
-  interval hello_patience = std::chrono::seconds{2};     ///< to identify the peer; > 0
-  interval probe_after = std::chrono::milliseconds{300}; ///< silence before a ping; > 0
-  /// Silence after which the connection is closed; > `probe_after`.
+  interval hello_patience = std::chrono::seconds{2}; ///< to identify the peer; > 0
+  /// Silence before a ping; > 0. At most half of `silence_max` applies.
+  interval probe_after = std::chrono::milliseconds{500};
+  /// Silence after which the connection is closed; > 0.
   interval silence_max = std::chrono::seconds{1};
   std::size_t body_bytes_max = std::size_t{8} << 20;   ///< maximum size of a frame's body
   std::size_t queue_bytes_max = std::size_t{16} << 20; ///< maximum size of the send queue; > 0
@@ -52,7 +53,7 @@ struct connection_options {
   };
   require(o.hello_patience > interval{0}, "hello_patience must be positive");
   require(o.probe_after > interval{0}, "probe_after must be positive");
-  require(o.silence_max > o.probe_after, "silence_max must be longer than probe_after");
+  require(o.silence_max > interval{0}, "silence_max must be positive");
   require(o.stall_max >= o.silence_max, "stall_max must be at least silence_max");
   require(o.body_bytes_max >= hello_bytes_max,
           "body_bytes_max must be at least 512, the maximum size of a hello");
@@ -70,6 +71,9 @@ struct dialing_options {
   interval retry_max = std::chrono::milliseconds{500}; ///< maximum wait; >= `retry`
   /// Time without messages after which attempts to connect end; > 0.
   interval rest_after = std::chrono::seconds{10};
+  /// Time for which a node that resumes waits for the voters, and for its former address, to accept
+  /// a connection. They may detect that its directory is a copy.
+  interval start_patience = std::chrono::milliseconds{300};
 };
 
 } // namespace understudy::protocol

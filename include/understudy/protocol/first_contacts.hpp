@@ -16,7 +16,6 @@
 #include <understudy/protocol/frame_kind.hpp>
 #include <understudy/protocol/switchboard_outbox.hpp>
 
-#include <chrono>
 #include <map>
 #include <set>
 #include <vector>
@@ -26,11 +25,10 @@ namespace understudy::protocol {
 /// Tracks the voters that still have to check this node's starts. Not thread-safe.
 class first_contacts {
 public:
-  /// Time after which a silent voter counts as unreachable.
-  static constexpr interval patience = std::chrono::milliseconds{300};
-
-  /// Connects to the other voters. Call this when the node starts.
-  void begin(const std::vector<member_place>& voters, dial_plan& plan, instant now) {
+  /// Connects to the other voters. Call this when the node starts. After `patience`, a silent voter
+  /// counts as unreachable.
+  void begin(const std::vector<member_place>& voters, dial_plan& plan, interval patience,
+             instant now) {
     for (const auto& one : voters)
       if (const auto where = endpoint_of(one.address)) {
         waiting_.insert(one.id);

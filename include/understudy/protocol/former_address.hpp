@@ -23,13 +23,12 @@ namespace understudy::protocol {
 /// Schedules the connections to the former address. Not thread-safe: part of a switchboard.
 class former_address {
 public:
-  /// Time for which the node waits for the first connection to open.
-  static constexpr interval patience = std::chrono::milliseconds{300};
   /// Time between two attempts.
   static constexpr interval retry = std::chrono::seconds{5};
 
-  /// `where` is none if the node has not moved.
-  explicit former_address(std::optional<endpoint> where = {}) : where_{std::move(where)} {}
+  /// `where` is none if the node has not moved. The node waits `patience` for the first connection.
+  explicit former_address(std::optional<endpoint> where = {}, interval patience = {})
+      : where_{std::move(where)}, patience_{patience} {}
 
   /// Returns the address if an attempt is due, which lasts until `ended`. Lowers `wake` to the time
   /// of the next change.
@@ -38,7 +37,7 @@ public:
     if (begins) {
       step_ = step::dialing;
       is_wanted_ = false;
-      next_ = now + patience;
+      next_ = now + patience_;
     }
     if (where_ && next_ > now && (is_wanted_ || step_ == step::dialing))
       wake = std::min(wake.value_or(next_), next_);
@@ -65,6 +64,7 @@ private:
   enum class step : std::uint8_t { idle, dialing, connected };
 
   std::optional<endpoint> where_;
+  interval patience_;
   step step_ = step::idle;
   instant next_ = {}; ///< end of the patience, or time of the next attempt
   bool is_first_ = true;

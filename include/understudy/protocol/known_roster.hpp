@@ -26,6 +26,7 @@ struct known_member {
   std::string name = {};
   std::optional<endpoint> where = {}; ///< none: no connection can be made to it
   std::uint32_t protocol_version = 1; ///< the newest version that its build supports
+  bool is_listener = false;           ///< it neither votes nor is the temporary listener
 };
 
 /// Returns true if both peers send the names of their services.
@@ -38,6 +39,8 @@ class known_roster {
 public:
   void learn(std::map<member_id, known_member> members) {
     members_ = std::move(members);
+    has_followers_
+        = std::ranges::count_if(members_, [](const auto& m) { return !m.second.is_listener; }) > 2;
     has_old_builds_ = std::ranges::any_of(members_, [](const auto& m) {
       return m.second.protocol_version < version_of(frame_kind::service);
     });
@@ -60,6 +63,14 @@ public:
   [[nodiscard]] bool may_have(member_id who) const {
     return members_.empty() || members_.contains(who);
   }
+
+  [[nodiscard]] bool is_listener(member_id who) const {
+    const auto* known = find(who);
+    return known && known->is_listener;
+  }
+
+  /// Returns true if there are more members than a leader, a temporary listener and listeners.
+  [[nodiscard]] bool has_followers() const { return has_followers_; }
 
   [[nodiscard]] std::size_t size() const { return members_.size(); }
 
@@ -96,6 +107,7 @@ private:
   }
 
   std::map<member_id, known_member> members_;
+  bool has_followers_ = false;
   bool has_old_builds_ = false; ///< a member does not send the name of its service
 };
 

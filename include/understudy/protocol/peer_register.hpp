@@ -20,6 +20,9 @@
 /// processes were accepted with one identity. The original keeps the identity if it has everything
 /// that the copy has confirmed. Otherwise the identity is void, and both processes stop.
 ///
+/// No quorum counts the entries of a listener. So members do not pass on which entries a listener
+/// has confirmed. Otherwise the news for each write would grow with the square of the members.
+///
 /// A copy is detected only if a reachable member knows more of the node than the copy does.
 
 #include <understudy/core/assert.hpp>
@@ -132,8 +135,11 @@ public:
     const auto most = both(found->second.what.confirmed, what);
     if (most == found->second.what.confirmed)
       return;
-    found->second.what.confirmed = most;
-    touch(found->second);
+    const auto before = std::exchange(found->second.what.confirmed, most);
+    if (found->second.is_listener && before.vote == most.vote)
+      ++changes_; // is saved, but not passed on
+    else
+      touch(found->second);
   }
 
   /// Takes a record of another member. Call `outlive` first if a process with an older start still
@@ -228,16 +234,20 @@ public:
 
   /// Tracks the news that this node has sent to one peer.
   struct reader {
-    instant next = {};              ///< earliest time of the next news
-    instant next_others = {};       ///< earliest time to report other members' confirmations
-    std::uint64_t changes = 0;      ///< the value of `changes_` up to which it has all records
-    std::uint64_t restarts = 0;     ///< the value of `restarts_` when it last had all records
-    confirmed_state confirmed = {}; ///< by this node
+    instant next = {};         ///< earliest time of the next news
+    instant next_others = {};  ///< earliest time to report other members' confirmations
+    std::uint64_t changes = 0; ///< the value of `changes_` up to which it has all records
+    std::optional<std::uint64_t> restarts = {}; ///< `restarts_` when it last had all records
+    confirmed_state confirmed = {};             ///< by this node
   };
 
   /// Returns what has changed since the last call for a peer; none if it is too early, or if
-  /// nothing has changed. The rest of many changes follows later.
-  [[nodiscard]] std::optional<peer_news> news_for(reader& by, instant now) const {
+  /// nothing has changed. The rest of many changes follows later. With `only_starts`, news is due
+  /// only after a start.
+  [[nodiscard]] std::optional<peer_news> news_for(reader& by, instant now,
+                                                  bool only_starts = false) const {
+    if (only_starts && (by.restarts == restarts_ || by.changes == changes_))
+      return std::nullopt;
     const bool others
         = by.changes != changes_ && (by.restarts != restarts_ || now >= by.next_others);
     if (now < by.next || (!others && by.confirmed == confirmed_))
@@ -263,9 +273,16 @@ public:
       if (!is_needed(who))
         one.expires = one.expires.value_or(now + unneeded_max);
       else if (std::exchange(one.expires, std::nullopt))
-        touch(one);
+        restarted(one);
     changes_ += std::erase_if(
         known_, [&](const auto& one) { return one.second.expires && now >= *one.second.expires; });
+  }
+
+  /// Records which members are listeners.
+  template <class IsListener> void mark_listeners(IsListener is_listener) {
+    for (auto& [who, one] : known_)
+      if (std::exchange(one.is_listener, is_listener(who)) && !one.is_listener)
+        touch(one);
   }
 
   /// Returns all records if they have to be stored now; none otherwise. A new start is stored at
@@ -292,6 +309,7 @@ private:
     std::uint64_t changed = 0;           ///< the value of `changes_` after the last change
     std::optional<instant> expires = {}; ///< none: the record is needed
     std::uint64_t outlived = 0;          ///< see `outlived_start`; 0: none
+    bool is_listener = false;
 
     [[nodiscard]] bool is_outlived(const start_list& starts) const {
       return outlived != 0 && starts.lists(outlived);

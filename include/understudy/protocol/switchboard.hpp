@@ -63,7 +63,7 @@ public:
   void was_at(const std::string& address) {
     if (address != register_.own().address && register_.own().starts.count() > 0
         && own_.protocol_max >= starts_shown_since)
-      former_ = former_address{endpoint_of(address)};
+      former_ = former_address{endpoint_of(address), options_.dialing.start_patience};
   }
 
   /// Sets the node's cluster and its members. `cluster` is none until the node has entered.
@@ -75,7 +75,7 @@ public:
 
   /// Call this at startup. `voters` have received the node's starts before, and check them again.
   void begin(const std::vector<member_place>& voters, instant now) {
-    contacts_.begin(voters, plan_, now);
+    contacts_.begin(voters, plan_, options_.dialing.start_patience, now);
   }
 
   /// Sends `what` to the node at `to`, and connects to it if necessary.
@@ -155,6 +155,7 @@ public:
       use(id, now, out, [&](channel& end, channel_outbox& came) { end.wake(now, came); });
     plan_.tidy(now, [&](member_id who) { return peers_.contains(who); });
     register_.keep_only([&](auto who) { return roster_.may_have(who) || is_connected(who); }, now);
+    register_.mark_listeners([&](auto who) { return roster_.is_listener(who); });
     moves_.pump(peers_, register_, roster_, plan_, now);
   }
 
@@ -405,8 +406,12 @@ private:
       disowned_ = why;
   }
 
+  /// A leader with followers leaves it to them to tell the listeners what the voters have
+  /// confirmed.
   void send_news(line& to, instant now) {
-    const auto news = register_.news_for(to.told, now);
+    const bool only_starts
+        = leader_ == own_.id && roster_.has_followers() && roster_.is_listener(to.peer);
+    const auto news = register_.news_for(to.told, now, only_starts);
     if (!news)
       return;
     if (const auto outlived = register_.outlived_in(*news); !outlived.empty())

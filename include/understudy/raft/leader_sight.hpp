@@ -57,7 +57,7 @@ public:
       return known;
     const bool counts
         = hint_.leader != state.self // sources may still name this node after it stepped down
-          && hint_.term >= state.term() && now - told_at_ < lasts(state);
+          && hint_.term >= state.term() && now - told_at_ < lasts(state) + hint_.pause;
     return counts ? hint_.leader : member_id{};
   }
 

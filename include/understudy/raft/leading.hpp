@@ -486,10 +486,10 @@ private:
     return state.newest().content->joint() && state.log.voters_since() > state.commit();
   }
 
-  /// Returns true if `id` has replied within three heartbeats, and to a recent request.
+  /// Returns true if `id` has replied lately, and to a recent request.
   [[nodiscard]] bool answers(member_id id, const core_state& state, instant now) const {
     const auto* peer = replication_.find(id);
-    const auto limit = 3 * state.options.heartbeat;
+    const auto limit = std::max(3 * state.options.heartbeat, state.options.suspect_after / 2);
     return id == state.self
            || (peer && peer->has_answered(now, limit)
                && now - reads_.proven_at(peer->read_round) <= 2 * limit);

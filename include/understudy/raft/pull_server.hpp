@@ -70,8 +70,7 @@ public:
               .ask = what.ask,
               .is_in_transfer = seen.is_in_transfer};
     }
-    hold(from, {what, now + std::min(what.wait, state.options.election_timeout_min)}, state, leader,
-         now, out);
+    hold(from, {what, now + std::min(what.wait, wait_max(state.options))}, state, leader, now, out);
   }
 
   /// Allows further replies to the last request of a puller.
@@ -153,6 +152,11 @@ public:
 private:
   /// Maximum number of replies that one `pull_more` releases.
   static constexpr std::uint32_t replies_at_once = 64;
+
+  /// Returns the longest time to hold a request. It ends before the puller is forgotten.
+  [[nodiscard]] static interval wait_max(const core_options& o) {
+    return std::max(o.election_timeout_min, o.election_timeout_max * 3 / 4);
+  }
 
   static void allow(question& q, const pull_more& more) {
     q.allowed = std::max(q.allowed, std::min(more.replies, q.sent + replies_at_once));

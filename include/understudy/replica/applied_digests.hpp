@@ -81,16 +81,17 @@ public:
   }
 
   /// Returns the first range in which the sums of `peer` differ. Skips the indexes that this
-  /// replica has not reached or has forgotten.
-  [[nodiscard]] std::optional<divergence> compare(member_id peer,
-                                                  const std::vector<digest_sum>& theirs) {
+  /// replica has not reached or has forgotten. Only a reply ends this replica's own samples.
+  [[nodiscard]] std::optional<divergence>
+  compare(member_id peer, const std::vector<digest_sum>& theirs, bool is_reply = true) {
     std::optional<divergence> found;
     std::optional<digest_sum> offset; // between both sums, at the last common index
     for (const auto& one : theirs) {
       const auto own = sum_at(one.index);
       if (!own)
         continue;
-      compared_ = std::max(compared_, one.index);
+      if (is_reply)
+        compared_ = std::max(compared_, one.index);
       if (!found && offset && offset->sum != one.sum - *own)
         found = divergence{peer, offset->index.next(), one.index};
       offset = {one.index, one.sum - *own};

@@ -169,7 +169,8 @@ public:
   }
 
   void on(compare_digests& m, instant, outbox& out) {
-    digests_compared result{.peer = m.peer, .difference = digests_.compare(m.peer, m.theirs.sums)};
+    digests_compared result{
+        .peer = m.peer, .difference = digests_.compare(m.peer, m.theirs.sums, m.theirs.is_reply)};
     if (m.theirs.sums.empty())
       result.own.sums = digests_.sample();
     else if (!m.theirs.is_reply)

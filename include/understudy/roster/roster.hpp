@@ -110,6 +110,13 @@ inline void fit_to_protocol(configuration& in) {
          || std::ranges::find(in.outgoing, id) != in.outgoing.end();
 }
 
+/// Returns true if `id` is a member whose build knows the protocol `version`.
+[[nodiscard]] inline bool knows_protocol(const configuration& in, member_id id,
+                                         std::uint32_t version) {
+  const auto* who = find(in, id);
+  return who && who->protocol_version >= version;
+}
+
 namespace detail {
 
 /// Returns how often `half` contains `id`.

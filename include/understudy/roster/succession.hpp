@@ -147,6 +147,14 @@ template <class PassedOver, class Ready>
   return next.empty() ? member_id{} : next.front();
 }
 
+/// Returns true if `id` is a member without a vote that stays so if any one voter is lost.
+[[nodiscard]] inline bool is_in_reserve(const configuration& in, member_id id) {
+  if (!find(in, id) || has_vote(in, id) || seats(in).claim_of(id) == claim::voter)
+    return false;
+  return std::ranges::none_of(in.voters,
+                              [&](member_id lost) { return understudy_of(in, in, lost) == id; });
+}
+
 /// Returns a human-readable reason why `id` does not vote, as far as the configuration shows it;
 /// empty for a voter.
 [[nodiscard]] inline std::string why_not_voter(const configuration& in, member_id id) {

@@ -55,6 +55,7 @@ namespace understudy::detail {
   result.expect = o.expect;
   result.suspect_after = o.core.suspect_after;
   result.rules = o.rules;
+  result.relays = !has_stand_in(o.parts.all(), part_place::forwarder);
   result.contacts.clear();
   for (const auto& seed : o.seeds)
     result.contacts.push_back(seed.id);
@@ -126,7 +127,8 @@ struct node_start {
                     .new_name = o.name,
                     .seed = random.next(),
                     .log = o.log,
-                    .voters = std::move(voters)};
+                    .voters = std::move(voters),
+                    .timing = o.timing};
   if (start.returning)
     wish.former_address = start.returning->self.address;
   if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)

@@ -30,6 +30,7 @@
 #include <understudy/storage/log_writer.hpp>
 #include <understudy/storage/snapshot_writer.hpp>
 #include <understudy/storage/store_reader.hpp>
+#include <understudy/timing/profiles.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -138,6 +139,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
                   const std::shared_ptr<incarnations>& lives, bool is_first) {
   const auto& kind = what.machine->kind();
   random_source random{draw_seed(options.random_seed)};
+  adapt_node(options, options.monitor, options.timing);
   auto start = options.recover ? begin_recovered(options, random, system, *what.machine)
                                : begin_node(options, random, system, kind.version, kind.service);
   if (!start)

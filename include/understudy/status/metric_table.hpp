@@ -130,6 +130,8 @@ struct table {
        [](status) -> samples { return {{{release()}, 1}}; }},
       {"understudy_ready", gauge, "", "1 if the node is ready and not draining",
        [](status s) -> samples { return s.ready; }},
+      {"understudy_relayed", gauge, "", "1 if the node reaches the leader only through a voter",
+       [](status s) -> samples { return static_cast<bool>(s.relay); }},
       {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped for good",
        [](status s) -> samples { return s.trouble.code != errc::none; }},
       {"understudy_divergence{peer,id,first,last}", gauge, "",

@@ -66,6 +66,7 @@ inline void report(const monitor& from, status_board& board) {
     notes.plan = own.plan;
     notes.divergences = own.divergences;
     notes.leaving = own.leaving;
+    notes.relay = own.relay;
     notes.cut_off = own.cut_off;
   });
 }

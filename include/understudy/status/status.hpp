@@ -147,6 +147,7 @@ struct node_status {
   /// The effect of the loss of a zone; none if no zone is named. Only the leader leaves out the
   /// voters that do not reply.
   std::optional<zone_survival> zones = {};
+  member_id relay = {}; ///< the voter through which this node reaches the leader; none: directly
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

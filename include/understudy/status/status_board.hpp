@@ -64,6 +64,7 @@ struct status_notes {
   std::optional<plan_result> plan = {};
   leave_step leaving = {};
   std::vector<divergence> divergences = {};
+  member_id relay = {};
   bool cut_off = false;   ///< the monitor's probes have no reply
   bool is_served = false; ///< the forwarder receives results from the leader
   std::uint64_t unexpected_messages = 0;
@@ -152,6 +153,7 @@ inline void note_leadership(status_notes& notes) {
   s.reconciled = notes.reconciled;
   s.leaving = notes.leaving;
   s.divergences = notes.divergences;
+  s.relay = notes.relay;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;

@@ -26,6 +26,7 @@ struct configured {
   std::vector<std::string> seeds = {};
   security::tls_files files = {};
   std::string key_file = {};
+  std::string timing{to_string(node.timing)};
 
   template <class Visit> void each_option(Visit& option) {
     option("name", node.name, "name of this node");
@@ -43,6 +44,7 @@ struct configured {
     option("cluster-name", tcp.cluster_name, "name in a certificate that is valid for any node");
     option("cluster-key", key_file, "file with a key that all nodes share");
     option("insecure", tcp.insecure, "listen beyond localhost without certificate or cluster key");
+    option("timing", timing, "fast, standard or slow: adapts the times to the network");
     option("heartbeat", node.core.heartbeat, "time between heartbeats");
     option("suspect-after", node.core.suspect_after,
            "time after which a silent leader is replaced");
@@ -135,7 +137,9 @@ load_configured(const security::tls_files& files) {
   if (!o.directory.empty() || o.store || o.recover) // it may need no seed
     entry.returning = own_record{.self = entry.self};
   auto found = complaints(entry);
-  for (const auto& more : {complaints(o.core), complaints(o.forwarder.calls)})
+  auto core = o.core;
+  adapt(core, o.timing);
+  for (const auto& more : {complaints(core), complaints(o.forwarder.calls)})
     found.insert(found.end(), more.begin(), more.end());
   return one_failure(found).map_error([](failure why) {
     return as_written(std::move(why), {{"self: name", "name"},
@@ -170,6 +174,10 @@ UNDERSTUDY_SEAM expected<node_options> node_options_from(const caf::actor_system
   auto tcp = all.read(config).and_then([&] { return detail::network_of(all); });
   if (!tcp)
     return tl::unexpected<failure>{std::move(tcp.error())};
+  const auto profile = timing_named(all.timing);
+  if (!profile)
+    return detail::wrong_option("timing", all.timing + " is not fast, standard or slow");
+  all.node.timing = *profile;
   if (!all.seeds.empty())
     all.node.seeds.clear();
   for (const auto& address : all.seeds) {

@@ -264,7 +264,7 @@ private:
     std::map<member_id, protocol::known_member> members;
     for (const auto& m : now.members)
       members.emplace(m.id, protocol::known_member{m.name, protocol::endpoint_of(m.address),
-                                                   m.protocol_version});
+                                                   m.protocol_version, m.role == role::listener});
     parts_.switchboard.learn(now.cluster, std::move(members), now.leader);
   }
 

@@ -103,7 +103,8 @@ UNDERSTUDY_SEAM networked_config::networked_config() {
 
 UNDERSTUDY_SEAM network_opener over_tcp(tcp_options options) {
   return [options = std::move(options)](caf::actor_system& system, network_wish wish) {
-    return detail::open_tcp(options, system, std::move(wish));
+    const auto adapted = detail::adapted(options, wish.timing);
+    return detail::open_tcp(adapted, system, std::move(wish));
   };
 }
 

@@ -11,6 +11,7 @@
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/switchboard_options.hpp>
 #include <understudy/protocol/versions.hpp>
+#include <understudy/timing/profiles.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
 #include <sys/resource.h>
@@ -38,6 +39,14 @@ inline void leave_room_for_files(protocol::switchboard_options& limits, std::siz
   limits.connections_max = std::min(limits.connections_max, std::max<std::size_t>(files / 2, 1));
   limits.strangers_max
       = std::min(limits.strangers_max, std::max<std::size_t>(limits.connections_max / 2, 1));
+}
+
+/// Returns `o` with the times of a profile.
+[[nodiscard]] inline tcp_options adapted(tcp_options o, timing to) {
+  adapt(o.limits.connection, to);
+  adapt(o.limits.dialing, to);
+  time_setter{o, to}(&tcp_options::connect_limit, 500, 4'000);
+  return o;
 }
 
 /// Returns the limits of connections, and everything that a peer must prove.

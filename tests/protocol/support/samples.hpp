@@ -231,14 +231,17 @@ inline std::vector<peer_message> values_of_version_6() {
 inline std::vector<peer_message> messages_of_version_6() {
   return {digest_report{.is_reply = true, .sums = {{{7}, 8}, {{9}, 10}}},
           pull_more{.ask = {1}, .replies = 2, .bytes_max = 3, .stored = {{4}, {5}}},
-          turn_request{{6}}, turn_reply{{7}, true},
+          turn_request{{6}},
+          turn_reply{{7}, true},
           restore_report{.expect = 3,
                          .self = {.id = {1}, .name = "a", .start = 2},
                          .restores = true,
                          .offer = {{{4}, {{5}, {6}}}, "torn"},
                          .number = 7,
                          .choice = {8},
-                         .echo = 9}};
+                         .echo = 9},
+          relayed{.peer = {8}, .is_last_hop = true, .what = order_reply{{9}, log_index{10}}},
+          relayed_requests{.forwarded = true, .batch = {{{11}, open_session{}, interval{12}}}}};
 }
 
 inline std::vector<peer_message> all() {

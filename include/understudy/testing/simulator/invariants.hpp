@@ -209,7 +209,10 @@ private:
       throw invariant_violated{"I12", o.id, *wrong};
     if (same_voters(*from.content, *to.content))
       return;
-    if (const auto wrong = wrong_voter_change(*from.content, *to.content))
+    if (const auto wrong = wrong_voter_change(*from.content, *to.content);
+        wrong
+        && wrong_voter_change(evictions_.with_relayed_marked(*from.content, *to.content),
+                              *to.content))
       throw invariant_violated{"I12", o.id, *wrong};
     for (const auto id : to.content->voters)
       if (!detail::votes_in(*from.content, id) && !holds_data(id))
@@ -379,6 +382,9 @@ private:
       check_asked(o, more->stored);
     } else if (const auto* news = sent.what.as<pull_reply>()) {
       check_pulled(o, home.past, *news);
+    } else if (const auto* detour = sent.what.as<relayed>()) {
+      if (detour->is_last_hop && std::holds_alternative<census_request>(detour->what))
+        evictions_.relayed(detour->peer);
     }
   }
 

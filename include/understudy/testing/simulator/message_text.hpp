@@ -99,6 +99,12 @@ struct peer_summaries {
   summary operator()(const requests& m) const {
     return {.labels = {"count", "forwarded"}, .values = {m.batch.size(), m.forwarded ? 1u : 0u}};
   }
+  summary operator()(const relayed& m) const {
+    return {.labels = {"kind", "last_hop"}, .values = {m.what.index(), m.is_last_hop ? 1u : 0u}};
+  }
+  summary operator()(const relayed_requests& m) const {
+    return {.labels = {"count", "forwarded"}, .values = {m.batch.size(), m.forwarded ? 1u : 0u}};
+  }
   summary operator()(const answers& m) const {
     const bool failed = !m.batch.empty() && !m.batch.front().result;
     return {.labels = {"count", "first"},
@@ -146,7 +152,7 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "seed_refused",     "peer_reached",      "found_together",      "peer_connected",
     "enter_again",      "compare_digests",   "digests_compared",    "entries_stored",
     "read_stored",      "stored_read",       "store_chunk",         "drop_chunks",
-    "chunk_stored",     "discard_later"};
+    "chunk_stored",     "discard_later",     "relay_chosen",        "keep_fresh"};
 
 } // namespace detail
 

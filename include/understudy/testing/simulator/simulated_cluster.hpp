@@ -79,6 +79,9 @@ public:
   /// The zones of the nodes that start from now on, by their names.
   std::map<std::string, std::string> zones = {};
 
+  /// Changes the options of a node that starts. If unset, all nodes have the same options.
+  std::function<void(simulation_options&)> adapt = {};
+
   // -- nodes and clients -----------------------------------------------------------------------
 
   /// Starts a node that founds a cluster.
@@ -488,9 +491,12 @@ private:
     const auto id = own.self.id;
     auto machine = make_machine_(id);
     ++own.starts;
+    auto options = options_;
+    if (adapt)
+      adapt(options);
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
-      auto host
-          = make_node(options_, own, own.plan(std::move(how), before), std::move(machine), random_);
+      auto host = make_node(std::move(options), own, own.plan(std::move(how), before),
+                            std::move(machine), random_);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
     introduce(own);

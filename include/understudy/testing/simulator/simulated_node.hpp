@@ -56,6 +56,7 @@ using node_host
   auto& membership = options.membership;
   membership.self = own.self;
   membership.rules = options.rules;
+  membership.relays = !has_stand_in(options.parts, part_place::forwarder);
   membership.found = how.found;
   membership.expect = how.expect;
   membership.restore = std::move(how.restore);

@@ -334,7 +334,9 @@ private:
   void happen(arrival& a) {
     auto* to = find(a.letter.to);
     const auto from = a.letter.from;
-    const bool too_late = to != a.meant && a.letter.what.template is<requests>();
+    const bool too_late = to != a.meant
+                          && (a.letter.what.template is<requests>()
+                              || a.letter.what.template is<relayed_requests>());
     const bool arrives = to && to->alive && !too_late && network_.admits(a.letter);
     trace_.add({now(), arrives ? step::arrival : step::lost, a.letter.to, from,
                 summary_of(a.letter.what)});

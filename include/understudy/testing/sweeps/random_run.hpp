@@ -331,13 +331,17 @@ private:
     converge();
   }
 
-  /// Cuts links, and checks that the connected majority keeps serving.
+  /// Cuts links, and checks that the connected majority keeps serving, also as relays.
   void thin_out() {
     const auto core = trials_.thin_out();
     if (core.empty())
       return;
     load_.ask(core);
-    trials_.stay_led(patience() * 20);
+    const auto relayed = trials_.relayed_by(core);
+    if (trials_.stay_led(patience() * 20, relayed) && !relayed.empty()) {
+      load_.ask(relayed);
+      run_.run_until([this] { return load_.unserved().empty(); }, patience() * 20);
+    }
     if (const auto wrong = load_.unserved(); !wrong.empty())
       run_.fail_run("L3", wrong + ", by a connected majority");
     run_.heal();

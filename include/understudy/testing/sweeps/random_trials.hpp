@@ -58,8 +58,22 @@ public:
     return core;
   }
 
-  /// Runs for `time`, and checks that the leader changes at most once.
-  void stay_led(interval time) {
+  /// Returns the members that reach the leader only through a follower in `core`.
+  [[nodiscard]] std::vector<member_id> relayed_by(const std::vector<member_id>& core) {
+    auto found = run_.nodes();
+    const auto leader = run_.leader();
+    std::erase_if(found, [&](member_id id) {
+      return id == leader || is_linked(id, leader)
+             || std::ranges::none_of(core,
+                                     [&](member_id via) { return can_relay(id, via, leader); });
+    });
+    done_.relayed += found.size();
+    return found;
+  }
+
+  /// Runs for `time`, and checks that the leader changes at most once. If it stays, it must not
+  /// evict the `relayed` members. Returns true if it stays.
+  bool stay_led(interval time, const std::vector<member_id>& relayed = {}) {
     const auto before = leaders();
     run_.run_for(time);
     const auto more = leaders() - before;
@@ -67,15 +81,21 @@ public:
     if (more > 1)
       run_.fail_run("L3", "the leader changed " + std::to_string(more)
                               + " times, and was one of a connected majority");
-    if (more == 0)
-      check_readiness(run_.leader());
+    if (more > 0)
+      return false;
+    for (const auto id : relayed)
+      if (const auto* m = detail::look_up(in_force(), id); !m || m->status != standing::present)
+        run_.fail_run("L3", run_.name_of(id) + " was evicted, although a voter reaches it");
+    check_readiness(run_.leader());
+    return true;
   }
 
   // -- L7: a node is ready only while its requests reach a leader --------------------------------
 
-  /// Checks that exactly the nodes without a link to and from `leader` report that they are cut
-  /// off. `leader` is none if there is no majority. The last fault must be three election timeouts
-  /// old. A node that has just entered has one election timeout for its first probe.
+  /// Checks that the nodes with links to and from `leader` are ready, and that nodes without any
+  /// relay report that they are cut off. `leader` is none if there is no majority. The last fault
+  /// must be three election timeouts old. A node that has just entered has one election timeout for
+  /// its first probe.
   void check_readiness(member_id leader) {
     if (run_.options().membership.election_timeout == interval{0})
       return; // the nodes send no probes
@@ -83,9 +103,11 @@ public:
       const auto own = run_.part<monitor>(id).status();
       if (run_.paused(id) || own.state != membership::member)
         continue;
-      const bool reaches
-          = leader && run_.net().connected(id, leader) && run_.net().connected(leader, id);
-      if (!reaches && (!own.cut_off || run_.part<forwarder>(id).is_served()))
+      const bool reaches = leader && is_linked(id, leader);
+      const bool has_relay = leader && std::ranges::any_of(run_.nodes(), [&](member_id via) {
+                               return can_relay(id, via, leader);
+                             });
+      if (!reaches && !has_relay && (!own.cut_off || run_.part<forwarder>(id).is_served()))
         run_.fail_run("L7", run_.name_of(id) + " reaches no leader, but is ready");
       const bool is_new = run_.now() - run_.life_of(id).entered < patience();
       if (reaches && own.cut_off && !is_new && detail::look_up(in_force(), id))
@@ -194,6 +216,19 @@ public:
 private:
   [[nodiscard]] const configuration& in_force() { return *run_.look(run_.leader()).newest.content; }
   [[nodiscard]] std::vector<member_id> voters() { return in_force().voters; }
+
+  [[nodiscard]] bool is_linked(member_id a, member_id b) {
+    return run_.net().connected(a, b) && run_.net().connected(b, a);
+  }
+
+  /// Returns true if `via` can pass messages between `id` and `leader`.
+  [[nodiscard]] bool can_relay(member_id id, member_id via, member_id leader) {
+    const auto is_new
+        = [&](member_id who) { return run_.life_of(who).self.protocol_version >= relays_since; };
+    return run_.options().membership.election_timeout > interval{0} && via != id && via != leader
+           && is_linked(id, via) && is_linked(via, leader) && is_new(id) && is_new(via)
+           && is_new(leader);
+  }
 
   [[nodiscard]] std::vector<member_id> alive_voters() {
     auto found = voters();

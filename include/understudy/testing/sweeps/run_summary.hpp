@@ -84,6 +84,7 @@ namespace detail {
 /// Returns the rows for trials and for operator help.
 [[nodiscard]] inline std::vector<coverage_row> trial_rows(const run_summary& s) {
   return {{"meshes survived", s.trials.meshes},
+          {"nodes served through a relay", s.trials.relayed},
           {"voters replaced", s.trials.voters_replaced},
           {"leaders replaced", s.trials.leaders_replaced},
           {"majorities paused", s.trials.majorities_held},

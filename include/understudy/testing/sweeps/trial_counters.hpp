@@ -8,8 +8,9 @@ namespace understudy::testing {
 
 /// Counts the trials of clusters at rest, and their effects.
 struct trial_counters {
-  std::uint64_t meshes = 0;               ///< trials in which only a majority stayed connected
-  std::uint64_t leader_changes = 0;       ///< leader changes during `meshes`
+  std::uint64_t meshes = 0;         ///< trials in which only a majority stayed connected
+  std::uint64_t leader_changes = 0; ///< leader changes during `meshes`
+  std::uint64_t relayed = 0; ///< nodes in `meshes` that reached the leader only through a voter
   std::uint64_t voters_replaced = 0;      ///< crashed voters whose seat a listener took
   std::uint64_t leaders_replaced = 0;     ///< replaced voters that were leaders
   std::uint64_t majorities_held = 0;      ///< majorities that were paused or switched off
@@ -25,6 +26,7 @@ struct trial_counters {
   trial_counters& operator+=(const trial_counters& other) {
     meshes += other.meshes;
     leader_changes += other.leader_changes;
+    relayed += other.relayed;
     voters_replaced += other.voters_replaced;
     leaders_replaced += other.leaders_replaced;
     majorities_held += other.majorities_held;

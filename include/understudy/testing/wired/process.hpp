@@ -44,6 +44,8 @@ class process;
 struct observer {
   virtual ~observer() = default;
   virtual void sent(const process& from, member_id to, const protocol::frame& what) = 0;
+  /// `by` writes `what` to the connection `over`, including pings and news.
+  virtual void wrote(const process& /*by*/, line_id /*over*/, const protocol::frame& /*what*/) {}
   virtual void taken(const process& by, line_id over, const peer_message& what) = 0;
   virtual void stepped(const process& who) = 0;
   virtual void answered(const local_answer& what) = 0;
@@ -79,6 +81,7 @@ public:
 
   [[nodiscard]] const member& self() const { return data.life.self; }
   [[nodiscard]] const raft_core& core() const { return node_.get<raft_core>(); }
+  [[nodiscard]] member_id source() const { return node_.get<puller>().source(); }
   [[nodiscard]] bool is_connected(member_id who) const { return switchboard_.is_connected(who); }
 
   void call(ticket id, request_body what) {
@@ -224,6 +227,8 @@ private:
     for (const auto& call : out.dial)
       net_.dial(*this, call);
     for (const auto& w : out.write) {
+      for (const auto& one : w.what)
+        rules_.wrote(*this, w.to, one);
       net_.write(w.to, stream_of(w.what));
       switchboard_.written(w.to, 0, now());
     }
@@ -260,8 +265,11 @@ private:
     if (std::exchange(known_, known) == known || !known.first)
       return;
     std::map<member_id, protocol::known_member> members;
+    const auto seating = seats(*known.first);
     for (const auto& m : known.first->members)
-      members[m.id] = {m.name, protocol::endpoint_of(m.address), m.protocol_version};
+      members[m.id]
+          = {m.name, protocol::endpoint_of(m.address), m.protocol_version,
+             !has_vote(*known.first, m.id) && seating.claim_of(m.id) != claim::temporary_listener};
     switchboard_.learn(known.first->cluster, std::move(members), view.leader);
   }
 

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Passes messages between the leader and a member that cannot reach it.
+///
+/// The relay keeps no state. The member repeats each request, and the leader replies at once if it
+/// has a result. The raft core's messages are never relayed, so relayed contact counts for no seat,
+/// vote or lease.
+
+#include <understudy/core/messages.hpp>
+#include <understudy/core/outbox.hpp>
+#include <understudy/core/protocol_version.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <utility>
+
+namespace understudy {
+
+/// Returns true if `a` and `b` are members that know the message `relayed`.
+[[nodiscard]] inline bool knows_relays(const configuration& roster, member_id a, member_id b) {
+  return knows_protocol(roster, a, relays_since) && knows_protocol(roster, b, relays_since);
+}
+
+/// Passes a message of `from` to its receiver, which does not pass it on again.
+inline void pass_on(member_id from, relayed& m, monitor_context s) {
+  const auto to = m.peer ? m.peer : s.view.leader;
+  if (to != s.self && to != from && knows_relays(s.roster(), from, to))
+    s.out.send(to, relayed{.peer = from, .is_last_hop = true, .what = std::move(m.what)});
+}
+
+/// Makes the replies in `out` to the admin requests of `peer` travel through `via`.
+inline void reply_through(member_id via, member_id peer, outbox& out) {
+  for (auto& one : out.letters)
+    if (auto* reply = one.what.as<order_reply>(); reply && one.to == peer)
+      one = {via, relayed{.peer = peer, .what = std::move(*reply)}};
+}
+
+} // namespace understudy
