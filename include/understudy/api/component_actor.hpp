@@ -46,7 +46,7 @@ template <> struct actor_lists<monitor> {
 };
 
 template <> struct actor_lists<forwarder> {
-  using peer_messages = type_list<requests, answers, members_request>;
+  using peer_messages = type_list<requests, understudy::answers, members_request>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
                             local_call, peer_lost, sent_away, drain_calls>;
 };
