@@ -22,7 +22,7 @@ class watch_reader;
 /// The nodes whose history the watcher of a node reads. A client's watcher tries all nodes.
 enum class history_source : std::uint8_t {
   own_node,    ///< costs the leader nothing
-  also_leader, ///< the leader serves the changes that the own node has lost
+  also_leader, ///< the leader serves the changes that this node has dropped
 };
 
 /// The position of a `watcher`, and its requests. Thread-safe.
