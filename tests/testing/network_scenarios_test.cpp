@@ -29,6 +29,7 @@ namespace {
 /// Returns the options that `spawn_node` gives a node with this profile.
 simulation_options options_for(timing profile, std::uint32_t max_voters = 3) {
   simulation_options o{.rules = {.max_voters = max_voters}};
+  o.rules.min_voters = std::min(o.rules.min_voters, max_voters);
   understudy::detail::adapt_node(o, o.membership, profile);
   o.membership.suspect_after = o.core.suspect_after;
   o.membership.election_timeout = o.core.election_timeout_max;
@@ -109,6 +110,27 @@ TEST_CASE("a voter that cannot reach the leader gives its seat to a listener, an
   keep_calling(x, x.c, 25s);
   CHECK(x.voters(x.a) == std::vector{x.a, x.b, x.d});
   CHECK(x.mark(x.a, x.c) == standing::present);
+}
+
+TEST_CASE("Z3: a zone whose link to the leader breaks repeatedly waits for its seat") {
+  typed_cluster<tally> run{options_for(timing::standard), 1};
+  run.zones = {{"a", "west"}, {"b", "north"}, {"c", "east"}, {"d", "west"}};
+  const auto a = run.found("a");
+  run.enter("b");
+  const auto c = run.enter("c");
+  run.enter("d");
+  const auto votes = [&] { return has_vote(*run.look(a).newest.content, c); };
+  const auto break_link = [&] {
+    run.run_for(5s);
+    REQUIRE(votes());
+    run.cut(a, c);
+    REQUIRE(run.run_until([&] { return !votes(); }, 20s));
+    run.heal();
+  };
+  break_link();
+  break_link();
+  CHECK_FALSE(run.run_until(votes, 35s));
+  CHECK(run.run_until(votes, 10s));
 }
 
 TEST_CASE("a claimant that cannot reach the leader is passed over at once") {
@@ -215,6 +237,22 @@ TEST_CASE("only the next in line, and listeners with age_max, pull at the full p
   x.run.leave(x.d);
   x.run.run_for(1s);
   CHECK(pulls_of(x, x.e) > 180);
+}
+
+TEST_CASE("a temporary listener has a copy of each write, even if another zone is next in line") {
+  typed_cluster<tally> run{options_for(timing::standard, 2), 1};
+  run.zones = {{"a", "west"}, {"b", "west"}, {"c", "east"}};
+  const auto a = run.found("a");
+  for (const auto* name : {"b", "c"}) {
+    run.enter(name);
+    run.run_for(1s);
+  }
+  for (auto idle = 100ms; idle < 1s; idle += 50ms) {
+    run.run_for(idle);
+    const auto asked = run.submit(a, tally::bump{1});
+    REQUIRE(run.run_until([&] { return run.answer(asked).has_value(); }, 1s));
+    CHECK(run.answer(asked)->value().copies == 2);
+  }
 }
 
 TEST_CASE("the first query with age_max fails at a listener that is cut off") {

@@ -73,7 +73,7 @@ public:
   /// Adds an actor that takes the notices of `Components`: a built-in actor or its replacement.
   template <class... Components> void add_actor(const any_actor& actor) {
     table_->actors.push_back(actor);
-    (subscribe_to(actor, typename Components::notices{}), ...);
+    (subscribe_to(actor, notices_of<Components>{}), ...);
   }
 
   /// Adds an actor that takes `notices`.

@@ -19,37 +19,7 @@
 
 namespace understudy {
 
-class puller;
-class monitor;
-class forwarder;
-
 namespace detail {
-
-/// The lists that an actor takes. A typed actor needs a handler for each type, so the lists of the
-/// built-in components never grow here.
-template <class Lists> struct actor_lists {
-  using peer_messages = typename Lists::peer_messages;
-  using notices = typename Lists::notices;
-};
-
-template <> struct actor_lists<puller> {
-  using peer_messages = type_list<pull_reply>;
-  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost>;
-};
-
-template <> struct actor_lists<monitor> {
-  using peer_messages
-      = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
-                  order_request, order_reply, founding_report>;
-  using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
-                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
-};
-
-template <> struct actor_lists<forwarder> {
-  using peer_messages = type_list<requests, understudy::answers, members_request>;
-  using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
-                            local_call, peer_lost, sent_away, drain_calls>;
-};
 
 template <class T>
 using outbound_signature
@@ -68,8 +38,7 @@ auto typed_actor_for(type_list<Ms...>, type_list<Ns...>, type_list<Os...>)
 /// `outbound_messages` take an `outbound` first.
 template <class Lists>
 using component_actor
-    = decltype(detail::typed_actor_for(typename detail::actor_lists<Lists>::peer_messages{},
-                                       typename detail::actor_lists<Lists>::notices{},
+    = decltype(detail::typed_actor_for(typename Lists::peer_messages{}, typename Lists::notices{},
                                        typename detail::outbound_of<Lists>::type{}));
 
 /// The lists of an actor that takes only these notices.
@@ -80,8 +49,10 @@ template <class... Ns> struct takes_notices {
 
 /// A part that sends each message to an actor, and waits until the actor has handled it. So the
 /// messages keep their order, and the backlog stays where `backlog_max` limits it.
-template <class Lists> class actor_part : public detail::actor_lists<Lists> {
+template <class Lists> class actor_part {
 public:
+  using peer_messages = typename Lists::peer_messages;
+  using notices = typename Lists::notices;
   using outbound_messages = typename detail::outbound_of<Lists>::type;
 
   template <class Spawn>

@@ -315,6 +315,8 @@ struct change_voters {
   log_index base = {};
   std::vector<member_id> voters = {};
   ticket id = {};
+  std::optional<std::string> failed_zone = {}; ///< loses a seat by this change, for a fault
+  log_time failed_at = {};
 };
 
 /// The result of a change: its log index, or the reason why the core refused it.
@@ -403,6 +405,7 @@ struct ask_replica {
   bytes body = {};
   log_index at_least = {};
   instant until = {};
+  bool is_local = false; ///< the caller is in this process, so the reply need not fit into a frame
 };
 
 /// The reply to `ask_replica`, with the index that the replica had applied.

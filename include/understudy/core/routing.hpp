@@ -7,6 +7,10 @@
 /// The lists `peer_messages` and `notices` of the components are the whole routing table. Every
 /// driver reads it here at compile time, so the actor shell and the simulator deliver alike. A
 /// listed type without a matching `on` is a compile error.
+///
+/// Parts of applications copy the lists of the built-in components, and need a handler for each
+/// type. So a released list never grows. Later types are in `later_peer_messages` and
+/// `later_notices`.
 
 #include <understudy/core/outbox.hpp>
 
@@ -14,19 +18,41 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <type_traits>
 
 namespace understudy {
 
 /// One bit for each kind of notice, at its index in `sibling_message`.
 using notice_set = std::bitset<notice_types::size>;
 
+namespace detail {
+
+template <class C> struct all_notices : std::type_identity<typename C::notices> {};
+template <class C>
+  requires requires { typename C::later_notices; }
+struct all_notices<C>
+    : std::type_identity<joined_list<typename C::notices, typename C::later_notices>> {};
+
+template <class C> struct all_peer_messages : std::type_identity<typename C::peer_messages> {};
+template <class C>
+  requires requires { typename C::later_peer_messages; }
+struct all_peer_messages<C>
+    : std::type_identity<joined_list<typename C::peer_messages, typename C::later_peer_messages>> {
+};
+
+} // namespace detail
+
+/// All notices that component `C` takes in this release.
+template <class C> using notices_of = typename detail::all_notices<C>::type;
+
+/// All messages from other nodes that component `C` takes in this release.
+template <class C> using peer_messages_of = typename detail::all_peer_messages<C>::type;
+
 /// True if component `C` takes the notice `N` from the node's other components or its driver.
-template <class C, class N>
-inline constexpr bool handles_notice = is_listed<N, typename C::notices>;
+template <class C, class N> inline constexpr bool handles_notice = is_listed<N, notices_of<C>>;
 
 /// True if component `C` takes the message `M` from other nodes.
-template <class C, class M>
-inline constexpr bool handles_peer = is_listed<M, typename C::peer_messages>;
+template <class C, class M> inline constexpr bool handles_peer = is_listed<M, peer_messages_of<C>>;
 
 namespace detail {
 
@@ -48,13 +74,13 @@ template <class... Lists, class... Ts> consteval auto routes_of(type_list<Ts...>
 /// Maps `sibling_message::index()` to a mask of the components `Cs` that take the notice. Bit k is
 /// the k-th component. A notice with mask 0, such as `node_event`, is for the driver.
 template <class... Cs>
-inline constexpr auto notice_routes = detail::routes_of<typename Cs::notices...>(notice_types{});
+inline constexpr auto notice_routes = detail::routes_of<notices_of<Cs>...>(notice_types{});
 
 /// Maps `peer_message::index()` to a mask of the components `Cs` that take the message. Mask 0
 /// means that the node does not handle it.
 template <class... Cs>
 inline constexpr auto peer_routes
-    = detail::routes_of<typename Cs::peer_messages...>(peer_message_types{});
+    = detail::routes_of<peer_messages_of<Cs>...>(peer_message_types{});
 
 namespace detail {
 
@@ -88,12 +114,12 @@ bool deliver_listed(type_list<Ns...>, C& c, sibling_message& what, instant now, 
 /// `c` may move from `what`, so each receiver needs its own copy.
 template <class C>
 bool deliver(C& c, member_id from, peer_message& what, instant now, outbox& out) {
-  return detail::deliver_listed(typename C::peer_messages{}, c, from, what, now, out);
+  return detail::deliver_listed(peer_messages_of<C>{}, c, from, what, now, out);
 }
 
 /// Passes a notice to `c`, which may move from it. Returns true if `c` takes that kind.
 template <class C> bool deliver(C& c, sibling_message& what, instant now, outbox& out) {
-  return detail::deliver_listed(typename C::notices{}, c, what, now, out);
+  return detail::deliver_listed(notices_of<C>{}, c, what, now, out);
 }
 
 } // namespace understudy

@@ -24,6 +24,9 @@ template <class T, class... Ts> consteval std::size_t position_of(type_list<Ts..
 
 template <class... Ts> std::tuple<Ts...> tuple_of(type_list<Ts...>);
 
+template <class... Ts, class... Us>
+type_list<Ts..., Us...> join_lists(type_list<Ts...>, type_list<Us...>);
+
 } // namespace detail
 
 /// The position of `T` in `List`, or the size of the list if it has no `T`.
@@ -32,6 +35,10 @@ inline constexpr std::size_t index_in = detail::position_of<T>(List{});
 
 /// True if `List` contains `T`.
 template <class T, class List> inline constexpr bool is_listed = index_in<T, List> < List::size;
+
+/// The types of `First`, and then those of `Second`.
+template <class First, class Second>
+using joined_list = decltype(detail::join_lists(First{}, Second{}));
 
 /// The type at position `I` of `List`.
 template <std::size_t I, class List>

@@ -46,9 +46,11 @@ namespace understudy {
 /// The request forwarder of one node.
 class forwarder {
 public:
-  using peer_messages = type_list<requests, relayed_requests, answers, members_request>;
+  using peer_messages = type_list<requests, answers, members_request>;
+  using later_peer_messages = type_list<relayed_requests>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
-                            local_call, peer_lost, sent_away, drain_calls, relay_chosen>;
+                            local_call, peer_lost, sent_away, drain_calls>;
+  using later_notices = type_list<relay_chosen>;
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
@@ -380,7 +382,7 @@ private:
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {
     c.phase = call_phase::asking;
-    out.tell(ask_replica{id, std::get<query>(c.body).body, at_least, c.deadline});
+    out.tell(ask_replica{id, std::get<query>(c.body).body, at_least, c.deadline, !c.origin});
   }
 
   void follow_roster(const placed_configuration& committed) {

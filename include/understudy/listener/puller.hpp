@@ -44,7 +44,8 @@ namespace understudy {
 class puller {
 public:
   using peer_messages = type_list<pull_reply>;
-  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost, keep_fresh>;
+  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost>;
+  using later_notices = type_list<keep_fresh>;
 
   /// Request numbers start at `random`, so that replies to a previous incarnation do not match.
   puller(member_id self, puller_options options, std::uint64_t random = 0)

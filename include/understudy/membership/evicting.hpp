@@ -164,7 +164,12 @@ private:
     std::erase(voters, who);
     voters.push_back(successor);
     const auto base = s.view.newest.index;
-    s.out.tell(change_voters{.base = base, .voters = voters, .id = slot_.begin(s.tickets, base)});
+    change_voters change{.base = base, .voters = voters, .id = slot_.begin(s.tickets, base)};
+    if (const auto zone = zone_of(s.roster(), who); zone != zone_of(s.roster(), successor)) {
+      change.failed_zone = zone;
+      change.failed_at = s.log_now();
+    }
+    s.out.tell(std::move(change));
     requested_ = {who,
                   s.label(who) + " reaches the leader only through another member, so "
                       + s.label(successor) + " takes its seat",

@@ -91,12 +91,13 @@ struct membership_status {
 /// The component that runs all membership tasks of a node.
 class monitor {
 public:
-  using peer_messages = type_list<census_request, census_reply, enter_request, enter_reply,
-                                  seat_request, presence, order_request, order_reply,
-                                  founding_report, digest_report, restore_report, relayed>;
+  using peer_messages
+      = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
+                  order_request, order_reply, founding_report>;
+  using later_peer_messages = type_list<digest_report, restore_report, relayed>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
-                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
-                            peer_connected, digests_compared>;
+                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
+  using later_notices = type_list<peer_connected, digests_compared>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)

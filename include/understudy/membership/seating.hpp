@@ -164,7 +164,7 @@ private:
   /// Updates `claims_`: the members that may take a seat, and those passed over.
   void refresh_claims(monitor_context& s) {
     const auto passed = [&](member_id id) { return passed_over(id, s.now); };
-    bool any_relayed = false;
+    bool any_passed = false;
     for (auto& c : claims_) {
       if ((c.id == options_->self.id && !s.view.unfit) || detail::is_caught_up(s.view, c.id)) {
         c.since = s.now;
@@ -173,7 +173,7 @@ private:
       const bool is_relayed = needs_relay(c.id, options_->election_timeout, s);
       if (is_relayed)
         c.since = std::min(c.since, s.now - options_->catch_up_limit);
-      any_relayed = any_relayed || is_relayed;
+      any_passed = any_passed || passed(c.id);
       if (passed(c.id) && !std::exchange(c.noted, true))
         s.note(decision::passed_over, c.id,
                s.label(c.id)
@@ -194,7 +194,7 @@ private:
     for (auto id : may)
       if (std::ranges::find(claims_, id, &claimant::id) == claims_.end())
         claims_.push_back({id, s.now});
-    if (any_relayed) // the next in line would ask only after `catch_up_limit`
+    if (any_passed) // only the next in line would ask, and only after `catch_up_limit`
       for (auto id : may)
         asked(id, s.view);
     for (const auto& c : claims_)

@@ -63,8 +63,8 @@ template <part_place Place, bool Replaces, class Source>
 template <replaceable C, bool Replaces, class Source>
 [[nodiscard]] node_part make_part_of(std::string name, Source source) {
   using own = part_from<Source>;
-  static_assert(has_all<typename C::notices>(typename own::notices{})
-                    && has_all<typename C::peer_messages>(typename own::peer_messages{}),
+  static_assert(has_all<notices_of<C>>(typename own::notices{})
+                    && has_all<peer_messages_of<C>>(typename own::peer_messages{}),
                 "the part lists a message that its built-in component does not receive");
   constexpr auto place = std::same_as<C, puller>    ? part_place::puller
                          : std::same_as<C, monitor> ? part_place::monitor

@@ -31,7 +31,11 @@ class running_part {
 public:
   running_part(node_part recipe, part_context context, part_refusals::counter count = {})
       : recipe_{std::move(recipe)}, context_{std::move(context)},
-        refusals_{context_.forwarder.calls.retry_after, std::move(count)} {}
+        refusals_{context_.forwarder.calls.retry_after, std::move(count)} {
+    // A puller in such a part would never learn that a query needs fresh data.
+    if (recipe_.replaces && !lists().in.has(sibling_message{keep_fresh{}}))
+      context_.puller.idle_wait = {};
+  }
 
   [[nodiscard]] const part_lists& lists() const { return *recipe_.lists; }
 

@@ -17,6 +17,7 @@
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
+#include <understudy/roster/zone_failures.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -360,6 +361,8 @@ private:
     for (const auto id : next->voters)
       if (id != state.self && !has_vote(*base.content, id) && !is_ready(id, state, now))
         return fail(errc::busy, label_of(*next, id) + " is not ready to vote");
+    if (m.failed_zone)
+      add_zone_failure(*next, *m.failed_zone, m.failed_at);
     return next;
   }
 

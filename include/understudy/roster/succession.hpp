@@ -147,9 +147,10 @@ template <class PassedOver, class Ready>
   return next.empty() ? member_id{} : next.front();
 }
 
-/// Returns true if `id` is a member without a vote that stays so if any one voter is lost.
+/// Returns true if `id` is a member without a vote that stays so if any one voter is lost. The
+/// temporary listener is never in reserve, because writes may wait for its copy.
 [[nodiscard]] inline bool is_in_reserve(const configuration& in, member_id id) {
-  if (!find(in, id) || has_vote(in, id) || seats(in).claim_of(id) == claim::voter)
+  if (!find(in, id) || has_vote(in, id) || seats(in).claim_of(id) >= claim::temporary_listener)
     return false;
   return std::ranges::none_of(in.voters,
                               [&](member_id lost) { return understudy_of(in, in, lost) == id; });

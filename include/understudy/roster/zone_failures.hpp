@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -47,18 +48,15 @@ inline constexpr int zone_failures_remembered = 256;
 
 } // namespace detail
 
-/// Records that the leader evicts `who`, which has no mark yet. That is a failure of its zone if
-/// the zone loses a claim to a seat. Evictions within one unit of time are one failure.
-inline void count_zone_failure(configuration& in, const member& who, log_time now) {
-  if (!has_zones(in.members) || !detail::is_irreplaceable_in_zone(in, who))
-    return;
+/// Records a failure of `zone`. Failures within one unit of time are one failure.
+inline void add_zone_failure(configuration& in, const std::string& zone, log_time now) {
   const auto unit = detail::zone_time_unit(in);
   auto& all = in.zone_failures;
   std::erase_if(all, [&](const zone_failure& old) {
     return now - old.last > detail::zone_failures_remembered * unit;
   });
-  zone_failure next{.zone = who.zone, .count = 1, .last = now};
-  if (const auto old = std::ranges::find(all, who.zone, &zone_failure::zone); old != all.end()) {
+  zone_failure next{.zone = zone, .count = 1, .last = now};
+  if (const auto old = std::ranges::find(all, zone, &zone_failure::zone); old != all.end()) {
     if (now - old->last < unit)
       return;
     next.count = std::min(old->count + 1, detail::zone_failures_counted);
@@ -67,6 +65,13 @@ inline void count_zone_failure(configuration& in, const member& who, log_time no
   if (all.size() >= zone_failures_limit)
     all.erase(all.begin());
   all.push_back(std::move(next));
+}
+
+/// Records that the leader evicts `who`, which has no mark yet. That is a failure of its zone if
+/// the zone loses a claim to a seat.
+inline void count_zone_failure(configuration& in, const member& who, log_time now) {
+  if (has_zones(in.members) && detail::is_irreplaceable_in_zone(in, who))
+    add_zone_failure(in, who.zone, now);
 }
 
 /// Returns the log time before which no member of `zone` replaces a healthy voter.
