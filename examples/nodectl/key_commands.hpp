@@ -128,9 +128,11 @@ private:
   }
 
   exit_code write(request what, const char* sentence) {
-    if (const auto revision = told_.keys.if_revision)
+    if (const auto revision = told_.keys.if_revision) {
+      what.query.emplace_back("conditional", "true");
       what.headers.emplace_back(*revision == 0 ? "If-None-Match" : "If-Match",
                                 *revision == 0 ? "*" : '"' + std::to_string(*revision) + '"');
+    }
     const auto got = asker_.ask(told_.addresses, what);
     if (!got)
       return got.error();

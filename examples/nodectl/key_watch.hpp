@@ -45,7 +45,8 @@ public:
   }
 
   /// Watches from `first` on, or from the present. Tries the nodes in turn, with a `pause` after
-  /// each round. Gives up if all nodes refuse, or if no node can begin the watch.
+  /// each round. Gives up if all nodes refuse, if no node can begin the watch, or after
+  /// `refused_rounds_max` rounds with a refusal and without a stream.
   [[nodiscard]] exit_code run(std::optional<std::uint64_t> first,
                               std::chrono::milliseconds pause = std::chrono::seconds{1}) {
     next_ = first;
@@ -56,7 +57,9 @@ public:
           ++refusals;
       if (is_over())
         return exit_code::done;
-      if (refusals == told_.addresses.size() || (refusals > 0 && !has_begun_))
+      refused_rounds_ = refusals > 0 ? refused_rounds_ + 1 : 0;
+      if (refusals == told_.addresses.size() || (refusals > 0 && !has_begun_)
+          || refused_rounds_ > refused_rounds_max)
         return exit_code::no;
       if (!has_begun_)
         return exit_code::unknown;
@@ -66,6 +69,7 @@ public:
 private:
   /// One entry can change many keys.
   static constexpr std::size_t line_bytes_max = 256 << 20;
+  static constexpr int refused_rounds_max = 10;
 
   [[nodiscard]] bool is_over() {
     return !out_.flush() || (told_.count > 0 && printed_ >= told_.count);
@@ -80,6 +84,7 @@ private:
     std::string why = "the stream ended";
     what.on_stream = [&](std::string_view part) {
       has_begun_ = true;
+      refused_rounds_ = 0;
       if (!complaints_.empty())
         err_ << "nodectl: " << at << ": connected\n";
       complaints_.clear();
@@ -117,6 +122,7 @@ private:
   std::ostream& err_;
   std::optional<std::uint64_t> next_; ///< the first index that is not printed yet
   std::uint64_t printed_ = 0;
+  int refused_rounds_ = 0;
   bool has_begun_ = false;                        ///< a node has sent a stream
   std::map<std::string, std::string> complaints_; ///< by address, since the last stream
 };

@@ -709,6 +709,9 @@ TEST_CASE_FIXTURE(fixture, "a write is applied only if its preconditions hold") 
   CHECK(write("DELETE", "If-Match", R"("15")").status == 404);
   ask("PUT", "/kv/a", "v");
   CHECK(write("PUT", "If-Match", R"("15")").status == 412);
+  const std::vector<name_value> conditional{{"conditional", "true"}};
+  CHECK(says(detail_of(ask("DELETE", "/kv/a", "", conditional)), "needs the header If-Match"));
+  CHECK(ask("DELETE", "/kv/a", "", conditional, {{"If-Match", "*"}}).status == 200);
 }
 
 TEST_CASE_FIXTURE(fixture, "a transaction replies with each step, and is one event for watchers") {
@@ -804,6 +807,32 @@ TEST_CASE_FIXTURE(fixture, "a waiter that hangs up during its confirmation retur
   CHECK(third.got.value().status == 201);
   CHECK(ask("GET", "/kv/job").body == "3");
   CHECK(counters.open == 0);
+}
+
+TEST_CASE_FIXTURE(fixture, "a waiter that hung up before its first reply does not attend") {
+  lock_as(1, "PUT");
+  store.before_reply = [&] { open.back().asked.on_hang_up(); };
+  CHECK(lock_as(2, "PUT", {{"wait", "60"}}).got);
+  CHECK(store.changes.size() == 3);
+  CHECK(store.changes.back().as<key_value::leave_line>());
+  CHECK(json_of(ask("GET", "/locks/job")).at("waiters") == 0);
+}
+
+TEST_CASE_FIXTURE(fixture, "a wait does not end as not_applied while its session has the lock") {
+  lock_as(1, "PUT");
+  auto& waiter = lock_as(2, "PUT", {{"wait", "60"}});
+  lock_as(1, "DELETE");
+  lock_as(2, "PUT");
+  waiter.asked.on_hang_up();
+  CHECK(error_of(waiter.got.value()) == "504 outcome_unknown unknown");
+}
+
+TEST_CASE_FIXTURE(fixture, "a claim stays in doubt after a command with an unknown outcome") {
+  store.wanted = {errc::outcome_unknown};
+  const auto& worker = begin({"POST", "/claim/mail", {{"wait", "60"}}});
+  store.wanted = {errc::no_leader};
+  worker.asked.on_hang_up();
+  CHECK(json_of(worker.got.value()).at("certainty") == "unknown");
 }
 
 TEST_CASE_FIXTURE(fixture,

@@ -105,10 +105,10 @@ TEST_CASE_FIXTURE(fixture, "a write moves to the next node only if it was certai
   CHECK(run({"put", "k", "v", "--if-revision", "7"},
             {error(503, "no_leader"), error(412, "revision_differs")})
         == exit_code::unmet);
-  CHECK(nodes.asked.at(1) == R"(b:2 PUT /kv/k If-Match="7")");
+  CHECK(nodes.asked.at(1) == R"(b:2 PUT /kv/k conditional=true If-Match="7")");
   CHECK(run({"put", "k", "--if-revision", "0"}, {error(504, "outcome_unknown", "unknown")})
         == exit_code::unknown);
-  CHECK(nodes.asked == texts{"a:1 PUT /kv/k If-None-Match=*"});
+  CHECK(nodes.asked == texts{"a:1 PUT /kv/k conditional=true If-None-Match=*"});
 }
 
 TEST_CASE_FIXTURE(fixture, "a list continues after its last key, also at another node") {
@@ -146,6 +146,17 @@ TEST_CASE_FIXTURE(fixture, "a watch resumes after its last whole event, until al
   CHECK(out.str() == "3\tput\ta\tv\n8\tput\tb\tv\n");
   CHECK(nodes.asked.at(3).ends_with("from=7"));
   CHECK(nodes.asked.at(4).ends_with("from=9"));
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch ends if one node stays away and the other lacks the history") {
+  nodes.script = {stream(put_event(3, "a"))};
+  for (int i = 0; i < 20; ++i)
+    nodes.script.insert(nodes.script.end(),
+                        {error(410, "history_lost"), {.how = contact::unreachable}});
+  const auto line = read({"watch"});
+  CHECK(key_watch{line.options, nodes, out, err}.run({}, std::chrono::milliseconds{0})
+        == exit_code::no);
+  CHECK(nodes.asked.size() == 22);
 }
 
 } // namespace key_commands_test

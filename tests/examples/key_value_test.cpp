@@ -254,6 +254,14 @@ TEST_CASE("the store has the name, the replies and the results of the table of v
   CHECK(image.take() == wire::encode(alone));
 }
 
+TEST_CASE("version 4 replies to an erase without waiters as the first release does") {
+  using namespace understudy;
+  const auto store = make_port<node_program::store_machine>();
+  store->use_version(4);
+  CHECK(store->apply(encode_command<key_value>(key_value::erase{"a"}), {}, nullptr).value()
+        == wire::encode(verdict::key_missing, std::int64_t{0}));
+}
+
 TEST_CASE("a page ends at its number of keys, at its size, or at the end of the range") {
   key_value table;
   for (const char* key : {"a", "b/1", "b/2", "b/\xff", "c"})

@@ -55,7 +55,7 @@ template <class Predicate>
     return {{"type", "number"}, {"description", "seconds"}};
   if (is_in({"at_least", "from", "limit", "version", "attempts", "burst", "permits"}))
     return {{"type", "integer"}, {"format", "int64"}};
-  if (is_in({"follow", "force", "values", "keep_ttl"}))
+  if (is_in({"follow", "force", "values", "keep_ttl", "conditional"}))
     return {{"type", "boolean"}};
   if (is_in({"dies", "leaves"}))
     return {{"type", "array"}, {"items", {{"type", "string"}}}};

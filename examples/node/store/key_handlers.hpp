@@ -145,13 +145,21 @@ inline void write_if(http_call& c, std::vector<key_test> tests, key_step step) {
   });
 }
 
+/// Older releases ignore the headers, but refuse the parameter `conditional`.
+[[nodiscard]] inline std::vector<key_test> write_conditions(http_call& c, const std::string& key) {
+  auto tests = c.parameters.take(preconditions_of(c.asked, key));
+  if (c.parameters.flag("conditional", false) && tests.empty())
+    c.parameters.refuse("conditional=true needs the header If-Match or If-None-Match");
+  return tests;
+}
+
 inline void put(http_call& c) {
   auto key = c.key();
   const auto ttl = c.ttl();
   const auto make = [](const key_value::written& done, const receipt& at) {
     return with_tag(write_answer(done.what, at), {static_cast<std::uint64_t>(done.number)});
   };
-  if (auto tests = c.parameters.take(preconditions_of(c.asked, key)); !tests.empty())
+  if (auto tests = write_conditions(c, key); !tests.empty())
     write_if(c, std::move(tests), {key_step::kind::put, std::move(key), c.asked.body, ttl});
   else if (ttl > understudy::interval{0})
     write_value(c, key_value::put_for{std::move(key), c.asked.body, ttl}, make);
@@ -161,7 +169,7 @@ inline void put(http_call& c) {
 
 inline void erase(http_call& c) {
   auto key = c.key();
-  if (auto tests = c.parameters.take(preconditions_of(c.asked, key)); !tests.empty())
+  if (auto tests = write_conditions(c, key); !tests.empty())
     write_if(c, std::move(tests), {key_step::kind::erase, std::move(key)});
   else
     c.write(key_value::erase{std::move(key)}, plain_answer);

@@ -145,11 +145,13 @@ struct key_value : table_checks {
     return {verdict::created, as_number(held.token)};
   }
 
+  /// Replies `key_exists` if the session keeps the lock through another request.
   freed apply(const leave_line& c, const applied_at& at) {
     if (lines_.can_return(c.place))
       return apply(erase{c.place.key}, at);
     lines_.leave(c.place);
-    return {{.what = verdict::key_missing}};
+    const bool holds = rows_.leases().of(c.place.key).holder == c.place.session;
+    return {{.what = holds ? verdict::key_exists : verdict::key_missing}};
   }
 
   // -- the end of leases --------------------------------------------------------------------------

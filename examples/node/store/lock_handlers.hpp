@@ -39,6 +39,8 @@ public:
   http_answer granted() override { return with_index(lock_answer(newest_, at_), at_.index); }
 
   http_answer missed() const override {
+    if (newest_.what == verdict::key_exists)
+      return error_answer("outcome_unknown", "another request of the session has got the lock");
     return with_index(
         error_answer("locked", "the wait or the session has ended before the lock was free"),
         at_.index);
@@ -84,6 +86,9 @@ inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
       return to(with_index(lock_answer(done->value, done->receipt), done->receipt.index));
     const line_place place{
         what.key, session, {static_cast<std::uint64_t>(done->value.number)}, who.id};
+    if (*who.has_hung_up) // attending would take the place from a retry at another node
+      return api.store.submit(key_value::leave_line{place}, {}, lock_lines::place_lease,
+                              [to](const auto&) { to(error_answer("outcome_unknown")); });
     api.waits->add(who, what.wait, std::make_shared<lock_wait>(api.store, place), to);
   };
   c.api.store.submit(what, terms->name, terms->limit, finish);

@@ -57,6 +57,8 @@ public:
 
   void send(holder_id who, const lease_call& call, reply_taker then) override {
     const auto take = [self = shared_from_this(), then](auto got) {
+      self->is_in_doubt_
+          = !got && (self->is_in_doubt_ || got.error().code == understudy::errc::outcome_unknown);
       then(got.map([&](auto& done) { return self->note(done.value, done.receipt.index); }));
     };
     understudy::structures::detail::send_command<job_queue>(request_, who, call, [&](auto command) {
@@ -74,7 +76,9 @@ public:
   }
 
   http_answer missed() const override { return {.status = 204, .type = {}}; }
-  http_answer failed(const understudy::failure& why) const override { return error_answer(why); }
+  http_answer failed(const understudy::failure& why) const override {
+    return error_answer(why, is_in_doubt_);
+  }
   bool can_move() const override { return false; }
 
 private:
@@ -91,6 +95,7 @@ private:
   understudy::interval limit_; ///< of each command
   job_queue::job job_;         ///< of the newest reply
   understudy::log_index index_;
+  bool is_in_doubt_ = false; ///< a command without a reply may have taken a job
 };
 
 inline void claim(http_call& c) {

@@ -7,6 +7,7 @@
 /// All callers without a session of their own share the node's session. It stores each reply until
 /// the node has received it. A command whose reply does not fit ends with `reply_too_large`.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -15,17 +16,20 @@
 
 namespace node_program {
 
-/// Begins commands in their order, as soon as there is space for their largest possible replies.
+/// Begins commands as soon as there is space for their largest possible replies. The commands of
+/// one lane keep their order, and the lanes take turns.
 class reply_budget {
 public:
-  enum class place : std::uint64_t {};
+  enum class lane : std::uint8_t { transactions, claims };
+  using place = std::pair<std::uint64_t, lane>; ///< ordered by the turn
 
   explicit reply_budget(std::size_t bytes) : free_{bytes} {}
 
   /// Adds a command to the line. Call `advance` next. `bytes` must not exceed the whole budget.
-  [[nodiscard]] place add(std::size_t bytes, std::function<void()> begin) {
-    line_.emplace(place{++added_}, command{bytes, std::move(begin)});
-    return place{added_};
+  [[nodiscard]] place add(lane in, std::size_t bytes, std::function<void()> begin) {
+    auto& turn = last_turns_[in];
+    turn = std::max(turn, served_turn_) + 1;
+    return line_.emplace(place{turn, in}, command{bytes, std::move(begin)}).first->first;
   }
 
   /// Removes a command from the line. Returns false if it has already begun.
@@ -44,6 +48,7 @@ public:
   /// Begins the first commands of the line, as far as they fit.
   void advance() {
     while (!line_.empty() && line_.begin()->second.bytes <= free_) {
+      served_turn_ = line_.begin()->first.first;
       const auto first = std::move(line_.extract(line_.begin()).mapped());
       free_ -= first.bytes;
       first.begin();
@@ -57,7 +62,8 @@ private:
   };
 
   std::size_t free_;
-  std::uint64_t added_ = 0;
+  std::uint64_t served_turn_ = 0;
+  std::map<lane, std::uint64_t> last_turns_;
   std::map<place, command> line_;
 };
 

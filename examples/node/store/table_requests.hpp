@@ -37,7 +37,9 @@ struct table_requests {
 
     template <class Archive> void serialize(Archive& archive) {
       archive(what, number);
-      serialize_added(archive, moves);
+      // Clients of table versions 1 and 2 refuse a reply with added fields.
+      if (Archive::is_loading::value || !moves.handed.empty() || !moves.dismissed.empty())
+        serialize_added(archive, moves);
     }
   };
 
