@@ -34,12 +34,14 @@ public:
 
   /// A read that may wait completes in `publish`.
   change_reader reader() override {
-    return [this](understudy::log_index from, interval wait, changes_taker then) {
-      if (wait > 0s) {
+    return [this](const changes_wanted& what, changes_taker then) {
+      if (what.wait > 0s) {
         feed = std::move(then);
         return;
       }
-      asked_from = from;
+      asked_from = what.from;
+      if (lost_reads-- > 0)
+        return then(understudy::fail(errc::history_lost));
       then(unless_failing(table_changes{{}, {index + 1}}));
     };
   }
@@ -83,6 +85,7 @@ public:
   /// Runs once, after the next command is applied and before its reply arrives.
   std::function<void()> before_reply;
   bool has_old_leader = false;
+  int lost_reads = 0; ///< number of reads that fail with `history_lost`
   understudy::log_index asked_from;
   understudy::failure wanted;
   understudy::node_status now{
@@ -625,6 +628,13 @@ TEST_CASE_FIXTURE(fixture, "a watch begins after the last event, at its index, o
   ask("GET", "/watch");
   CHECK(store.asked_from.value == 11);
   CHECK(ask("GET", "/watch", "", {{"from", "-1"}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch without an index begins later if a burst displaces its start") {
+  store.lost_reads = 3;
+  CHECK(ask("GET", "/watch").status == 200);
+  store.lost_reads = 1;
+  CHECK(ask("GET", "/watch", "", {{"from", "5"}}).status == 410);
 }
 
 TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {

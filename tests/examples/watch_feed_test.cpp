@@ -49,8 +49,8 @@ struct history {
   }
 
   std::shared_ptr<watch_feed> start_feed(std::size_t bytes_max) {
-    const auto read = [this](log_index from, understudy::interval, changes_taker then) {
-      open.emplace_back(from, std::move(then));
+    const auto read = [this](const changes_wanted& what, changes_taker then) {
+      open.emplace_back(what.from, std::move(then));
     };
     auto feed = std::make_shared<watch_feed>(read, log_index{all.size() + 1}, bytes_max);
     feed->start();

@@ -147,7 +147,7 @@ TEST_CASE_FIXTURE(node_fixture,
   wait(forgetful,
        [end = leader.status().commit](const node_status& s) { return s.applied >= end; });
   CHECK(forgetful.watch({}).next().get().error().code == errc::history_lost);
-  auto helped = forgetful.watch({}, history_source::also_leader);
+  auto helped = forgetful.watch({}, {.also_leader = true});
   CHECK(replies(helped, 3) == std::vector{1, 2, 3});
 }
 

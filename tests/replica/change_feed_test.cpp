@@ -5,6 +5,8 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstdint>
+#include <string>
 
 namespace change_feed_test {
 
@@ -26,15 +28,101 @@ struct fixture {
   }
 };
 
+/// A history of about 10 changes, with a reserve for about 100 more.
+struct busy_fixture {
+  static constexpr std::size_t change_bytes = 100'000;
+  change_feed feed{10 * change_bytes, 100 * change_bytes};
+  log_index applied;
+  instant now;
+  outbox out;
+
+  void write(int count) {
+    for (int i = 0; i < count; ++i) {
+      applied = applied.next();
+      feed.history().add({.index = applied}, bytes{std::string(change_bytes, 'x')});
+    }
+    feed.settle(applied, now, out);
+  }
+
+  void ask(const wire::watch_reader& reader, interval wait = {}, bool is_local = true) {
+    feed.ask({.body = reader.request(wait, 1 << 30).body, .until = now + 10s, .is_local = is_local},
+             applied, now, out);
+  }
+
+  /// Returns the number of changes in the newest reply.
+  expected<std::size_t> take(wire::watch_reader& reader) {
+    return out.notices.back()
+        .get<replica_answer>()
+        .result.and_then([&](const bytes& body) { return reader.read(body); })
+        .map([](const auto& changes) { return changes.size(); });
+  }
+
+  expected<std::size_t> read(wire::watch_reader& reader) {
+    ask(reader);
+    return take(reader);
+  }
+
+  [[nodiscard]] bool has(std::uint64_t index) {
+    return feed.history().read({.from = {index}}, applied).has_value();
+  }
+};
+
 } // namespace
+
+TEST_CASE_FIXTURE(busy_fixture, "the reserve keeps a burst for a watcher until it has read it") {
+  wire::watch_reader reader{{1}};
+  ask(reader, 1s);
+  write(50);
+  CHECK(take(reader) == 50U);
+  CHECK_FALSE(has(40));
+  write(90);
+  CHECK(read(reader) == 90U);
+}
+
+TEST_CASE_FIXTURE(busy_fixture, "the reserve serves the slower of two watchers") {
+  wire::watch_reader fast{{1}};
+  wire::watch_reader slow{{1}};
+  REQUIRE(read(fast) == 0U);
+  REQUIRE(read(slow) == 0U);
+  for (int i = 0; i < 3; ++i) {
+    write(20);
+    CHECK(read(fast) == 20U);
+  }
+  CHECK(read(slow) == 60U);
+}
+
+TEST_CASE_FIXTURE(busy_fixture, "a watcher loses the changes beyond the reserve") {
+  wire::watch_reader reader{{1}};
+  REQUIRE(read(reader) == 0U);
+  write(120);
+  CHECK(read(reader).error().code == errc::history_lost);
+}
+
+TEST_CASE_FIXTURE(busy_fixture, "a watcher that no longer reads releases the reserve") {
+  wire::watch_reader reader{{1}};
+  REQUIRE(read(reader) == 0U);
+  write(50);
+  CHECK(has(1));
+  now += change_feed::reserve_period;
+  write(0);
+  CHECK_FALSE(has(40));
+}
+
+TEST_CASE_FIXTURE(busy_fixture, "a reply for a connection stays small, whatever size is asked") {
+  wire::watch_reader reader{{1}};
+  ask(reader, 1s, false);
+  write(50);
+  CHECK(take(reader) == wire::watch_reply_bytes / change_bytes);
+  CHECK(read(reader) == 40U);
+}
 
 TEST_CASE_FIXTURE(fixture, "waiting watchers share one reply at the next change") {
   ask(1s);
   ask(1s);
-  feed.settle({5}, out);
+  feed.settle({5}, {}, out);
   CHECK(out.notices.empty());
   feed.history().add({.index = {6}}, {});
-  feed.settle({6}, out);
+  feed.settle({6}, {}, out);
   CHECK(reader.read(result(0).value()).value().size() == 1);
   CHECK(result(0)->view().data() == result(1)->view().data());
 }
@@ -50,7 +138,7 @@ TEST_CASE_FIXTURE(fixture, "an idle watcher gets its progress well before the de
 TEST_CASE_FIXTURE(fixture, "a waiting watcher is notified when a snapshot skips its changes") {
   ask(1s);
   feed.history().skip({9});
-  feed.settle({9}, out);
+  feed.settle({9}, {}, out);
   CHECK(result(0).error().code == errc::history_lost);
 }
 

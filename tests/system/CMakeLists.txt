@@ -60,7 +60,7 @@ understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" 
 understudy_system_test(example.node.openapi 60 "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
-foreach(script IN ITEMS store scale)
+foreach(script IN ITEMS store scale quiet_watcher)
   understudy_system_test(example.node.${script} 300 "${tests}/node_program/${script}" ${node})
 endforeach()
 

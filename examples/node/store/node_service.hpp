@@ -34,11 +34,12 @@ public:
       : node_{std::move(of)}, calls_{node_.async(loop.executor())}, loop_{loop} {}
 
   change_reader reader() override {
-    return [of = node_, &loop = loop_](understudy::log_index from, interval wait,
-                                       changes_taker then) {
-      const auto source
-          = of.member<table_member>().watch(from, understudy::history_source::also_leader);
-      read_changes(of, source, loop, wait, [then = std::move(then)](auto batch, auto next) {
+    return [of = node_, &loop = loop_](const changes_wanted& what, changes_taker then) {
+      understudy::watch_options how{.also_leader = true};
+      if (what.is_whole)
+        how.batch_bytes = backlog_bytes;
+      const auto source = of.member<table_member>().watch(what.from, how);
+      read_changes(of, source, loop, what.wait, [then = std::move(then)](auto batch, auto next) {
         then(std::move(batch).map([&](auto all) { return table_changes{std::move(all), next}; }));
       });
     };
@@ -79,6 +80,9 @@ private:
 
   /// Pause of a reader that has caught up. Without it, each single write would cost a read.
   static constexpr std::chrono::milliseconds read_pause{2};
+
+  /// Maximum size of a read that takes the whole backlog.
+  static constexpr std::size_t backlog_bytes = std::size_t{128} << 20;
 
   /// Size up to which a reply needs no budget. By default a session has 1,024 open commands.
   static constexpr std::size_t small_reply_bytes = 256;
@@ -149,6 +153,9 @@ private:
 
   void submit_within_budget(store_command what, std::size_t bytes, interval limit,
                             taker<store_reply> then) {
+    const auto lane = std::holds_alternative<job_queue::claim>(what)
+                          ? reply_budget::lane::claims
+                          : reply_budget::lane::transactions;
     const auto alarm = std::make_shared<io_loop::timer>();
     auto begin = [this, what = std::move(what), bytes, alarm, then,
                   until = clock::now() + limit]() mutable {
@@ -161,7 +168,7 @@ private:
       submit_now(std::move(what), {}, std::max<interval>(until - clock::now(), interval{1}),
                  {finish});
     };
-    const auto place = budget_->add(bytes, std::move(begin));
+    const auto place = budget_->add(lane, bytes, std::move(begin));
     *alarm = loop_.after(limit, [weak = std::weak_ptr{budget_}, place, then] {
       if (const auto budget = weak.lock(); budget && budget->withdraw(place))
         then(understudy::fail(understudy::errc::overloaded,

@@ -51,9 +51,14 @@ struct table_changes {
 
 using changes_taker = std::function<void(understudy::expected<table_changes>)>;
 
-/// Passes changes from an index on to `then`, or none after `wait`. It may outlive its `service`.
-using change_reader = std::function<void(understudy::log_index from, understudy::interval wait,
-                                         changes_taker then)>;
+struct changes_wanted {
+  understudy::log_index from = {};
+  understudy::interval wait{0}; ///< time after which the result is empty
+  bool is_whole = false;        ///< one result has the whole backlog, instead of about 1 MiB
+};
+
+/// Passes the next changes to `then`. It may outlive its `service`.
+using change_reader = std::function<void(const changes_wanted& what, changes_taker then)>;
 
 /// The waiters for locks and jobs whose wait has ended, and the index at which to continue.
 struct turns {

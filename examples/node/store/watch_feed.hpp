@@ -5,7 +5,9 @@
 /// Reads the changes of a node once for all of its watchers, and makes the stream of each watcher.
 ///
 /// A watcher that begins in the past, or falls behind, reads the node's history by itself until it
-/// has caught up. So only the changes of its own keys can make a watcher fall behind.
+/// has caught up. The shared reader takes its whole backlog at once, because writers can add more
+/// than one batch in the time of a read. So only the changes of its own keys can make a watcher
+/// fall behind.
 
 #include <understudy/core/errors.hpp>
 
@@ -52,7 +54,7 @@ private:
   using clock = std::chrono::steady_clock;
 
   void read_next() {
-    read(channels.next(), beat, [weak = weak_from_this()](const auto& batch) {
+    read({channels.next(), beat, true}, [weak = weak_from_this()](const auto& batch) {
       if (const auto self = weak.lock())
         self->take(batch);
     });
@@ -136,7 +138,7 @@ private:
   }
 
   void catch_up(part_taker take) {
-    feed_->read(place_.self->next, {},
+    feed_->read({place_.self->next},
                 [weak = weak_from_this(), take = std::move(take)](const auto& batch) {
                   if (const auto self = weak.lock())
                     batch ? self->continue_with(*batch, take) : self->fail(batch.error(), take);

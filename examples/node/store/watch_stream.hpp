@@ -33,13 +33,7 @@ public:
     if (!from)
       return reply(error_answer(from.error()));
     const wish what{asked.parameter("prefix").value_or(""), reply};
-    if (*from)
-      return begin(what, {**from});
-    table_.query(key_value::size{}, {.consistency = understudy::consistency::local}, limit_default,
-                 [this, what](const auto& now) {
-                   now ? begin(what, now->receipt.index.next())
-                       : what.reply(error_answer(now.error()));
-                 });
+    *from ? begin(what, {**from}) : begin_now(what, tries_max);
   }
 
 private:
@@ -50,6 +44,8 @@ private:
 
   /// Time to wait for an index that the caller may have from a node slightly ahead.
   static constexpr std::chrono::milliseconds lead_max{50};
+  /// Maximum number of attempts to begin at the present.
+  static constexpr int tries_max = 32;
 
   /// Returns the first index to send, if the request names it. A browser that reconnects repeats
   /// `from`, so its header wins.
@@ -64,12 +60,25 @@ private:
     return std::nullopt;
   }
 
-  void begin(const wish& what, understudy::log_index from, understudy::interval wait = {}) {
-    table_.reader()(from, wait, [=, this](const understudy::expected<table_changes>& first) {
+  /// Begins after the node's current data. A burst of writes can displace that index from the
+  /// history before the first read, and then a later index serves as well.
+  void begin_now(const wish& what, int tries) {
+    table_.query(key_value::size{}, {.consistency = understudy::consistency::local}, limit_default,
+                 [=, this](const auto& now) {
+                   now ? begin(what, now->receipt.index.next(), {}, tries - 1)
+                       : what.reply(error_answer(now.error()));
+                 });
+  }
+
+  void begin(const wish& what, understudy::log_index from, understudy::interval wait = {},
+             int tries_left = 0) {
+    table_.reader()({from, wait}, [=, this](const understudy::expected<table_changes>& first) {
       if (first)
         what.reply(stream_of(*first, what.prefix));
       else if (first.error().code == understudy::errc::stale && wait < lead_max)
         begin(what, from, lead_max);
+      else if (first.error().code == understudy::errc::history_lost && tries_left > 0)
+        begin_now(what, tries_left);
       else
         what.reply(error_answer(first.error()));
     });

@@ -101,9 +101,8 @@ public:
 
   /// Returns a watcher of all changes from the index `from` on. To follow data after a query, pass
   /// `receipt.index.next()`.
-  [[nodiscard]] watcher<M> watch(log_index from,
-                                 history_source source = history_source::own_node) const {
-    return {body_, from, route_, source};
+  [[nodiscard]] watcher<M> watch(log_index from, watch_options how = {}) const {
+    return {body_, from, route_, how};
   }
 
   /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the

@@ -8,7 +8,7 @@
 #include <understudy/core/seam.hpp>
 
 #include <atomic>
-#include <cstdint>
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -19,10 +19,11 @@ namespace wire {
 class watch_reader;
 } // namespace wire
 
-/// The nodes whose history the watcher of a node reads. A client's watcher tries all nodes.
-enum class history_source : std::uint8_t {
-  own_node,    ///< costs the leader nothing
-  also_leader, ///< the leader serves the changes that this node has dropped
+struct watch_options {
+  /// The leader serves the changes that the watcher's node has lost. A client tries all nodes.
+  bool also_leader = false;
+  /// Size after which a batch gets no more changes. Over a connection it is at most the default.
+  std::size_t batch_bytes = std::size_t{1} << 20;
 };
 
 /// The position of a `watcher`, and its requests. Thread-safe.
@@ -36,7 +37,7 @@ public:
 
   /// With `route`, the reader receives only the changes of that member.
   watch_cursor(const std::shared_ptr<const node_body>& body, log_index from,
-               detail::member_route route = {}, history_source source = history_source::own_node);
+               detail::member_route route = {}, watch_options how = {});
   watch_cursor(const watch_cursor&) = delete;
   watch_cursor& operator=(const watch_cursor&) = delete;
   ~watch_cursor();
@@ -63,7 +64,7 @@ private:
   const std::shared_ptr<node_context> shared_;
   caf::actor_system& system_;
   const detail::member_route route_;
-  const history_source source_;
+  const watch_options how_;
   const std::unique_ptr<wire::watch_reader> replies_;
   std::atomic<log_index> position_; ///< copy of `replies_->position()` for other threads
   std::atomic<bool> busy_ = false;

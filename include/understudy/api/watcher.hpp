@@ -44,9 +44,8 @@ public:
   static constexpr interval wait_default = std::chrono::seconds{10};
 
   watcher(std::shared_ptr<const node_body> body, log_index from, detail::member_route route = {},
-          history_source source = history_source::own_node)
-      : body_{std::move(body)},
-        cursor_{std::make_shared<watch_cursor>(body_, from, route, source)} {}
+          watch_options how = {})
+      : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from, route, how)} {}
 
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
   /// skips no change. docs/watching.md lists the failures. The call continues if the watcher is

@@ -8,7 +8,9 @@
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -20,8 +22,11 @@ class change_feed {
 public:
   /// Maximum number of requests that wait for a change, then `overloaded`.
   static constexpr std::size_t waiting_max = 8'192;
+  /// The history's reserve keeps the changes after a reply for one to two such periods.
+  static constexpr interval reserve_period = std::chrono::seconds{1};
 
-  explicit change_feed(std::size_t history_bytes) : history_{history_bytes} {}
+  explicit change_feed(std::size_t history_bytes, std::size_t reserve_bytes = 0)
+      : history_{history_bytes, reserve_bytes} {}
 
   [[nodiscard]] change_history& history() { return history_; }
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
@@ -46,13 +51,19 @@ public:
                                      applied});
     query.until = now + wait;
     waiting_.add(std::move(query), out);
+    keep_needed();
   }
 
   /// Replies to the requests for which there are changes.
-  void settle(log_index applied, outbox& out) {
+  void settle(log_index applied, instant now, outbox& out) {
     waiting_.take_through(history_.newest(),
                           [&](const ask_replica& q) { answer(q, applied, out); });
     last_ = {};
+    if (now >= period_end_) {
+      needed_before_ = std::exchange(needed_, none);
+      period_end_ = now + reserve_period;
+    }
+    keep_needed();
   }
 
   /// Ends the feed. Watchers receive `why` after the last change.
@@ -69,13 +80,24 @@ public:
   }
 
 private:
+  static constexpr log_index none{UINT64_MAX};
+
   /// Watchers at the same index share their reply.
   void answer(const ask_replica& query, log_index applied, outbox& out) {
-    const auto asked = *wire::decode_watch_request(query.body);
+    auto asked = *wire::decode_watch_request(query.body);
+    if (!query.is_local)
+      asked.bytes_max = std::min(asked.bytes_max, wire::watch_reply_bytes);
     if (const std::tuple key{query.at_least, applied, asked.bytes_max, asked.received};
         key != last_.key)
       last_ = {key, history_.read(asked, applied)};
     out.tell(replica_answer{query.id, last_.reply, applied});
+    if (last_.reply)
+      needed_ = std::min(needed_, wire::next_of(*last_.reply));
+    keep_needed();
+  }
+
+  void keep_needed() {
+    history_.keep_from(waiting_.lowest_need(std::min(needed_, needed_before_)));
   }
 
   struct cached_reply {
@@ -85,6 +107,10 @@ private:
 
   change_history history_;
   waiting_queries waiting_;
+  // A request does not identify its watcher. So every reply counts, until its period has passed.
+  log_index needed_ = none;        ///< lowest index at which a reply of this period ends
+  log_index needed_before_ = none; ///< `needed_` of the previous period
+  instant period_end_;
   cached_reply last_;
   std::optional<failure> end_;
 };

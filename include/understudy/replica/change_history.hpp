@@ -27,8 +27,16 @@ namespace understudy {
 /// change has its own block, and travels in parts.
 class change_history {
 public:
-  /// Keeps about `bytes_max`, and at least one block. With 0 it keeps nothing.
-  explicit change_history(std::size_t bytes_max) : bytes_max_{bytes_max} {}
+  /// Keeps about `bytes_max`, and at least one block. With 0 it keeps nothing. It grows by up to
+  /// `reserve_bytes` for the changes that `keep_from` names.
+  explicit change_history(std::size_t bytes_max, std::size_t reserve_bytes = 0)
+      : bytes_max_{bytes_max}, reserve_bytes_{reserve_bytes} {}
+
+  /// Uses the reserve for the changes from `needed` on, and only for them.
+  void keep_from(log_index needed) {
+    needed_ = needed;
+    trim();
+  }
 
   /// Adds `change`, with `body` in place of its own. So the caller need not copy the body into it.
   void add(const applied_command& change, const bytes& body) {
@@ -50,7 +58,7 @@ public:
 
   /// Drops all changes, because a snapshot has replaced the state up to `through`.
   void skip(log_index through) {
-    *this = change_history{bytes_max_};
+    *this = change_history{bytes_max_, reserve_bytes_};
     lost_through_ = newest_ = through;
   }
 
@@ -64,7 +72,7 @@ public:
     if (bytes_max_ == 0)
       return fail(errc::history_lost, "this node serves no watchers, because watch_bytes is 0");
     const auto from = std::max(asked.from, log_index{1});
-    const auto bytes_max = std::clamp<std::uint64_t>(asked.bytes_max, block_bytes, 1 << 20);
+    const auto bytes_max = std::max<std::uint64_t>(asked.bytes_max, block_bytes);
     close_block();
     if (from <= lost_through_)
       return fail(errc::history_lost,
@@ -115,8 +123,17 @@ private:
     blocks_.push_back({newest_, std::move(memory)});
     if (is_large)
       blocks_.back().large_digest = digest_of(blocks_.back().changes);
-    for (size_ += blocks_.back().weight_bytes(); size_ > bytes_max_ && blocks_.size() > 1;
-         blocks_.pop_front()) {
+    size_ += blocks_.back().weight_bytes();
+    trim();
+  }
+
+  [[nodiscard]] bool is_too_large() const {
+    return size_ > bytes_max_
+           && (blocks_.front().last < needed_ || size_ - bytes_max_ > reserve_bytes_);
+  }
+
+  void trim() {
+    for (; blocks_.size() > 1 && is_too_large(); blocks_.pop_front()) {
       size_ -= blocks_.front().weight_bytes();
       lost_through_ = blocks_.front().last;
       spare_ = std::move(blocks_.front().changes);
@@ -124,6 +141,8 @@ private:
   }
 
   std::size_t bytes_max_;
+  std::size_t reserve_bytes_;
+  log_index needed_{UINT64_MAX};
   std::deque<block> blocks_;
   std::size_t size_ = 0;         ///< weight of `blocks_`
   std::vector<std::byte> spare_; ///< memory of the last dropped block, for the next block

@@ -65,9 +65,9 @@ public:
   explicit replica(std::unique_ptr<machine_port> machine, applied_hook on_applied = {},
                    std::optional<std::uint32_t> knows = {},
                    std::size_t watch_bytes = watch_bytes_default, draft_maker drafts = {},
-                   detail::view_publisher views = {})
+                   detail::view_publisher views = {}, std::size_t watch_reserve_bytes = 0)
       : blank_{machine->copy()}, machine_{std::move(machine)}, on_applied_{std::move(on_applied)},
-        knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes},
+        knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes, watch_reserve_bytes},
         drafts_{std::move(drafts)}, views_{std::move(views)} {}
 
   void on(apply_entries& m, instant now, outbox& out) {
@@ -188,7 +188,7 @@ public:
   void settle(instant now, outbox& out) {
     tell_outcomes(out);
     views_.settle(sound() ? machine_.get() : nullptr, {at_.index, stamp_}, now, out);
-    feed_.settle(at_.index, out);
+    feed_.settle(at_.index, now, out);
     if (told_ == at_.index)
       return;
     told_ = at_.index;

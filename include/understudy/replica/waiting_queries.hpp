@@ -4,6 +4,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <iterator>
 #include <map>
@@ -15,6 +16,11 @@ namespace understudy {
 class waiting_queries {
 public:
   [[nodiscard]] std::size_t size() const { return all_.size(); }
+
+  /// Returns the lowest index that a query needs, or `otherwise` if that is lower.
+  [[nodiscard]] log_index lowest_need(log_index otherwise) const {
+    return all_.empty() ? otherwise : std::min(all_.begin()->first, otherwise);
+  }
 
   void add(ask_replica&& query, outbox& out) {
     out.wake(query.until);

@@ -110,7 +110,8 @@ start_member_actors(caf::actor_system& system, node_actors& all,
   const auto drafts = start.store ? start.store->drafts() : draft_maker{};
   const view_publisher views{shared->views, options.view_lag};
   replica state{
-      std::move(what.machine), options.on_applied, {}, options.watch_bytes, drafts, views};
+      std::move(what.machine),    options.on_applied, {}, options.watch_bytes, drafts, views,
+      options.watch_reserve_bytes};
   auto keeper = join<replica>(
       all,
       what.spawn_keeper(system,

@@ -38,8 +38,8 @@ inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
 
 UNDERSTUDY_SEAM watch_cursor::watch_cursor(const std::shared_ptr<const node_body>& body,
                                            log_index from, detail::member_route route,
-                                           history_source source)
-    : body_{body}, shared_{body->shared}, system_{body->system}, route_{route}, source_{source},
+                                           watch_options how)
+    : body_{body}, shared_{body->shared}, system_{body->system}, route_{route}, how_{how},
       replies_{std::make_unique<wire::watch_reader>(from)}, position_{from} {
   ++shared_->watchers;
 }
@@ -56,7 +56,7 @@ UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
 
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader) {
   // The watchers of a handle share this size, so that their replies fit into a connection's queue.
-  constexpr std::size_t replies_bytes_max = std::size_t{16} << 20;
+  const auto replies_bytes_max = std::max(std::size_t{16} << 20, how_.batch_bytes);
   constexpr std::chrono::seconds grace{2};
   const auto body = body_.lock();
   auto then = [self = shared_from_this(), until, at_leader,
@@ -74,8 +74,8 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader)
                      then(std::move(result));
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
-  auto asked
-      = replies_->request(at_leader ? interval{0} : wait, replies_bytes_max / shared_->watchers);
+  auto asked = replies_->request(at_leader ? interval{0} : wait,
+                                 std::min(how_.batch_bytes, replies_bytes_max / shared_->watchers));
   if (at_leader)
     asked.consistency = consistency::linearizable;
   if (body)
@@ -87,7 +87,7 @@ UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until,
   const auto count = read(std::move(result), to);
   position_ = replies_->position();
   const auto code = count ? errc::none : count.error().code;
-  if (code == errc::history_lost && source_ == history_source::also_leader && !at_leader)
+  if (code == errc::history_lost && how_.also_leader && !at_leader)
     return ask(until, std::move(to), true);
   const bool may_come = count == 0U || is_passing(code);
   if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))

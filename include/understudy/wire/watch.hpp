@@ -21,11 +21,14 @@
 
 namespace understudy::wire {
 
+/// Default size of a reply, and its maximum on a connection.
+inline constexpr std::uint64_t watch_reply_bytes = 1 << 20;
+
 struct watch_request {
   log_index from = {};
-  interval wait{0};                  ///< maximum time to hold the request
-  std::uint64_t bytes_max = 1 << 20; ///< size after which the node adds no more to the reply
-  std::uint64_t received = 0;        ///< bytes of the change at `from` that the watcher already has
+  interval wait{0};                            ///< maximum time to hold the request
+  std::uint64_t bytes_max = watch_reply_bytes; ///< size after which the reply gets no more changes
+  std::uint64_t received = 0; ///< bytes that the watcher has of the change at `from`
 
   template <class Archive> void serialize(Archive& archive) {
     archive(from, wait, bytes_max, received);
@@ -61,6 +64,13 @@ inline constexpr std::string_view watch_tag{"\x80\x00", 2};
   return decode<watch_request>(body.part(watch_tag.size(), body.size()).view(), "watch request");
 }
 
+/// Returns the index from which a watcher continues after `reply`, which must be well-formed.
+[[nodiscard]] inline log_index next_of(const bytes& reply) {
+  watch_head head;
+  input_archive{reply.view()}(head);
+  return head.next;
+}
+
 /// The position of a watcher, which moves with each reply.
 class watch_reader {
 public:
@@ -71,7 +81,7 @@ public:
   /// Returns true if a large change is partly received.
   [[nodiscard]] bool has_part() const { return !parts_.empty(); }
 
-  [[nodiscard]] query request(interval wait, std::uint64_t bytes_max = 1 << 20) const {
+  [[nodiscard]] query request(interval wait, std::uint64_t bytes_max = watch_reply_bytes) const {
     return as_query({at_.next, wait, bytes_max, parts_.size()});
   }
 
