@@ -12,11 +12,11 @@
 #include <understudy/transport/tcp_network.hpp>
 
 #include "../store/key_value.hpp"
+#include "../store/service.hpp"
 #include "program_options.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -82,7 +82,7 @@ make_node_options(const program_options& from, const trust& trusted,
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;
-  made.watch_reserve_bytes = std::size_t{128} << 20; // twice the open calls of a node
+  made.watch_reserve_bytes = watch_backlog_bytes;
   if (from.leave_limit > 0)
     made.monitor.leave_limit = seconds(from.leave_limit);
   if (from.expect > 0) { // the nodes choose the one that restores

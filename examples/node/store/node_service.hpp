@@ -37,7 +37,7 @@ public:
     return [of = node_, &loop = loop_](const changes_wanted& what, changes_taker then) {
       understudy::watch_options how{.also_leader = true};
       if (what.is_whole)
-        how.batch_bytes = backlog_bytes;
+        how.batch_bytes = watch_backlog_bytes;
       const auto source = of.member<table_member>().watch(what.from, how);
       read_changes(of, source, loop, what.wait, [then = std::move(then)](auto batch, auto next) {
         then(std::move(batch).map([&](auto all) { return table_changes{std::move(all), next}; }));
@@ -80,9 +80,6 @@ private:
 
   /// Pause of a reader that has caught up. Without it, each single write would cost a read.
   static constexpr std::chrono::milliseconds read_pause{2};
-
-  /// Maximum size of a read that takes the whole backlog.
-  static constexpr std::size_t backlog_bytes = std::size_t{128} << 20;
 
   /// Size up to which a reply needs no budget. By default a session has 1,024 open commands.
   static constexpr std::size_t small_reply_bytes = 256;

@@ -13,6 +13,7 @@
 
 #include "store_machine.hpp"
 
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -50,6 +51,10 @@ struct table_changes {
 };
 
 using changes_taker = std::function<void(understudy::expected<table_changes>)>;
+
+/// Size of the history's reserve, and of a read that takes the whole backlog. It is twice the size
+/// of a node's open calls.
+inline constexpr std::size_t watch_backlog_bytes = std::size_t{128} << 20;
 
 struct changes_wanted {
   understudy::log_index from = {};
