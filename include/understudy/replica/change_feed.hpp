@@ -41,8 +41,10 @@ public:
     if (end_ && query.at_least > history_.newest())
       return out.tell(replica_answer{query.id, tl::unexpected{*end_}, applied});
     const auto wait = std::min(asked->wait, (query.until - now) / 2);
-    if (query.at_least <= history_.newest() || wait <= interval{0})
-      return answer(query, applied, out);
+    if (query.at_least <= history_.newest() || wait <= interval{0}) {
+      answer(query, applied, out);
+      return keep_needed();
+    }
     if (waiting_.size() >= waiting_max)
       return out.tell(replica_answer{query.id,
                                      fail(errc::overloaded, "this node already serves "
@@ -77,6 +79,7 @@ public:
   /// Replies to the requests whose time is up.
   void wake(log_index applied, instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& q) { answer(q, applied, out); });
+    keep_needed();
   }
 
 private:
@@ -93,7 +96,6 @@ private:
     out.tell(replica_answer{query.id, last_.reply, applied});
     if (last_.reply)
       needed_ = std::min(needed_, wire::next_of(*last_.reply));
-    keep_needed();
   }
 
   void keep_needed() {

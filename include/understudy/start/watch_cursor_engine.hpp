@@ -18,6 +18,9 @@
 
 namespace understudy {
 
+// The API's header repeats the value, so that applications need not compile the wire format.
+static_assert(watch_options{}.batch_bytes == wire::watch_reply_bytes);
+
 namespace detail {
 
 /// Answers `slot` with a passing failure, after a pause. A node refuses all calls at once while it
