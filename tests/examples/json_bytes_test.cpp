@@ -29,6 +29,15 @@ TEST_CASE("bytes are a JSON string exactly if they are UTF-8, and else come back
   }
 }
 
+TEST_CASE("a field has the text that the JSON library writes, for each ASCII character") {
+  for (int code = 0; code < 128; ++code) {
+    const std::string data{'a', static_cast<char>(code), 'z'};
+    CHECK('{' + bytes_field("key", data) + '}' == nlohmann::json{{"key", data}}.dump());
+  }
+  CHECK(bytes_field("key", "") == R"("key":"")");
+  CHECK(bytes_field("key", "\xff") == R"("key_base64":"/w==")");
+}
+
 TEST_CASE("only the canonical form of base64 is accepted") {
   for (const auto* bad : {"YQ", "YR==", "====", "Y===", " YQ=", "    ", "YQ==YQ==", "-_-_"})
     CHECK_MESSAGE(!from_base64(bad), bad);

@@ -8,6 +8,7 @@
 
 #include <openssl/evp.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -58,10 +59,27 @@ namespace node_program {
   return to_base64(data) == text ? std::optional{data} : std::nullopt;
 }
 
-/// Returns `"NAME":"DATA"`, or `"NAME_base64":"..."`.
-[[nodiscard]] inline std::string bytes_field(const std::string& name, std::string_view data) {
-  return is_utf8(data) ? '"' + name + "\":" + nlohmann::ordered_json(data).dump()
-                       : '"' + name + "_base64\":\"" + to_base64(data) + '"';
+/// Returns true for ASCII text that a JSON string contains without escapes.
+[[nodiscard]] inline bool is_verbatim(std::string_view text) {
+  return std::ranges::all_of(
+      text, [](unsigned char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; });
+}
+
+/// Appends `"NAME":"DATA"`, or `"NAME_base64":"..."`.
+inline void add_bytes_field(std::string& text, std::string_view name, std::string_view data) {
+  text.append("\"").append(name);
+  if (is_verbatim(data)) // a page has up to 20,000 fields, and `dump` is slow to start
+    text.append("\":\"").append(data).append("\"");
+  else if (is_utf8(data))
+    text.append("\":").append(nlohmann::ordered_json(data).dump());
+  else
+    text.append("_base64\":\"").append(to_base64(data)).append("\"");
+}
+
+[[nodiscard]] inline std::string bytes_field(std::string_view name, std::string_view data) {
+  std::string text;
+  add_bytes_field(text, name, data);
+  return text;
 }
 
 /// Appends an item to the items of a JSON array or object.

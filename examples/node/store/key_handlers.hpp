@@ -87,14 +87,16 @@ range_of(call_parameters& from) {
 }
 
 [[nodiscard]] inline http_answer page_answer(const key_value::page& page, bool with_values) {
-  std::string keys;
-  for (const auto& [key, entry] : page.items)
-    add_to_list(keys, '{' + bytes_field("key", key) + entry_fields(entry, with_values) + '}');
-  const auto end = page.next
-                       ? R"("more":true,"next":")" + detail::escaped(page.items.back().first) + '"'
-                       : R"("more":false)";
-  return {.body = R"({"index":)" + std::to_string(page.index.value) + R"(,"keys":[)" + keys + "],"
-                  + end + "}\n"};
+  auto text = R"({"index":)" + std::to_string(page.index.value) + R"(,"keys":[)";
+  for (const auto& [key, entry] : page.items) {
+    text += text.ends_with('[') ? "{" : ",{";
+    add_bytes_field(text, "key", key);
+    add_entry_fields(text, entry, with_values);
+    text += '}';
+  }
+  text += page.next ? R"(],"more":true,"next":")" + detail::escaped(page.items.back().first) + '"'
+                    : R"(],"more":false)";
+  return {.body = std::move(text) + "}\n"};
 }
 
 inline void list(http_call& c) {

@@ -113,8 +113,9 @@ inline void describe(http_call& c) {
   c.read(key_value::read{c.key()}, [](const key_value::found& got) {
     if (!got.entry || !got.entry->is_lock)
       return error_answer("key_missing", "no session holds this lock");
-    return http_answer{.body = R"({"waiters":)" + std::to_string(got.waiters)
-                               + entry_fields(*got.entry, true) + "}\n"};
+    auto text = R"({"waiters":)" + std::to_string(got.waiters);
+    add_entry_fields(text, *got.entry, true);
+    return http_answer{.body = text + "}\n"};
   });
 }
 

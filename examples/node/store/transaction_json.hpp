@@ -78,17 +78,17 @@ template <class Part>
           detail::read_parts(fields, "else", detail::read_step)};
 }
 
-/// Returns the fields of a key for a list or a transaction, each after a comma. A revision may be
+/// Appends the fields of a key for a list or a transaction, each after a comma. A revision may be
 /// too large for a double, so it is a string.
-[[nodiscard]] inline std::string entry_fields(const key_entry& entry, bool with_value) {
-  std::string text;
+inline void add_entry_fields(std::string& text, const key_entry& entry, bool with_value) {
   if (with_value)
-    text += ',' + bytes_field("value", entry.value);
+    add_bytes_field(text += ',', "value", entry.value);
   if (entry.revision.value > 0)
-    text += R"(,"revision":")" + std::to_string(entry.revision.value) + '"';
+    text.append(R"(,"revision":")").append(std::to_string(entry.revision.value)).append("\"");
   if (entry.ttl)
-    text += R"(,"ttl":)" + seconds_text(*entry.ttl);
-  return entry.is_lock ? text + R"(,"lock":true)" : text;
+    text.append(R"(,"ttl":)").append(seconds_text(*entry.ttl));
+  if (entry.is_lock)
+    text.append(R"(,"lock":true)");
 }
 
 /// The kinds of the steps of a transaction, which its response needs.
@@ -110,11 +110,11 @@ struct transaction_outline {
                                            understudy::log_index revision) {
   auto text = R"({"result":")" + std::string{to_string(result.what)} + '"';
   if (result.found)
-    text += entry_fields(*result.found, what == key_step::kind::get);
+    add_entry_fields(text, *result.found, what == key_step::kind::get);
   if (what == key_step::kind::add)
     text += R"(,"value":)" + std::to_string(result.sum);
   if (what == key_step::kind::add || what == key_step::kind::put)
-    text += entry_fields({.revision = revision}, false);
+    add_entry_fields(text, {.revision = revision}, false);
   return text + '}';
 }
 
