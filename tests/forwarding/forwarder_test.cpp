@@ -505,6 +505,30 @@ TEST_CASE("more commands than the session's window are overloaded before they ar
   }
 }
 
+TEST_CASE("with wait_for_window, commands beyond the session's window wait in their order") {
+  fixture s{.options = {.calls = {.calls_max = 4}, .wait_for_window = true},
+            .rules = {.session_window = 1}};
+  s.follows(a);
+  s.call(1, command{.body = bytes{"first"}});
+  s.call(2, command{.body = bytes{"impatient"}}, 100ms);
+  s.call(3, command{.body = bytes{"third"}});
+  s.call(4, command{.body = bytes{"fourth"}});
+  auto open = s.forwarded(a);
+  CHECK(s.silent());
+
+  s.call(5, command{});
+  CHECK(code_of(s.answer_to(5)) == errc::overloaded);
+  s.pass(100ms);
+  CHECK(code_of(s.answer_to(2)) == errc::no_leader);
+
+  s.answer_from(a, open.id, reply{});
+  CHECK(s.answer_to(1));
+  open = s.forwarded(a);
+  CHECK(std::get<command>(open.body) == command{{4}, {2}, {2}, bytes{"third"}});
+  s.answer_from(a, open.id, reply{});
+  CHECK(std::get<command>(s.forwarded(a).body) == command{{4}, {3}, {3}, bytes{"fourth"}});
+}
+
 TEST_CASE("a command that is too large is refused before it is proposed or sent") {
   fixture s{.rules = {.command_bytes_max = 10}};
   SUBCASE("by the leader") {

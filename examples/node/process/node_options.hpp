@@ -82,6 +82,7 @@ make_node_options(const program_options& from, const trust& trusted,
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
   made.rules.command_bytes_max = key_value::command_bytes_max;
+  made.forwarder.wait_for_window = true; // all callers without a session share the node's window
   made.watch_reserve_bytes = watch_backlog_bytes;
   if (from.leave_limit > 0)
     made.monitor.leave_limit = seconds(from.leave_limit);

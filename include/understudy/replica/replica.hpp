@@ -58,7 +58,7 @@ public:
                             rebuild_state, ask_replica, compare_digests>;
 
   /// Maximum number of waiting queries, then `overloaded`.
-  static constexpr std::size_t waiting_max = 4096;
+  static constexpr std::size_t waiting_max = 16'384;
 
   /// `knows` lets tests override the newest state machine version that this build supports. Without
   /// `drafts`, snapshots are written to memory.

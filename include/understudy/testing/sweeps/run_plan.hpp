@@ -156,6 +156,7 @@ inline void draw_limits(run_plan& plan, random_stream random) {
   sometimes(o.rules.session_expiry_ms, 2'000, 20'000);
   o.client.spread = random.chance(0.5);
   plan.ballast_max = random.chance(0.5) ? random.between<std::size_t>(1, 400) : 0;
+  o.forwarder.wait_for_window = random.chance(0.5);
 }
 
 /// Chooses between the real durable store and a model that allows more crash outcomes.
