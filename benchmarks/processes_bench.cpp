@@ -9,8 +9,9 @@
 //              killed node. `durable`: three nodes with directories, and the killed node restarts.
 //              `etcd`: three members on that disk, and the killed member restarts. `silent` and
 //              `etcd_silent`: the leader is paused (SIGSTOP), so its connections stay open, as when
-//              its host dies. `etcd_silent_tuned`: etcd has the timers of the nodes. `stall_ms` is
-//              the host's share: the worst delay of a 1 ms timer, as the median of the trials.
+//              its host dies. `silent_fast`: the nodes have the fast profile. `etcd_silent_tuned`:
+//              etcd has the default timers of the nodes. `stall_ms` is the host's share: the worst
+//              delay of a 1 ms timer, as the median of the trials.
 //
 //   writes     `callers` threads write over HTTP, spread over the nodes, each with one open write.
 //              Rounds of the nodes and of etcd alternate. `per_s`, `p50_us` and `p99_us` describe
@@ -28,6 +29,10 @@
 //   watchers   The writes of `server` at two clusters in turn. At one leader, 1,000 streams watch
 //              other prefixes. `cpu_us` is that leader's processor time for a write, and
 //              `cpu_ratio` divides it by the time at the leader without watchers.
+//
+//   beside     One connection writes at the leader, in turn alone and beside the callers of
+//              neighbors.hpp. `p50_us` and `p99_us` are its latencies beside them, and
+//              `alone_...` those without them.
 //
 //   client     Like `writes`, but through the library's client. etcd still uses its JSON gateway,
 //              for lack of a C++ client. So the ratio applies to C++ programs, and does not show
@@ -59,6 +64,7 @@
 #include "figures.hpp"
 #include "guarded.hpp"
 #include "http_load.hpp"
+#include "neighbors.hpp"
 #include "node_cost.hpp"
 #include "node_processes.hpp"
 #include "own_client.hpp"
@@ -77,6 +83,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <iostream>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -110,13 +117,16 @@ constexpr auto length = 1s;
 
 // -- failover -------------------------------------------------------------------------------------
 
-enum class kind { listener, durable, etcd, silent, etcd_silent, etcd_silent_tuned };
+enum class kind { listener, durable, etcd, silent, silent_fast, etcd_silent, etcd_silent_tuned };
 
 [[nodiscard]] std::unique_ptr<served_store> make_store(kind what) {
   switch (what) {
   case kind::listener:
   case kind::silent:
     return std::make_unique<node_processes>(UNDERSTUDY_NODE_PROGRAM, node_processes::seats + 1);
+  case kind::silent_fast:
+    return std::make_unique<node_processes>(UNDERSTUDY_NODE_PROGRAM, node_processes::seats + 1,
+                                            std::nullopt, node_setup{{"--timing", "fast"}});
   case kind::durable:
     return std::make_unique<node_processes>(UNDERSTUDY_NODE_PROGRAM, node_processes::seats,
                                             disk_to_measure());
@@ -132,8 +142,7 @@ enum class kind { listener, durable, etcd, silent, etcd_silent, etcd_silent_tune
 void failover(benchmark::State& state, kind what) {
   guarded(state, [&] {
     const auto store = make_store(what);
-    const bool is_silent
-        = what == kind::silent || what == kind::etcd_silent || what == kind::etcd_silent_tuned;
+    const bool is_silent = what != kind::listener && what != kind::durable && what != kind::etcd;
     demo::stall_meter stalls;
     std::vector<double> took;
     std::vector<double> stalled;
@@ -156,6 +165,7 @@ BENCHMARK_CAPTURE(failover, listener, kind::listener)->Iterations(trials)->UseMa
 BENCHMARK_CAPTURE(failover, durable, kind::durable)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, etcd, kind::etcd)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, silent, kind::silent)->Iterations(trials)->UseManualTime();
+BENCHMARK_CAPTURE(failover, silent_fast, kind::silent_fast)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, etcd_silent, kind::etcd_silent)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, etcd_silent_tuned, kind::etcd_silent_tuned)
     ->Iterations(trials)
@@ -294,15 +304,15 @@ public:
   template <class Store>
   contestant(Store& store, request_kind what, std::size_t connections)
       : load_{load_of(store, what)}, connections_{connections} {
-    failed_ = socket_callers{load_of(store, request_kind::write), connections}.run(0s).failed;
+    count_failures(socket_callers{load_of(store, request_kind::write), connections}.run(0s));
   }
 
   /// Returns the rate of a round. Its time begins when the server has answered each connection.
   double run_round() {
     socket_callers callers{load_, connections_};
-    failed_ += callers.run(0s).failed;
+    count_failures(callers.run(0s));
     auto round = callers.run(length);
-    failed_ += round.failed;
+    count_failures(round);
     const auto rate = round.per_second();
     rounds_.add(std::move(round));
     return rate;
@@ -315,6 +325,12 @@ public:
   }
 
 private:
+  void count_failures(const round_figures& round) {
+    failed_ += round.failed;
+    if (round.failed != 0)
+      std::cerr << round.failed << " requests failed. The first: " << round.why << '\n';
+  }
+
   socket_load load_;
   std::size_t connections_;
   series rounds_;
@@ -381,6 +397,33 @@ void watchers(benchmark::State& state) {
   });
 }
 
+template <class Neighbors> void beside(benchmark::State& state) {
+  guarded(state, [&] {
+    raise_descriptor_limit();
+    const auto nodes = make_nodes(medium::memory);
+    const auto load = load_of(*nodes, request_kind::write);
+    Neighbors::prepare(load.port);
+    const auto run_round = [&](series& into) {
+      auto round = socket_callers{load, 1}.run(length);
+      if (round.failed != 0)
+        throw std::runtime_error{"a write has failed: " + round.why};
+      into.add(std::move(round));
+    };
+    series alone;
+    series together;
+    for (auto _ : state) {
+      run_round(alone);
+      const Neighbors others{load.port};
+      run_round(together);
+      state.SetIterationTime(1 / together.per_second());
+    }
+    for (const auto& [prefix, of] : {std::pair{"", &together}, std::pair{"alone_", &alone}}) {
+      state.counters[prefix + std::string{"p50_us"}] = of->wait(0.5).count();
+      state.counters[prefix + std::string{"p99_us"}] = of->wait(0.99).count();
+    }
+  });
+}
+
 template <std::int64_t... Counts> void with_connections(benchmark::internal::Benchmark* of) {
   of->ArgName("connections")->ArgsProduct({{Counts...}})->Iterations(rounds)->UseManualTime();
 }
@@ -389,6 +432,9 @@ BENCHMARK_CAPTURE(server, writes, request_kind::write)
     ->Apply(with_connections<1, 64, 1'000, 5'000>);
 BENCHMARK_CAPTURE(server, reads, request_kind::read)->Apply(with_connections<1, 64, 1'000, 5'000>);
 BENCHMARK(watchers)->Apply(with_connections<1, 64>);
+BENCHMARK(beside<list_reader>)->Iterations(rounds)->UseManualTime();
+BENCHMARK(beside<idle_connections>)->Iterations(rounds)->UseManualTime();
+BENCHMARK(beside<stuck_readers>)->Iterations(rounds)->UseManualTime();
 
 // -- rolling replacement --------------------------------------------------------------------------
 
