@@ -161,7 +161,11 @@ void harm_at_will(cluster& all, ledger& told, testing::random_stream& random,
   }
   let_last(told, random);
   for (const auto one : killed)
-    all.restart(one); // on a full disk, perhaps
+    if (!all.try_restart(one)) {
+      REQUIRE(full);
+      full.reset();
+      all.restart(one);
+    }
   for (const auto one : stopped)
     all.nodes[one].process->signal(SIGCONT);
   all.heal();

@@ -228,11 +228,20 @@ public:
       REQUIRE_MESSAGE(made.process->says(event), made.process->last_words());
   }
 
-  /// Restarts an ended node with the same command line.
-  void restart(std::size_t which) {
+  /// Restarts an ended node with the same command line. Returns false if it needs disk space to
+  /// start, for example because it was killed between the two copies of its vote.
+  [[nodiscard]] bool try_restart(std::size_t which) {
     auto& one = nodes[which];
     one.process = std::make_unique<child_process>(one.command);
-    REQUIRE_MESSAGE(one.process->says("event=serving"), one.process->last_words());
+    if (one.process->says("event=serving"))
+      return true;
+    REQUIRE_MESSAGE(one.process->said("error") == "storage_full", one.process->last_words());
+    static_cast<void>(one.process->wait());
+    return false;
+  }
+
+  void restart(std::size_t which) {
+    REQUIRE_MESSAGE(try_restart(which), nodes[which].process->last_words());
   }
 
   /// Restarts the nodes that have exited, as a supervisor does. A node that lost its membership may
