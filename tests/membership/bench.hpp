@@ -206,10 +206,14 @@ private:
     l.leader = {};
   }
 
+  /// A leader has the log, even if it has missed the reply to its admission.
   void show(toy_log& l) {
-    for (auto& [id, n] : nodes_)
+    for (auto& [id, n] : nodes_) {
+      if (!n.log && l.leader == id)
+        n.log = &l;
       if (n.log == &l && !blind.contains(id))
         n.inbox.push_back(view_of(id, l));
+    }
   }
 
   [[nodiscard]] core_view view_of(member_id id, const toy_log& l) const {
