@@ -435,10 +435,30 @@ TEST_CASE("an older start of the same name counts as gone as soon as it is silen
   fall_silent(b, 3);
   b.run(200ms);
   CHECK(b.voters() == ids({1, 2, 3}));
-  b.run(200ms);
+  b.run(1'200ms); // until the next sign of the newer member
   CHECK(b.voters() == ids({1, 2, 4}));
   CHECK(b.line(1, decision::eviction)
             .starts_with("member c (3) is gone: c has rejoined as a new member"));
+}
+
+TEST_CASE("a newer member that is silent too, like a process that has ended, replaces nobody") {
+  drill b;
+  b.start(named(1, "a"));
+  b.start(named(2, "b"));
+  b.start(named(3, "c"));
+  b.start(named(4, "c"));
+  b.run(1s);
+  REQUIRE(b.voters() == ids({1, 2, 3}));
+  fall_silent(b, 4);
+  fall_silent(b, 3);
+  SUBCASE("under the same leader") {}
+  SUBCASE("under a new leader") {
+    b.lead(2);
+  }
+  b.run(5s);
+  CHECK(b.voters() == ids({1, 2, 3}));
+  CHECK(b.listed(3));
+  CHECK(b.content().members.at(2).status == standing::present);
 }
 
 TEST_CASE("a durable member is gone when another one has its address: its directory is lost") {

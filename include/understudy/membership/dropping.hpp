@@ -57,12 +57,11 @@ private:
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return "was leaving, and its process has ended";
-    if (is_replaced(*s.view.newest.content, who)) {
-      const auto due = s.signs.last(who.id) + suspect_replaced_after(*options_, s, who);
-      if (s.now >= due)
-        return "was leaving, and another node has replaced it";
-      s.out.wake(due);
-    }
+    if (is_replaced(*options_, s, who))
+      return "was leaving, and another node has replaced it";
+    const auto overdue = s.signs.last(who.id) + suspect_replaced_after(*options_, s, who);
+    if (s.now < overdue)
+      s.out.wake(overdue);
     const auto since = s.signs.leaving_since(who.id);
     if (!since)
       return std::nullopt;

@@ -181,8 +181,7 @@ private:
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return ground{"is gone: its process has ended"};
-    if (detail::is_among(replaced_, who.id)
-        && silence(who, s) >= suspect_replaced_after(*options_, s, who))
+    if (detail::is_among(replaced_, who.id) && is_replaced(*options_, s, who))
       return ground{"is gone: " + who.name + " has rejoined as a new member, and the old one was "
                     + "silent for " + in_ms(silence(who, s))};
     return std::nullopt;
@@ -261,7 +260,7 @@ private:
       return;
     replaced_.clear();
     for (const auto& m : compared_->members)
-      if (is_replaced(*compared_, m))
+      if (!replacements_of(*compared_, m).empty())
         replaced_.push_back(m.id);
   }
 
@@ -342,7 +341,7 @@ private:
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};
   configuration_ptr compared_ = nullptr;
-  std::vector<member_id> replaced_ = {}; ///< the members of `compared_` that have rejoined
+  std::vector<member_id> replaced_ = {}; ///< the members of `compared_` with a replacement
 };
 
 } // namespace understudy

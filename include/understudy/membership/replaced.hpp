@@ -11,19 +11,24 @@
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
+#include <span>
+#include <vector>
 
 namespace understudy {
 
-/// Returns true if a newer member has taken the place of `who`. A durable node may return under its
+/// Returns the members that entered after `who`, in its place. A durable node may return under its
 /// id, unless a node with its name runs at its address: then its directory is lost.
-[[nodiscard]] inline bool is_replaced(const configuration& in, const member& who) {
+[[nodiscard]] inline std::vector<member_id> replacements_of(const configuration& in,
+                                                            const member& who) {
   const auto own = std::ranges::find(in.members, who.id, &member::id);
   const auto place = location_in(who.address);
-  return std::any_of(own + 1, in.members.end(), [&](const member& newer) {
-    return (!who.durable && !who.name.empty() && newer.name == who.name)
-           || (!place.empty() && location_in(newer.address) == place
-               && (!who.durable || newer.name == who.name));
-  });
+  std::vector<member_id> found;
+  for (const auto& newer : std::span{own + 1, in.members.end()})
+    if ((!who.durable && !who.name.empty() && newer.name == who.name)
+        || (!place.empty() && location_in(newer.address) == place
+            && (!who.durable || newer.name == who.name)))
+      found.push_back(newer.id);
+  return found;
 }
 
 /// Returns the time after which a silent, replaced member counts as gone. A listener gets
@@ -32,6 +37,16 @@ namespace understudy {
                                                      const monitor_context& s, const member& who) {
   return o.suspect_after
          + (has_vote(*s.view.newest.content, who.id) ? interval{0} : o.presence_every);
+}
+
+/// Returns true if the leader has heard a replacement of `who` while `who` was already overdue. The
+/// join order alone proves nothing, because the request of an ended process may arrive after that
+/// of its successor.
+[[nodiscard]] inline bool is_replaced(const monitor_options& o, const monitor_context& s,
+                                      const member& who) {
+  const auto overdue = s.signs.last(who.id) + suspect_replaced_after(o, s, who);
+  return std::ranges::any_of(replacements_of(*s.view.newest.content, who),
+                             [&](member_id newer) { return s.signs.last(newer) >= overdue; });
 }
 
 } // namespace understudy
