@@ -506,7 +506,7 @@ TEST_CASE("more commands than the session's window are overloaded before they ar
 }
 
 TEST_CASE("with wait_for_window, commands beyond the session's window wait in their order") {
-  fixture s{.options = {.calls = {.calls_max = 4}, .wait_for_window = true},
+  fixture s{.options = {.calls = {.calls_max = 5}, .wait_for_window = true},
             .rules = {.session_window = 1}};
   s.follows(a);
   s.call(1, command{.body = bytes{"first"}});
@@ -519,7 +519,7 @@ TEST_CASE("with wait_for_window, commands beyond the session's window wait in th
   s.call(5, command{});
   CHECK(code_of(s.answer_to(5)) == errc::overloaded);
   s.pass(100ms);
-  CHECK(code_of(s.answer_to(2)) == errc::no_leader);
+  CHECK(code_of(s.answer_to(2)) == errc::overloaded);
 
   s.answer_from(a, open.id, reply{});
   CHECK(s.answer_to(1));
@@ -527,6 +527,18 @@ TEST_CASE("with wait_for_window, commands beyond the session's window wait in th
   CHECK(std::get<command>(open.body) == command{{4}, {2}, {2}, bytes{"third"}});
   s.answer_from(a, open.id, reply{});
   CHECK(std::get<command>(s.forwarded(a).body) == command{{4}, {3}, {3}, bytes{"fourth"}});
+}
+
+TEST_CASE("commands that wait for the window leave space for other calls") {
+  fixture s{.options = {.calls = {.bytes_max = 4'000}, .wait_for_window = true},
+            .rules = {.session_window = 1}};
+  s.follows(a);
+  for (std::uint64_t i = 1; i <= 4; ++i)
+    s.call(i, command{.body = bytes{std::string(936, 'x')}}); // counts as 1,000 bytes
+  CHECK(code_of(s.answer_to(4)) == errc::overloaded);
+  static_cast<void>(s.forwarded(a));
+  s.call(5, query{});
+  CHECK(std::holds_alternative<query>(s.forwarded(a).body));
 }
 
 TEST_CASE("a command that is too large is refused before it is proposed or sent") {

@@ -461,6 +461,40 @@ TEST_CASE("a newer member that is silent too, like a process that has ended, rep
   CHECK(b.content().members.at(2).status == standing::present);
 }
 
+TEST_CASE("the admission of a process that has ended does not replace a silent member") {
+  drill b;
+  b.start(named(1, "a"));
+  b.start(named(2, "b"));
+  b.start(named(3, "c"));
+  b.run(1s);
+  fall_silent(b, 3);
+  b.run(1s);
+  b.loses = [](const letter& l) { return l.to == member_id{4} && l.what.is<enter_reply>(); };
+  b.start(named(4, "c"));
+  while (!b.listed(4))
+    b.run(1ms);
+  b.stop(4);
+  b.run(5s);
+  CHECK(b.content().members.at(2).status == standing::present);
+}
+
+TEST_CASE("a leader replaces the silent member whose name it has") {
+  drill b;
+  b.start(named(1, "a"));
+  b.start(named(2, "b"));
+  b.run(1s);
+  b.start(named(3, "b"));
+  b.run(1s);
+  REQUIRE(b.voters() == ids({1, 2, 3}));
+  b.lead(3);
+  fall_silent(b, 2);
+  b.run(200ms);
+  CHECK(b.lines(3, decision::eviction) == 0);
+  b.run(200ms);
+  const auto why = b.line(3, decision::eviction);
+  CHECK_MESSAGE(why.starts_with("member b (2) is gone"), why);
+}
+
 TEST_CASE("a durable member is gone when another one has its address: its directory is lost") {
   drill b;
   for (const std::uint64_t id : {1u, 2u, 3u, 4u}) {

@@ -68,8 +68,8 @@ public:
   }
 
   /// Replicates many commands together, which costs less than one by one. The results are in the
-  /// order of the commands, and each command succeeds or fails by itself. A node refuses
-  /// the commands beyond `session_window` with `overloaded`.
+  /// order of the commands, and each command succeeds or fails by itself. By default, a node
+  /// refuses the commands beyond `session_window` with `overloaded`.
   template <command_range_of<M> Commands>
   [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
     using value = typename detail::item_of<Commands>::reply;

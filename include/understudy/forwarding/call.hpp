@@ -46,6 +46,7 @@ struct call {
   bool doubtful = false; ///< an earlier attempt has an unknown outcome, and may have been applied
   bool settling = false; ///< attempts send a `settle` request instead of the command
   bool offline = false;  ///< accepted without a known leader, and kept until there is a leader
+  bool crowded = false;  ///< accepted although the window of the session was full
   bool reconciling = false; ///< open when the node took its seat or found a leader again (S6)
 };
 

@@ -82,6 +82,12 @@ public:
   [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
 
+  /// Returns true if the open calls use three quarters of `calls_max` or of `bytes_max`.
+  [[nodiscard]] bool is_nearly_full() const {
+    return calls_.size() >= options_.calls_max - options_.calls_max / 4
+           || calls_.bytes() >= options_.bytes_max - options_.bytes_max / 4;
+  }
+
   /// Returns the space if at most `own_max` own commands may be open. One slot is left for the
   /// request that opens a session. The size of further calls is unknown, so they get half of
   /// `bytes_max`.

@@ -71,7 +71,8 @@ public:
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
     else
       c.deadline = std::min(m.deadline, now + options_.calls.deadline_max);
-    if (c.own && !options_.wait_for_window && calls_.own_open() >= rules_.session_window)
+    c.crowded = c.own && calls_.own_open() >= rules_.session_window;
+    if (c.crowded && (!options_.wait_for_window || calls_.is_nearly_full()))
       return calls_.refuse(c, errc::overloaded,
                            "this node has as many open commands as session_window allows");
     take(std::move(c), now, out);

@@ -61,8 +61,8 @@ struct forwarder_options {
   /// Time for which a result from the leader proves that the node is not cut off. `spawn_node` sets
   /// it to twice `core.election_timeout_max`.
   interval proof_time{0};
-  /// Lets commands beyond `session_window` wait in their order until their deadline, instead of
-  /// failing with `overloaded`. `calls` still limits their number and their size.
+  /// Lets commands beyond `session_window` wait until their deadline, before they fail with
+  /// `overloaded`. They leave a quarter of `calls_max` and of `bytes_max` to other calls.
   bool wait_for_window = false;
 };
 

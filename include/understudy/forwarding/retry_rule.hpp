@@ -139,9 +139,8 @@ enum class next_step : std::uint8_t {
     return {errc::outcome_unknown, "the deadline passed with the request in flight"};
   if (c.phase != call_phase::held && c.phase != call_phase::paused)
     return {errc::timed_out, "the deadline passed before a reply arrived"};
-  if (c.own && !std::get<command>(c.body).session)
-    return {errc::no_leader,
-            "the deadline passed before a leader was available, or had taken the earlier commands"};
+  if (c.crowded && !std::get<command>(c.body).session)
+    return {errc::overloaded, "earlier commands have filled session_window until the deadline"};
   return {errc::no_leader, "the deadline passed before a leader was available"};
 }
 

@@ -39,14 +39,15 @@ namespace understudy {
          + (has_vote(*s.view.newest.content, who.id) ? interval{0} : o.presence_every);
 }
 
-/// Returns true if the leader has heard a replacement of `who` while `who` was already overdue. The
-/// join order alone proves nothing, because the request of an ended process may arrive after that
+/// Returns true if a replacement of `who` had contact while `who` was already overdue. Its
+/// admission alone proves nothing, because the request of an ended process may arrive after that
 /// of its successor.
 [[nodiscard]] inline bool is_replaced(const monitor_options& o, const monitor_context& s,
                                       const member& who) {
   const auto overdue = s.signs.last(who.id) + suspect_replaced_after(o, s, who);
-  return std::ranges::any_of(replacements_of(*s.view.newest.content, who),
-                             [&](member_id newer) { return s.signs.last(newer) >= overdue; });
+  return std::ranges::any_of(replacements_of(*s.view.newest.content, who), [&](member_id newer) {
+    return newer == s.self ? s.now >= overdue : s.signs.had_contact(newer, overdue);
+  });
 }
 
 } // namespace understudy

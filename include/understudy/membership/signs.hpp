@@ -33,7 +33,7 @@ public:
   void saw(member_id who, instant now) {
     const auto found = seen_.find(who);
     if (found != seen_.end())
-      found->second = now;
+      found->second = {now, true};
     doubt_end(who, now);
   }
 
@@ -90,7 +90,13 @@ public:
   [[nodiscard]] instant last(member_id who) const {
     const auto found = seen_.find(who);
     UNDERSTUDY_ASSERT(found != seen_.end(), "every member of a leader's roster has a clock");
-    return found->second;
+    return found->second.at;
+  }
+
+  /// Returns true if the member had contact at `since` or later. The start of its clock is none.
+  [[nodiscard]] bool had_contact(member_id who, instant since) const {
+    const auto found = seen_.find(who);
+    return found != seen_.end() && found->second.is_contact && found->second.at >= since;
   }
 
   /// Returns true if the member had contact at `since` or later, and its process has not ended
@@ -98,8 +104,8 @@ public:
   [[nodiscard]] bool is_alive(member_id who, instant since) const {
     const auto contact = seen_.find(who);
     const auto end = gone_.find(who);
-    return contact != seen_.end() && contact->second >= since
-           && (end == gone_.end() || end->second < contact->second);
+    return contact != seen_.end() && contact->second.at >= since
+           && (end == gone_.end() || end->second < contact->second.at);
   }
 
   /// Returns true if the member has sent a message through a voter after `since`, in a series of at
@@ -117,6 +123,10 @@ public:
   }
 
 private:
+  struct sign {
+    instant at = {};
+    bool is_contact = false; ///< false: the term or the membership began then
+  };
   struct series {
     instant first = {};
     instant last = {};
@@ -135,7 +145,7 @@ private:
     shown_ = view.newest.index;
     committed_ = view.committed.index;
     for (const auto& m : newest.members)
-      seen_.try_emplace(m.id, now);
+      seen_.try_emplace(m.id, sign{now});
     for (const auto& m : view.committed.content->members)
       if (m.status == standing::leaving)
         leaving_.try_emplace(m.id, now);
@@ -149,7 +159,7 @@ private:
 
   log_index shown_ = {};     ///< the newest configuration that `meet` has processed
   log_index committed_ = {}; ///< the newest committed configuration that `meet` has processed
-  std::map<member_id, instant> seen_ = {};
+  std::map<member_id, sign> seen_ = {};
   std::map<member_id, series> relayed_ = {};
   std::map<member_id, instant> leaving_ = {};
   std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`
