@@ -59,8 +59,7 @@ private:
       return "was leaving, and its process has ended";
     if (is_replaced(*options_, s, who))
       return "was leaving, and another node has replaced it";
-    const auto overdue = s.signs.last(who.id) + suspect_replaced_after(*options_, s, who);
-    if (s.now < overdue)
+    if (const auto overdue = overdue_at(*options_, s, who); s.now < overdue)
       s.out.wake(overdue);
     const auto since = s.signs.leaving_since(who.id);
     if (!since)

@@ -330,7 +330,7 @@ private:
       if (has_vote(*s.view.newest.content, m.id))
         wake_after(evict_after(s) / 2);
       if (detail::is_among(replaced_, m.id))
-        wake_after(suspect_replaced_after(*options_, s, m));
+        wake_after(overdue_at(*options_, s, m) - s.signs.last(m.id));
     }
   }
 

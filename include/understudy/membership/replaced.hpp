@@ -31,11 +31,11 @@ namespace understudy {
   return found;
 }
 
-/// Returns the time after which a silent, replaced member counts as gone. A listener gets
-/// more time, because it contacts the leader only every `presence_every`.
-[[nodiscard]] inline interval suspect_replaced_after(const monitor_options& o,
-                                                     const monitor_context& s, const member& who) {
-  return o.suspect_after
+/// Returns the time from which a silent member can count as replaced. A listener gets more time,
+/// because it contacts the leader only every `presence_every`.
+[[nodiscard]] inline instant overdue_at(const monitor_options& o, const monitor_context& s,
+                                        const member& who) {
+  return s.signs.last(who.id) + o.suspect_after
          + (has_vote(*s.view.newest.content, who.id) ? interval{0} : o.presence_every);
 }
 
@@ -44,7 +44,7 @@ namespace understudy {
 /// of its successor.
 [[nodiscard]] inline bool is_replaced(const monitor_options& o, const monitor_context& s,
                                       const member& who) {
-  const auto overdue = s.signs.last(who.id) + suspect_replaced_after(o, s, who);
+  const auto overdue = overdue_at(o, s, who);
   return std::ranges::any_of(replacements_of(*s.view.newest.content, who), [&](member_id newer) {
     return newer == s.self ? s.now >= overdue : s.signs.had_contact(newer, overdue);
   });
