@@ -296,6 +296,14 @@ public:
   }
 
   [[nodiscard]] bool runs(member_id node) { return base::find(node) && base::find(node)->alive; }
+
+  /// Returns true if another node runs under the name of `who`, and so may count as its restart.
+  [[nodiscard]] bool has_namesake(member_id who) {
+    return std::ranges::any_of(nodes(), [&](member_id other) {
+      return other != who && names_.plain(other) == names_.plain(who);
+    });
+  }
+
   [[nodiscard]] bool paused(member_id node) { return party_of(node).paused; }
 
   [[nodiscard]] observation look(member_id node) {
@@ -382,13 +390,6 @@ private:
     const auto* mark = change ? std::get_if<mark_member>(&change->what) : nullptr;
     if (mark && mark->status == standing::evicted && !mark->by_operator)
       rules_.evictions().decided(mark->who, runs(mark->who) && !has_namesake(mark->who));
-  }
-
-  /// Returns true if another node runs under the name of `who`, and so may count as its restart.
-  [[nodiscard]] bool has_namesake(member_id who) {
-    return std::ranges::any_of(nodes(), [&](member_id other) {
-      return other != who && names_.plain(other) == names_.plain(who);
-    });
   }
 
   /// Lets the disk begin a write that a busy log writer takes only later.

@@ -147,15 +147,18 @@ public:
 
   /// Pauses a majority of the voters for longer than `evict_after`, or crashes them if all keep
   /// their logs. Checks that no node writes a configuration meanwhile. Then resumes or restarts
-  /// them.
+  /// them. A leader may still append the eviction of a member that counts as replaced.
   void hold_the_majority() {
     auto still = some_of(voters(), random_.between(voters().size() / 2 + 1, voters().size()));
     std::erase_if(still, [this](member_id id) { return !run_.runs(id); });
     const bool off
         = std::ranges::all_of(still, [this](member_id id) { return run_.keeps_log(id); });
     const auto& past = run_.rules().past(in_force().cluster);
-    const auto written
-        = [&past] { return past.configurations().size() + past.pending_configurations().size(); };
+    const bool may_append
+        = std::ranges::any_of(still, [this](member_id id) { return run_.has_namesake(id); });
+    const auto written = [&] {
+      return past.configurations().size() + (may_append ? 0 : past.pending_configurations().size());
+    };
     const auto before = written();
     const auto limit = slowest_clock(evict_after() + patience() * 3);
     for (const auto id : still)
