@@ -637,6 +637,15 @@ TEST_CASE_FIXTURE(fixture, "a watch without an index begins later if a burst dis
   CHECK(ask("GET", "/watch", "", {{"from", "5"}}).status == 410);
 }
 
+TEST_CASE_FIXTURE(fixture, "a watch without an index skips the changes during its start") {
+  store.now.applied = {20};
+  const auto first = ask("GET", "/watch");
+  CHECK(first.body == "id: 20\n\n");
+  store.now.applied = {30};
+  CHECK(ask("GET", "/watch").body == "id: 30\n\n");
+  CHECK(ask("GET", "/watch", "", {{"from", "11"}}).body == "id: 10\n\n");
+}
+
 TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
   const auto stream = ask("GET", "/watch");
   store.wanted = {errc::history_lost};

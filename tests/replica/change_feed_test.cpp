@@ -44,6 +44,13 @@ struct busy_fixture {
     feed.settle(applied, now, out);
   }
 
+  void pass(interval time) {
+    for (const auto end = now + time; now < end;) {
+      now += 1s;
+      write(0);
+    }
+  }
+
   void ask(const wire::watch_reader& reader, interval wait = {}, bool is_local = true) {
     feed.ask({.body = reader.request(wait, 1 << 30).body, .until = now + 10s, .is_local = is_local},
              applied, now, out);
@@ -103,9 +110,17 @@ TEST_CASE_FIXTURE(busy_fixture, "a watcher that no longer reads releases the res
   REQUIRE(read(reader) == 0U);
   write(50);
   CHECK(has(1));
-  now += change_feed::reserve_period;
-  write(0);
+  pass(2 * change_feed::reserve_period);
   CHECK_FALSE(has(40));
+}
+
+TEST_CASE_FIXTURE(busy_fixture, "the reserve waits for a watcher that takes seconds for a batch") {
+  wire::watch_reader reader{{1}};
+  for (int i = 0; i < 10; ++i) {
+    REQUIRE(read(reader));
+    write(50);
+    pass(9s);
+  }
 }
 
 TEST_CASE_FIXTURE(busy_fixture, "a reply for a connection stays small, whatever size is asked") {

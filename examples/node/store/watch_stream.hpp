@@ -32,7 +32,7 @@ public:
         = only_parameters(asked, {"prefix", "from"}).and_then([&] { return first_index(asked); });
     if (!from)
       return reply(error_answer(from.error()));
-    const wish what{asked.parameter("prefix").value_or(""), reply};
+    const wish what{asked.parameter("prefix").value_or(""), reply, !*from};
     *from ? begin(what, {**from}) : begin_now(what, tries_max);
   }
 
@@ -40,6 +40,7 @@ private:
   struct wish {
     std::string prefix;
     http_reply reply;
+    bool is_from_now; ///< the request names no index
   };
 
   /// Time to wait for an index that the caller may have from a node slightly ahead.
@@ -60,20 +61,28 @@ private:
     return std::nullopt;
   }
 
-  /// Begins after the node's current data. A burst of writes can displace that index from the
-  /// history before the first read, and then a later index serves as well.
+  /// Begins as late as possible, so that the watcher need not read a burst of other keys by itself.
+  /// Without a feed, a first read lets the history use its reserve. A burst can displace the index
+  /// before that read, and then a later index serves as well.
   void begin_now(const wish& what, int tries) {
     table_.query(key_value::size{}, {.consistency = understudy::consistency::local}, limit_default,
                  [=, this](const auto& now) {
-                   now ? begin(what, now->receipt.index.next(), {}, tries - 1)
-                       : what.reply(error_answer(now.error()));
+                   if (!now)
+                     what.reply(error_answer(now.error()));
+                   else if (running_feed())
+                     what.reply(
+                         stream_of({.next = present(now->receipt.index.next())}, what.prefix));
+                   else
+                     begin(what, now->receipt.index.next(), {}, tries - 1);
                  });
   }
 
   void begin(const wish& what, understudy::log_index from, understudy::interval wait = {},
              int tries_left = 0) {
     table_.reader()({from, wait}, [=, this](const understudy::expected<table_changes>& first) {
-      if (first)
+      if (first && what.is_from_now)
+        what.reply(stream_of({.next = present(from)}, what.prefix));
+      else if (first)
         what.reply(stream_of(*first, what.prefix));
       else if (first.error().code == understudy::errc::stale && wait < lead_max)
         begin(what, from, lead_max);
@@ -84,12 +93,21 @@ private:
     });
   }
 
+  [[nodiscard]] std::shared_ptr<watch_feed> running_feed() const {
+    const auto feed = feed_.lock();
+    return feed && !feed->failure() ? feed : nullptr;
+  }
+
+  /// Returns the index after the node's current data. The status may be older than `at_least`.
+  [[nodiscard]] understudy::log_index present(understudy::log_index at_least) const {
+    return std::max(at_least, table_.status().applied.next());
+  }
+
   [[nodiscard]] http_answer stream_of(const table_changes& first, const std::string& prefix) {
-    auto feed = feed_.lock();
-    if (!feed || feed->failure()) {
+    auto feed = running_feed();
+    if (!feed) {
       // The feed begins at the present, so that an old watcher cannot make it lose the history.
-      feed = std::make_shared<watch_feed>(table_.reader(),
-                                          std::max(first.next, table_.status().applied.next()));
+      feed = std::make_shared<watch_feed>(table_.reader(), present(first.next));
       feed->start();
       feed_ = feed;
     }

@@ -69,7 +69,7 @@ struct node_options {
   understudy::placement placement = placement::event_loop;
   /// Size of the newest changes that the node keeps in memory for watchers; 0: no watchers.
   std::size_t watch_bytes = watch_bytes_default;
-  /// Size by which that history may grow, to keep the last second of changes while watchers read.
+  /// Size by which that history may grow, to keep the last 10 s of changes while watchers read.
   std::size_t watch_reserve_bytes = 0;
 
   /// Receives every change of the state machine: see `applied_hook`, and `on_change` for types.

@@ -54,6 +54,7 @@ public:
 
 private:
   void ask(instant until, reader to, bool at_leader = false);
+  [[nodiscard]] std::size_t reply_bytes(bool at_leader) const;
   void take(expected<reply>&& result, instant until, reader to, bool at_leader);
   /// Passes the changes of a reply to `to`, and moves the position. Returns their number.
   [[nodiscard]] expected<std::size_t> read(expected<reply>&& result, const reader& to);

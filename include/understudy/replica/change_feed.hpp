@@ -22,8 +22,9 @@ class change_feed {
 public:
   /// Maximum number of requests that wait for a change, then `overloaded`.
   static constexpr std::size_t waiting_max = 8'192;
-  /// The history's reserve keeps the changes after a reply for one to two such periods.
-  static constexpr interval reserve_period = std::chrono::seconds{1};
+  /// The history's reserve keeps the changes after a reply for one to two such periods. A watcher
+  /// on a busy host needs seconds to decode a large batch.
+  static constexpr interval reserve_period = std::chrono::seconds{10};
 
   explicit change_feed(std::size_t history_bytes, std::size_t reserve_bytes = 0)
       : history_{history_bytes, reserve_bytes} {}

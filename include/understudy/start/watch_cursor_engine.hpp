@@ -58,8 +58,6 @@ UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
 }
 
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader) {
-  // The watchers of a handle share this size, so that their replies fit into a connection's queue.
-  const auto replies_bytes_max = std::max(std::size_t{16} << 20, how_.batch_bytes);
   constexpr std::chrono::seconds grace{2};
   const auto body = body_.lock();
   auto then = [self = shared_from_this(), until, at_leader,
@@ -77,12 +75,20 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader)
                      then(std::move(result));
                  }};
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
-  auto asked = replies_->request(at_leader ? interval{0} : wait,
-                                 std::min(how_.batch_bytes, replies_bytes_max / shared_->watchers));
+  auto asked = replies_->request(at_leader ? interval{0} : wait, reply_bytes(at_leader));
   if (at_leader)
     asked.consistency = consistency::linearizable;
   if (body)
     body->call(std::move(asked), wait + grace, std::move(slot));
+}
+
+UNDERSTUDY_SEAM std::size_t watch_cursor::reply_bytes(bool at_leader) const {
+  const bool is_local = shared_->views && !at_leader;
+  if (is_local && how_.batch_bytes > wire::watch_reply_bytes)
+    return how_.batch_bytes;
+  // The watchers of a handle share this size, so that their replies fit into a connection's queue.
+  constexpr std::size_t replies_bytes_max = 16 << 20;
+  return std::min(how_.batch_bytes, replies_bytes_max / shared_->watchers);
 }
 
 UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until, reader to,
