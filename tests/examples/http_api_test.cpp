@@ -646,6 +646,21 @@ TEST_CASE_FIXTURE(fixture, "a watch without an index skips the changes during it
   CHECK(ask("GET", "/watch", "", {{"from", "11"}}).body == "id: 10\n\n");
 }
 
+TEST_CASE_FIXTURE(fixture, "a watch outlasts three late reads in a row, and ends at the fourth") {
+  const auto stream = ask("GET", "/watch");
+  const auto miss = [&](int reads) {
+    store.wanted = {errc::timed_out};
+    for (int i = 0; i < reads; ++i)
+      store.publish();
+    store.wanted = {};
+  };
+  miss(3);
+  store.publish();
+  CHECK(part_now(stream) == "id: 10\n\n");
+  miss(4);
+  CHECK(part_now(stream).value().starts_with("event: failure\ndata: {\"error\":\"timed_out\""));
+}
+
 TEST_CASE_FIXTURE(fixture, "a watch that falls behind ends with the reason") {
   const auto stream = ask("GET", "/watch");
   store.wanted = {errc::history_lost};

@@ -30,6 +30,21 @@
 
 namespace node_program {
 
+/// Returns a reader that repeats a read after `timed_out`. So a node that stalls for a few seconds
+/// keeps its streams, and a stuck node still ends them.
+[[nodiscard]] inline change_reader with_repeats(change_reader read, int repeats = 3) {
+  if (repeats == 0)
+    return read;
+  return [read = std::move(read), repeats](const changes_wanted& what, changes_taker then) {
+    read(what, [=, then = std::move(then)](understudy::expected<table_changes> batch) {
+      if (!batch && batch.error().code == understudy::errc::timed_out)
+        with_repeats(read, repeats - 1)(what, then);
+      else
+        then(std::move(batch));
+    });
+  };
+}
+
 /// The shared reader. It runs from `start` until its first failure, or until it has no owner.
 class watch_feed : public std::enable_shared_from_this<watch_feed> {
 public:

@@ -79,7 +79,7 @@ private:
 
   void begin(const wish& what, understudy::log_index from, understudy::interval wait = {},
              int tries_left = 0) {
-    table_.reader()({from, wait}, [=, this](const understudy::expected<table_changes>& first) {
+    reader()({from, wait}, [=, this](const understudy::expected<table_changes>& first) {
       if (first && what.is_from_now)
         what.reply(stream_of({.next = present(from)}, what.prefix));
       else if (first)
@@ -92,6 +92,8 @@ private:
         what.reply(error_answer(first.error()));
     });
   }
+
+  [[nodiscard]] change_reader reader() const { return with_repeats(table_.reader()); }
 
   [[nodiscard]] std::shared_ptr<watch_feed> running_feed() const {
     const auto feed = feed_.lock();
@@ -107,7 +109,7 @@ private:
     auto feed = running_feed();
     if (!feed) {
       // The feed begins at the present, so that an old watcher cannot make it lose the history.
-      feed = std::make_shared<watch_feed>(table_.reader(), present(first.next));
+      feed = std::make_shared<watch_feed>(reader(), present(first.next));
       feed->start();
       feed_ = feed;
     }
