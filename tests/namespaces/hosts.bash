@@ -70,6 +70,9 @@ ask() {
 # write I KEY VALUE [TIMEOUT]: returns true if node I has acknowledged the write.
 write() { [[ $(ask "$1" PUT "/kv/$2?timeout=${4-5}" "$3" | head -n 1) == *" 20"[01]" "* ]]; }
 
+# control I ARGUMENT...: runs nodectl on host I.
+control() { ip netns exec "$(space_of "$1")" "${program%/*}/nodectl" --admin 127.0.0.1:9080 "${@:2}"; }
+
 # within SECONDS WHAT COMMAND...: tries until the command succeeds.
 within() {
   local until=$((SECONDS + $1)) what=$2

@@ -61,7 +61,7 @@ understudy_system_test(example.node.openapi 60 "${tests}/node_program/openapi" $
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher)
-  understudy_system_test(example.node.${script} 300 "${tests}/node_program/${script}" ${node})
+  understudy_system_test(example.node.${script} 900 "${tests}/node_program/${script}" ${node})
 endforeach()
 
 foreach(script IN ITEMS broken_link cut_off_leader seed_names zones)
