@@ -159,4 +159,15 @@ TEST_CASE_FIXTURE(node_fixture, "a change that is larger than a reply arrives wh
   CHECK(open.get().value().at(0).as<inventory::restock>()->command.sku == name);
 }
 
+TEST_CASE_FIXTURE(node_fixture, "many watchers share the size of replies, but not a raised one") {
+  const auto node = found();
+  for (int i = 0; i < 8; ++i)
+    value(node.submit(inventory::restock{std::string(400'000, 'x'), 1}));
+  std::vector<watcher<inventory>> crowd;
+  while (crowd.size() < 32)
+    crowd.push_back(node.watch({}));
+  CHECK(crowd[0].next(patience).get().value().size() == 1);
+  CHECK(node.watch({}, {.batch_bytes = 4 << 20}).next(patience).get().value().size() == 8);
+}
+
 } // namespace watcher_test

@@ -110,7 +110,7 @@ TEST_CASE_FIXTURE(busy_fixture, "a watcher that no longer reads releases the res
   REQUIRE(read(reader) == 0U);
   write(50);
   CHECK(has(1));
-  pass(2 * change_feed::reserve_period);
+  pass(change_feed::reserve_period);
   CHECK_FALSE(has(40));
 }
 
