@@ -23,6 +23,7 @@ if(NOT UNDERSTUDY_CAF)
   return()
 endif()
 add_dependencies(system_tests understudy_compiled)
+understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
@@ -31,7 +32,7 @@ if(Git_FOUND)
   understudy_consumer(consume_fetched fetched)
 endif()
 
-if(CAF_ROOT) # the Debian packages are for Debian's CAF
+if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
   return()
 endif()
 set(packages "${CMAKE_CURRENT_BINARY_DIR}/package")

@@ -1,19 +1,20 @@
-# Finds CAF, and reports its version and location.
+# Finds CAF, and reports its version and location. It takes the first of these:
 #
-#   CAF_ROOT   CMake or environment variable: a prefix. If set, only this prefix is searched,
-#              so that a distribution's CAF never replaces the requested CAF.
+#   1. the targets CAF::core and CAF::io, if the project has them already
+#   2. the package in CAF_DIR
+#   3. the CAF in CAF_ROOT, a CMake or environment variable. No other prefix is searched then
+#   4. the package that find_package(CAF CONFIG) finds
+#   5. headers and libraries without a package, for which it defines CAF::core and CAF::io
 #
-# Defines the target understudy::caf (core and io), and CAF::core and CAF::io unless they exist.
-# Sets UnderstudyCAF_VERSION (such as 0.17.6), UnderstudyCAF_INCLUDE_DIRS and UnderstudyCAF_ORIGIN,
-# a human-readable location.
+# Defines the target understudy::caf (core and io), and these variables:
+#
+#   UnderstudyCAF_VERSION       such as 0.17.6
+#   UnderstudyCAF_INCLUDE_DIRS  without generator expressions
+#   UnderstudyCAF_ORIGIN        a human-readable location
+#   UnderstudyCAF_FINGERPRINT   tells builds apart that report the same version
 #
 # Supports CAF 0.17, which Debian and Ubuntu ship without a CMake package, and 1.x, which has a
 # package. 0.18 and 0.19 are unsupported, because their interface was transitional.
-
-set(_ucaf_root "${CAF_ROOT}")
-if(NOT _ucaf_root)
-  set(_ucaf_root "$ENV{CAF_ROOT}")
-endif()
 
 # Sets `out` to CAF's version, or to "" if no header has it. 0.17 has a number in caf/config.hpp.
 # Later releases have a text in the generated caf/detail/build_config.hpp. The number in that file
@@ -43,35 +44,68 @@ function(_ucaf_read_version dirs out)
   endforeach()
 endfunction()
 
+# Sets `out` to a hash of the headers that hold CAF's build options and the layout of its actors.
+function(_ucaf_read_fingerprint dirs out)
+  set(hashes "")
+  foreach(header IN ITEMS config.hpp detail/build_config.hpp resumable.hpp scheduled_actor.hpp)
+    foreach(dir IN LISTS dirs)
+      if(EXISTS "${dir}/caf/${header}")
+        file(SHA1 "${dir}/caf/${header}" hash)
+        string(APPEND hashes ${hash})
+        break()
+      endif()
+    endforeach()
+  endforeach()
+  string(SHA1 hash "${hashes}")
+  set(${out} ${hash} PARENT_SCOPE)
+endfunction()
+
+# Sets `out` to the directories of CAF::core that have CAF's headers. Conan, and a CAF in the same
+# build, name them inside generator expressions, which CMake evaluates only later.
+function(_ucaf_read_include_dirs out)
+  get_target_property(named CAF::core INTERFACE_INCLUDE_DIRECTORIES)
+  string(REGEX REPLACE "[:,>]" ";" pieces "${named}")
+  set(dirs "")
+  foreach(dir IN LISTS named pieces)
+    if(IS_ABSOLUTE "${dir}" AND IS_DIRECTORY "${dir}/caf")
+      list(APPEND dirs "${dir}")
+    endif()
+  endforeach()
+  list(REMOVE_DUPLICATES dirs)
+  set(${out} "${dirs}" PARENT_SCOPE)
+endfunction()
+
+set(_ucaf_root "${CAF_ROOT}")
+if(NOT _ucaf_root)
+  set(_ucaf_root "$ENV{CAF_ROOT}")
+endif()
+set(_ucaf_where "")
+if(_ucaf_root)
+  set(_ucaf_where PATHS "${_ucaf_root}" NO_DEFAULT_PATH)
+endif()
+
 set(_ucaf_reason "")
 set(UnderstudyCAF_ORIGIN "")
 set(UnderstudyCAF_INCLUDE_DIRS "")
 set(UnderstudyCAF_VERSION "")
 
-# 1. Targets that the enclosing project made already.
 if(TARGET CAF::core AND TARGET CAF::io)
   set(UnderstudyCAF_ORIGIN "the targets CAF::core and CAF::io of this build")
-elseif(_ucaf_root)
-  # 2. The package in the given prefix only. An unrestricted search would take any 1.x that it
-  #    finds, even if 0.17 was intended.
-  find_package(CAF CONFIG QUIET PATHS "${_ucaf_root}" NO_DEFAULT_PATH)
+elseif(CAF_DIR AND NOT EXISTS "${CAF_DIR}/CAFConfig.cmake"
+       AND NOT EXISTS "${CAF_DIR}/caf-config.cmake") # find_package would search elsewhere
+  set(_ucaf_reason "CAF_DIR names ${CAF_DIR}, which lacks CAFConfig.cmake")
+else()
+  find_package(CAF CONFIG QUIET ${_ucaf_where})
   if(TARGET CAF::core AND TARGET CAF::io)
     set(UnderstudyCAF_ORIGIN "the package in ${CAF_DIR}")
+  elseif(CAF_DIR)
+    set(_ucaf_reason "the package in ${CAF_DIR} lacks CAF::core or CAF::io")
   endif()
 endif()
 
 if(UnderstudyCAF_ORIGIN)
-  get_target_property(UnderstudyCAF_INCLUDE_DIRS CAF::core INTERFACE_INCLUDE_DIRECTORIES)
-  # A CAF that is part of the same build names its directories in generator expressions.
-  list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS REPLACE "^\\$<BUILD_INTERFACE:(.*)>$" "\\1")
-  list(FILTER UnderstudyCAF_INCLUDE_DIRS EXCLUDE REGEX "\\$<")
-else()
-  # 3. Bare headers and libraries, in the named prefix or where the compiler would look.
-  if(_ucaf_root)
-    set(_ucaf_where PATHS "${_ucaf_root}" NO_DEFAULT_PATH)
-  else()
-    set(_ucaf_where)
-  endif()
+  _ucaf_read_include_dirs(UnderstudyCAF_INCLUDE_DIRS)
+elseif(NOT _ucaf_reason)
   # Bypasses the cache, so that a changed CAF_ROOT replaces all paths of the former CAF.
   find_path(UnderstudyCAF_INCLUDE_DIR caf/config.hpp ${_ucaf_where} PATH_SUFFIXES include NO_CACHE)
   foreach(_ucaf_part IN ITEMS core io)
@@ -84,12 +118,13 @@ else()
   elseif(_ucaf_root)
     set(_ucaf_reason "CAF_ROOT names ${_ucaf_root}, which lacks CAF's headers, caf_core or caf_io")
   else()
-    set(_ucaf_reason "CAF is missing (Debian: libcaf-dev); CAF_ROOT may name a prefix that has it")
+    set(_ucaf_reason "CAF is missing (Debian: libcaf-dev). CAF_ROOT may name a prefix that has it")
   endif()
 endif()
 
 if(UnderstudyCAF_ORIGIN)
   _ucaf_read_version("${UnderstudyCAF_INCLUDE_DIRS}" UnderstudyCAF_VERSION)
+  _ucaf_read_fingerprint("${UnderstudyCAF_INCLUDE_DIRS}" UnderstudyCAF_FINGERPRINT)
   if(UnderstudyCAF_VERSION MATCHES "^(0\\.17|1)\\.")
     if(NOT UnderstudyCAF_FIND_QUIETLY)
       message(STATUS "CAF ${UnderstudyCAF_VERSION} from ${UnderstudyCAF_ORIGIN}")
@@ -102,6 +137,7 @@ if(UnderstudyCAF_ORIGIN)
     string(CONCAT _ucaf_reason "CAF 0.17 or 1.x is needed, and this is CAF "
       "${UnderstudyCAF_VERSION}: ${UnderstudyCAF_ORIGIN}. CAF_ROOT may name another prefix")
     set(UnderstudyCAF_ORIGIN "")
+    unset(CAF_DIR CACHE) # it would override that prefix
   endif()
 endif()
 

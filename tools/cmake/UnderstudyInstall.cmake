@@ -28,6 +28,18 @@ install(FILES
   DESTINATION "${_package_dir}")
 
 if(UNDERSTUDY_CAF)
+  # Both packages record the CAF of the compiled engine.
+  list(GET UnderstudyCAF_INCLUDE_DIRS 0 _caf_headers)
+  cmake_path(GET _caf_headers PARENT_PATH _caf_prefix)
+  set(_caf_package "")
+  if(CAF_DIR)
+    set(_caf_package "${CAF_DIR}")
+  endif()
+  configure_file("${CMAKE_CURRENT_LIST_DIR}/understudyCAF.cmake.in" understudyCAF.cmake @ONLY)
+  install(FILES "${PROJECT_BINARY_DIR}/understudyCAF.cmake" DESTINATION "${_package_dir}")
+
+  find_library(_caf_library caf_core HINTS "${_caf_prefix}" PATH_SUFFIXES lib lib64 NO_CACHE)
+  cmake_path(GET _caf_library PARENT_PATH _caf_libraries)
   file(RELATIVE_PATH _pc_to_prefix
     "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
   configure_file("${CMAKE_CURRENT_LIST_DIR}/understudy.pc.in" "${PROJECT_BINARY_DIR}/understudy.pc"
