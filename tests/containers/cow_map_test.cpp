@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/containers/cow_map.hpp>
+#include <understudy/core/random.hpp>
 #include <understudy/testing/releases/layout.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -244,6 +245,32 @@ TEST_CASE("decoding sorts the keys, and refuses duplicates, wrong sizes and trun
   wire::output_archive huge;
   huge.write_size(1'000'000'000);
   CHECK_FALSE(wire::decode<names>(huge.take().view()));
+}
+
+TEST_CASE("erasing the oldest elements of each owner agrees with std::map") {
+  struct key { // with such a key, g++ 12.2 has miscompiled `erase` at -O1
+    std::uint64_t owner = 0;
+    std::uint64_t number = 0;
+    auto operator<=>(const key&) const = default;
+  };
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    random_source random{seed};
+    cow_map<key, std::string> map;
+    std::map<key, std::string> model;
+    for (std::uint64_t number = 1; number <= 1'200; ++number) {
+      const key added{random.below(2), number};
+      map[added] = model[added] = "x";
+      if (random.below(60) > 0)
+        continue;
+      const key first{random.below(2), 0};
+      const key last{first.owner, number - random.below(number) / 8};
+      for (auto i = map.lower_bound(first); i != map.end() && i->first <= last;)
+        i = map.erase(i);
+      model.erase(model.lower_bound(first), model.upper_bound(last));
+      REQUIRE(std::ranges::equal(std::as_const(map), model));
+    }
+  }
 }
 
 } // namespace cow_map_test

@@ -61,7 +61,8 @@ public:
     try {
       fields.adopt(nlohmann::json::parse(text), "the body ");
     } catch (const nlohmann::json::parse_error& e) {
-      fields.refuse(place_in(text, e.byte == 0 ? 0 : e.byte - 1) + ": " + detail::reason_of(e));
+      fields.refuse(place_in(text, std::max<std::size_t>(e.byte, 1) - 1) + ": "
+                    + detail::reason_of(e));
     } catch (const nlohmann::json::exception& e) {
       fields.refuse(detail::reason_of(e)); // a number too large for any type
     }

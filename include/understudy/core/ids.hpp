@@ -20,8 +20,8 @@ template <class Tag> struct counter {
   std::uint64_t value = 0;
 
   [[nodiscard]] constexpr counter next() const { return {value + 1}; }
-  /// Returns the preceding value, or 0 for 0.
-  [[nodiscard]] constexpr counter previous() const { return {value == 0 ? 0 : value - 1}; }
+  /// Returns the preceding value, or 0 for 0. g++ 12.2 can miscompile the same with `?:`.
+  [[nodiscard]] constexpr counter previous() const { return {value - std::uint64_t{value != 0}}; }
   constexpr counter& operator++() {
     ++value;
     return *this;
