@@ -6,6 +6,7 @@
 
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/setting_table.hpp>
+#include <understudy/version.hpp>
 
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
@@ -311,7 +312,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   CLI::App app{"Manages the nodes of a cluster, and reads and writes its keys.", "nodectl"};
   app.get_formatter()->column_width(33);
   app.set_help_flag("--help", "print this help");
-  app.set_version_flag("--version", node_program::version_text(), "print the version");
+  app.set_version_flag("--version", understudy::library_version(), "print the version");
   app.fallthrough();
   app.require_subcommand(0, 1); // `explain` reports a missing or misspelt command
   detail::add_addresses(app, "--admin", o.addresses,
@@ -349,7 +350,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   } catch (const CLI::CallForHelp&) {
     end(exit_code::done, app.help());
   } catch (const CLI::CallForVersion&) {
-    end(exit_code::done, node_program::version_text() + '\n');
+    end(exit_code::done, understudy::library_version() + '\n');
   } catch (const CLI::ParseError& e) {
     end(exit_code::bad_options, "nodectl: " + detail::explain(app, e) + "\nnodectl: see --help\n");
   }

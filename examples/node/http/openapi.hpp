@@ -160,11 +160,8 @@ template <class Routes>
   for (const auto& route : routes)
     paths[openapi::path_of(route)][openapi::in_lower_case(route.method)]
         = openapi::operation_of(route);
-  const auto version = std::to_string(UNDERSTUDY_VERSION_MAJOR) + '.'
-                       + std::to_string(UNDERSTUDY_VERSION_MINOR) + '.'
-                       + std::to_string(UNDERSTUDY_VERSION_PATCH);
   json document{{"openapi", "3.0.3"},
-                {"info", {{"title", title}, {"version", version}}},
+                {"info", {{"title", title}, {"version", understudy::library_version()}}},
                 {"paths", std::move(paths)}};
   document["components"]["responses"]["error"] = openapi::error_response();
   document["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};

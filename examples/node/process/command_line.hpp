@@ -29,11 +29,6 @@ enum class exit_code : int {
   cannot_start = 3, ///< a port, a directory or a similar resource is unusable
 };
 
-[[nodiscard]] inline std::string version_text() {
-  return std::to_string(UNDERSTUDY_VERSION_MAJOR) + '.' + std::to_string(UNDERSTUDY_VERSION_MINOR)
-         + '.' + std::to_string(UNDERSTUDY_VERSION_PATCH);
-}
-
 /// The parsed command line: options to run with, or a text to print before the program ends.
 struct command_line {
   program_options options = {};
@@ -288,7 +283,8 @@ inline void add_service_options(CLI::App& app, program_options& o) {
   app.add_flag("--metrics-help", result.metrics_help, "print a table of all metrics")
       ->configurable(false)
       ->group("The program");
-  app.set_version_flag("--version", version_text(), "print the version")->group("The program");
+  app.set_version_flag("--version", understudy::library_version(), "print the version")
+      ->group("The program");
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {
@@ -303,7 +299,7 @@ inline void add_service_options(CLI::App& app, program_options& o) {
   } catch (const CLI::CallForHelp&) {
     end(exit_code::left, app.help());
   } catch (const CLI::CallForVersion&) {
-    end(exit_code::left, version_text() + '\n');
+    end(exit_code::left, understudy::library_version() + '\n');
   } catch (const CLI::ParseError& e) {
     end(exit_code::bad_options, "node: " + detail::explain(app, e) + "\nnode: see --help\n");
   }

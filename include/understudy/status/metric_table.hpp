@@ -49,11 +49,6 @@ using status = const node_status&;
 using samples = metric_samples;
 using seconds = std::chrono::duration<double>;
 
-[[nodiscard]] inline std::string release() {
-  return std::to_string(UNDERSTUDY_VERSION_MAJOR) + '.' + std::to_string(UNDERSTUDY_VERSION_MINOR)
-         + '.' + std::to_string(UNDERSTUDY_VERSION_PATCH);
-}
-
 [[nodiscard]] inline samples lag_by_peer(status s) {
   samples all;
   for (const auto& m : s.members)
@@ -127,7 +122,7 @@ template <class Measure> [[nodiscard]] samples by_certificate(status s, Measure 
 struct table {
   static constexpr metric_row rows[]{
       {"understudy_build_info{version}", gauge, "", "always 1; the label holds the release",
-       [](status) -> samples { return {{{release()}, 1}}; }},
+       [](status) -> samples { return {{{library_version()}, 1}}; }},
       {"understudy_ready", gauge, "", "1 if the node is ready and not draining",
        [](status s) -> samples { return s.ready; }},
       {"understudy_relayed", gauge, "", "1 if the node reaches the leader only through a voter",
