@@ -53,7 +53,7 @@ public:
   using caf::event_based_actor::event_based_actor;
 
   caf::behavior make_behavior() override {
-    return {[this](int left) { post(origin_of(*this), any_actor{this->ctrl()}, left); }};
+    return {[this](int left) { post(origin_of(*this), forget_type(this->ctrl()), left); }};
   }
 };
 

@@ -2,7 +2,7 @@
 
 // Nodes with a directory restart under their id, with all data that they had confirmed.
 
-#include <understudy/actors/node_actors.hpp>
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>

@@ -3,7 +3,7 @@
 #include <understudy/api/node_faults.hpp>
 #include <understudy/client.hpp>
 #include <understudy/node.hpp>
-#include <understudy/start/node_start.hpp>
+#include <understudy/start/last_place.hpp>
 #include <understudy/transport/dialer.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>

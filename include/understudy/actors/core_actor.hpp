@@ -4,41 +4,17 @@
 /// \file
 /// Provides the raft core's actor, which keeps the log, votes and replicates.
 
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/raft/core.hpp>
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
 
 namespace understudy {
-
-/// Takes a snapshot of the current state.
-struct snapshot_from_outside {
-  std::shared_ptr<result_slot<log_index>> slot = nullptr;
-};
-
-/// Calls `look` with the core.
-struct core_look_from_outside {
-  std::function<void(const raft_core&)> look = {};
-};
-
-/// A message from the node's handles to the raft core's actor.
-struct core_control {
-  flat_variant<type_list<snapshot_from_outside, core_look_from_outside>> what = {};
-};
-
-} // namespace understudy
-
-UNDERSTUDY_MESSAGES_FROM(understudy_core, ::understudy::detail::core_message_ids,
-                         understudy::core_control)
-
-namespace understudy {
-
-using core_handle = shell_handle<core_control>;
 
 /// The shell around a node's raft core. It also lets handles request a snapshot and read the core.
 class core_actor : public basic_shell<raft_core> {

@@ -5,6 +5,7 @@
 /// Provides the request forwarder's actor. It takes an application's commands and queries for a
 /// node or client, and returns the results.
 
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/answer_async.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/on_loop.hpp>
@@ -26,29 +27,6 @@
 #include <vector>
 
 namespace understudy {
-
-/// There are calls in the `call_intake`, or space for waiting calls.
-struct calls_wait {};
-
-/// A `reservation` for `count` calls has ended.
-struct release_calls {
-  std::size_t count = 0;
-};
-
-/// A message from the handles of a node or client to the forwarder's actor.
-struct forwarder_control {
-  flat_variant<type_list<calls_wait, reserve_calls, release_calls>> what = {};
-};
-
-} // namespace understudy
-
-UNDERSTUDY_MESSAGES_FROM(understudy_forwarder, ::understudy::detail::forwarder_message_ids,
-                         understudy::forwarder_control)
-
-namespace understudy {
-
-/// Applications see the same actor as a `machine_actor`, with the commands and queries.
-using forwarder_handle = shell_handle<forwarder_control, call_from_outside, subscribe>;
 
 /// The shell around the request forwarder of a node, or around a `client`. `Component` replies to
 /// each `local_call` with a `local_answer`.

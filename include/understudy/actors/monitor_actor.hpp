@@ -4,6 +4,7 @@
 /// \file
 /// Provides the membership monitor's actor, which also takes admin requests, surveys and leaves.
 
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/leave_result.hpp>
 #include <understudy/api/result_slot.hpp>
@@ -14,7 +15,6 @@
 
 #include <concepts>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -22,47 +22,6 @@
 #include <vector>
 
 namespace understudy {
-
-/// Sends an admin request to the leader.
-struct order_from_outside {
-  order what = {};
-  instant deadline = {};
-  std::shared_ptr<result_slot<log_index>> slot = nullptr;
-};
-
-/// Leaves the cluster and stops the node, or only stops it with `keep_seat`.
-struct leave_from_outside {
-  interval limit{0};
-  bool keep_seat = false;
-  std::shared_ptr<result_slot<leave_result>> slot = nullptr;
-};
-
-/// Calls `look` with the monitor.
-struct look_from_outside {
-  std::function<void(const monitor&)> look = {};
-};
-
-/// Asks all members for their reports.
-struct survey_from_outside {
-  member_id without = {};
-  std::shared_ptr<result_slot<cluster_survey>> slot = nullptr;
-};
-
-/// A message from the node's handles to the monitor's actor.
-struct monitor_control {
-  flat_variant<
-      type_list<order_from_outside, leave_from_outside, look_from_outside, survey_from_outside>>
-      what = {};
-};
-
-} // namespace understudy
-
-UNDERSTUDY_MESSAGES_FROM(understudy_monitor, ::understudy::detail::monitor_message_ids,
-                         understudy::monitor_control)
-
-namespace understudy {
-
-using monitor_handle = shell_handle<monitor_control>;
 
 /// The shell around a node's membership monitor. It also takes requests from the node's handles.
 /// When the leave has ended, it makes the supervisor stop the node.

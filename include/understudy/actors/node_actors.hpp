@@ -4,10 +4,7 @@
 /// \file
 /// Lists the actors of one node, connects them with each other and starts them.
 
-#include <understudy/actors/core_actor.hpp>
-#include <understudy/actors/forwarder_actor.hpp>
-#include <understudy/actors/monitor_actor.hpp>
-#include <understudy/actors/puller_actor.hpp>
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/control.hpp>
 #include <understudy/actors/shell/links.hpp>
 #include <understudy/actors/shell/message_types.hpp>
@@ -45,20 +42,6 @@ namespace detail {
 }
 
 } // namespace detail
-
-/// The four actors of a node that exchange messages with other nodes. A client has only
-/// `forwarder`.
-struct member_handles {
-  core_handle core = {};
-  puller_handle puller = {};
-  monitor_handle monitor = {};
-  forwarder_handle forwarder = {};
-
-  /// Returns the actors in the order of `actor_kind`, by which letters find their receivers.
-  [[nodiscard]] member_actors by_kind() const {
-    return {forget_type(core), forget_type(puller), forget_type(monitor), forget_type(forwarder)};
-  }
-};
 
 /// Collects the actors of one node before they start.
 class node_actors {

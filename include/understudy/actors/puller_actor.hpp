@@ -4,15 +4,13 @@
 /// \file
 /// Provides the puller's actor, which fetches committed entries from other nodes.
 
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/listener/puller.hpp>
 
 #include <concepts>
 
 namespace understudy {
-
-/// The puller has no control messages of its own. It follows the notices of the raft core.
-using puller_handle = shell_handle<>;
 
 /// The shell around a node's puller, or around a puller with a part.
 template <std::derived_from<puller> Puller> class puller_actor : public shell<Puller> {

@@ -28,6 +28,14 @@
 #define UNDERSTUDY_CAF_1 0
 #endif
 
+/// True on the CAF after 1.1, whose schedulers pass events to actors. Its development versions
+/// still report 1.1.0, so this looks for the header of the new base of `caf::resumable`.
+#if UNDERSTUDY_CAF_1 && __has_include(<caf/abstract_ref_counted.hpp>)
+#define UNDERSTUDY_CAF_EVENTS 1
+#else
+#define UNDERSTUDY_CAF_EVENTS 0
+#endif
+
 // -- declaring message types ----------------------------------------------------------------------
 
 /// Declares types that actors send each other: a state machine's commands, queries and replies.
@@ -157,6 +165,23 @@ using actor_runner = caf::scheduler;
 using actor_runner = caf::execution_unit;
 #endif
 
+namespace detail {
+
+/// Starts an `Actor` whose first context is `runner`.
+template <class Actor, class... Args>
+[[nodiscard]] any_actor spawn_on(caf::actor_system& system, actor_runner& runner, Args&&... args) {
+#if UNDERSTUDY_CAF_EVENTS
+  caf::actor_config config{caf::no_spawn_options, &runner};
+  return forget_type(system.spawn_class<Actor>(config, std::forward<Args>(args)...));
+#else
+  caf::actor_config config{&runner};
+  return forget_type(
+      system.spawn_class<Actor, caf::no_spawn_options>(config, std::forward<Args>(args)...));
+#endif
+}
+
+} // namespace detail
+
 /// The return type of an actor's `enqueue`.
 using enqueue_result = decltype(std::declval<caf::abstract_actor&>().enqueue(
     caf::mailbox_element_ptr{}, static_cast<actor_runner*>(nullptr)));
@@ -170,7 +195,7 @@ struct origin {
 
 /// Returns `self` as an origin, which is valid while `self` handles its current message.
 template <class Self> [[nodiscard]] origin origin_of(Self& self) {
-  return {any_actor{self.ctrl()}, self.context()};
+  return {forget_type(self.ctrl()), self.context()};
 }
 
 /// Sends a one-way message. Does nothing if `to` is null.
@@ -214,7 +239,7 @@ template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers..
 /// The message has no sender, because CAF 0.17 leaves the mailbox of an ended broker open. A
 /// message from that broker in its own mailbox would leak the broker.
 template <class Self, class... Ts> void post_to_self_at(Self& self, instant when, Ts&&... what) {
-  self.clock().schedule_message(when, any_actor{self.ctrl()},
+  self.clock().schedule_message(when, forget_type(self.ctrl()),
                                 detail::envelope({}, nullptr, std::forward<Ts>(what)...));
 }
 

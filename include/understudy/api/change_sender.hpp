@@ -48,7 +48,7 @@ public:
 
 private:
   void fetch() {
-    const auto arrived = [self = any_actor{ctrl()}](typename watcher<M>::batch got) {
+    const auto arrived = [self = forget_type(ctrl())](typename watcher<M>::batch got) {
       post_from_outside(self, got ? change_batch<M>{.changes = std::move(*got)}
                                   : change_batch<M>{.ended = std::move(got.error())});
     };

@@ -10,6 +10,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/parts/part_port.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <type_traits>
 
@@ -52,8 +53,9 @@ namespace understudy::detail {
 
 /// The block of type ids for peer messages.
 struct peer_message_ids {
-  static constexpr caf::type_id_t begin = public_message_ids + 400;
-  static constexpr caf::type_id_t end = begin + message_table.size();
+  static constexpr std::size_t first = public_message_ids + 400;
+  static constexpr auto begin = static_cast<caf::type_id_t>(first);
+  static constexpr auto end = static_cast<caf::type_id_t>(first + message_table.size());
 };
 
 template <caf::type_id_t Id>
@@ -66,8 +68,8 @@ namespace caf {
 template <understudy::is_peer_message M> struct allowed_unsafe_message_type<M> : std::true_type {};
 
 template <understudy::is_peer_message M> struct type_id<M> {
-  static constexpr type_id_t value
-      = understudy::detail::peer_message_ids::begin + understudy::message_index_of<M>;
+  static constexpr auto value = static_cast<type_id_t>(understudy::detail::peer_message_ids::first
+                                                       + understudy::message_index_of<M>);
 };
 
 template <understudy::is_peer_message M> struct type_name<M> {
@@ -77,7 +79,8 @@ template <understudy::is_peer_message M> struct type_name<M> {
 template <type_id_t Id>
   requires understudy::detail::is_peer_message_id<Id>
 struct type_by_id<Id> {
-  using type = understudy::type_at<Id - understudy::detail::peer_message_ids::begin,
+  using type = understudy::type_at<static_cast<std::size_t>(Id)
+                                       - understudy::detail::peer_message_ids::first,
                                    understudy::peer_message_types>;
 };
 

@@ -10,7 +10,6 @@
 #include <understudy/actors/shell/network.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/member_name.hpp>
@@ -30,6 +29,7 @@
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/view_publisher.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/start/last_place.hpp>
 #include <understudy/start/start_notes.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/earlier_life.hpp>
@@ -177,15 +177,6 @@ struct node_start {
           + (plan->head_start ? "reuses its log from " : "leaves its doubtful log in ") + old->path
           + " and enters cluster " + std::to_string(plan->cluster.value));
   return plan;
-}
-
-/// Returns the last address of a member. Another node may use it now.
-[[nodiscard]] inline contact place_of(const member& m) {
-  const auto place = location_in(m.address);
-  if (place.empty())
-    return {m.id, m.address};
-  const member_id id{digest_of(std::as_bytes(std::span{place}))}; // as a seed of the same address
-  return {id, std::string{place}};
 }
 
 /// Applies a plan to the options.

@@ -28,12 +28,12 @@ namespace understudy::detail {
 /// Connects to a node, and gives up when the node `of` stops. The exchange receives a `dial_ended`.
 inline void begin_dialing(caf::io::broker& exchange, const protocol::dial_plan::call& what,
                           interval limit, std::shared_ptr<const node_context> of) {
-  exchange.system().spawn<caf::detached>(
-      [to = any_actor{exchange.ctrl()}, what, limit, of = std::move(of)](caf::event_based_actor*) {
-        auto result
-            = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit, &of->closed));
-        post_from_outside(to, exchange_news{dial_ended{what.to, std::move(result)}});
-      });
+  exchange.system().spawn<caf::detached>([to = forget_type(exchange.ctrl()), what, limit,
+                                          of = std::move(of)](caf::event_based_actor*) {
+    auto result
+        = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit, &of->closed));
+    post_from_outside(to, exchange_news{dial_ended{what.to, std::move(result)}});
+  });
 }
 
 /// Resolves the name of a seed, and gives up when the node `of` stops. The exchange receives a
@@ -41,7 +41,7 @@ inline void begin_dialing(caf::io::broker& exchange, const protocol::dial_plan::
 inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint& name,
                              std::shared_ptr<const node_context> of) {
   exchange.system().spawn<caf::detached>(
-      [to = any_actor{exchange.ctrl()}, name, of = std::move(of)](caf::event_based_actor*) {
+      [to = forget_type(exchange.ctrl()), name, of = std::move(of)](caf::event_based_actor*) {
         post_from_outside(
             to, exchange_news{lookup_ended{name, look_up(name.host, of ? &of->closed : nullptr)}});
       });

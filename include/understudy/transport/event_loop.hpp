@@ -102,9 +102,7 @@ public:
   using body = std::function<caf::behavior(caf::io::broker*)>;
 
   [[nodiscard]] static any_actor start(event_loop& on, body what) {
-    caf::actor_config config{&on};
-    return forget_type(
-        on.system().spawn_class<loop_broker, caf::no_spawn_options>(config, std::move(what)));
+    return spawn_on<loop_broker>(on.system(), on, std::move(what));
   }
 
   loop_broker(caf::actor_config& config, body what)

@@ -173,7 +173,7 @@ private:
     if (is_large || !has_mail(*self_))
       flush();
     else if (!std::exchange(in_batch_, true))
-      post_from_outside(any_actor{self_->ctrl()}, shell_control{batch_over{}});
+      post_from_outside(forget_type(self_->ctrl()), shell_control{batch_over{}});
   }
 
   /// Writes the frames that have arrived together.
@@ -335,7 +335,7 @@ private:
           guests_, [this](const auto& one) { return !parts_.switchboard.is_connected(one.first); });
     auto& guest = guests_[who];
     if (!guest)
-      guest = spawn_link(detail::loop_of(*self_), any_actor{self_->ctrl()}, {.who = who});
+      guest = spawn_link(detail::loop_of(*self_), forget_type(self_->ctrl()), {.who = who});
   }
 
   void deliver(outbox::arrival& m) {

@@ -7,6 +7,9 @@
 #include <understudy/actors/node_actors.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/machine_messages.hpp>
+#include <understudy/forwarding/forwarder.hpp>
+#include <understudy/listener/puller.hpp>
+#include <understudy/membership/monitor.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
 

@@ -69,7 +69,7 @@ private:
   /// Like every component, the part receives its own notices if it lists them.
   bool take(sibling_message& notice) override {
     if (part<added_part>().overheard()[notice.index()])
-      post(origin_of(*this), any_actor{ctrl()}, from_sibling{notice});
+      post(origin_of(*this), forget_type(ctrl()), from_sibling{notice});
     return false;
   }
 
@@ -95,7 +95,7 @@ public:
         start_.system, true,
         mailbox_limit{start_.recipe.name, start_.recipe.backlog_max, start_.all.supervisor_actor()},
         start_.shared, std::forward<Args>(args)...);
-    actor_->reset(forget_type(actor).get());
+    *actor_ = caf::actor_cast<caf::weak_actor_ptr>(actor);
     return actor;
   }
 

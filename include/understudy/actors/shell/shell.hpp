@@ -172,12 +172,12 @@ private:
     if (!in_batch_)
       end_batch();
     else
-      post(origin_of(self_), any_actor{self_.ctrl()}, shell_control{batch_over{}});
+      post(origin_of(self_), forget_type(self_.ctrl()), shell_control{batch_over{}});
   }
 
   void connect(std::shared_ptr<const actor_table> table) {
     table_ = std::move(table);
-    const any_actor self{self_.ctrl()};
+    const auto self = forget_type(self_.ctrl());
     notice_set taken_outside;
     for (std::size_t i = 0; i < taken_outside.size(); ++i)
       for (const auto& who : table_->notices[i])

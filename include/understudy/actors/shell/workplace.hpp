@@ -51,9 +51,7 @@ template <class Actor, class... Args>
 [[nodiscard]] any_actor spawn_actor(caf::actor_system& system, workplace where, Args&&... args) {
   if (!where.loop)
     return spawn_actor<Actor>(system, where.detached, std::forward<Args>(args)...);
-  caf::actor_config config{where.loop};
-  return forget_type(system.spawn_class<on_loop<Actor>, caf::no_spawn_options>(
-      config, std::forward<Args>(args)...));
+  return detail::spawn_on<on_loop<Actor>>(system, *where.loop, std::forward<Args>(args)...);
 }
 
 /// Starts an actor like `spawn_actor`, and returns its typed handle.
