@@ -1,7 +1,7 @@
 # Runs the examples and the programs, because the documentation shows their code and their output.
 
 include(compatibility/outputs.cmake)
-understudy_glob(examples ../examples *.cpp service/*.cpp)
+understudy_glob(examples ../examples *.cpp)
 # These need arguments.
 list(REMOVE_ITEM examples cluster_demo.cpp job_service.cpp node.cpp nodectl.cpp)
 foreach(example IN LISTS examples)
@@ -88,6 +88,11 @@ if(TARGET node)
       $<TARGET_FILE:nodectl>)
     set_tests_properties(example.node.${script} PROPERTIES LABELS example TIMEOUT 120)
   endforeach()
+  add_test(NAME example.node.bad_requests COMMAND
+    "${PROJECT_SOURCE_DIR}/tests/node_program/bad_requests" $<TARGET_FILE:node>)
+  # The presets asan and gcc run these tests too.
+  set_tests_properties(example.node.bad_requests example.node.keys example.node.operate
+    example.node.backup PROPERTIES LABELS server TIMEOUT 300)
 endif()
 
 understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --input no/such/file)

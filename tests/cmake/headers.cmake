@@ -1,4 +1,4 @@
-# Tests what the compiler must accept or refuse.
+# Tests what the headers include.
 
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
 # It takes minutes, so only `tools/test release` builds it.
@@ -38,24 +38,6 @@ if(UNDERSTUDY_CAF)
   target_include_directories(understudy_caf_hidden BEFORE PRIVATE "${stubs}")
   target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
   target_compile_options(understudy_caf_hidden PRIVATE -E) # preprocessing finds these errors
-endif()
-
-# Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
-understudy_glob(misuses . compile_fail/*.cpp)
-foreach(misuse IN LISTS misuses)
-  cmake_path(GET misuse STEM name)
-  add_test(NAME compile_fail.${name} COMMAND "${CMAKE_COMMAND}"
-    "-DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
-    "-DINCLUDES=${PROJECT_SOURCE_DIR}/include;${UnderstudyCAF_INCLUDE_DIRS}"
-    -P "${CMAKE_CURRENT_SOURCE_DIR}/compile_fail/check.cmake")
-  set_tests_properties(compile_fail.${name} PROPERTIES LABELS compile_fail TIMEOUT 120)
-endforeach()
-
-# The C++ in the manual comes from the examples and from these files. tests/style/docs checks that.
-if(UNDERSTUDY_CAF)
-  understudy_glob(shown . docs/*.cpp)
-  add_library(shown_on_pages OBJECT ${shown})
-  understudy_program(shown_on_pages understudy::compiled)
 endif()
 
 # Without the compiled library, node_body.hpp includes its definitions, which need the supervisor.

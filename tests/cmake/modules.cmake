@@ -1,45 +1,42 @@
 # Tests each module, and the parts of the examples.
 
-# understudy_room(<room> [CAF] [WITH <room>...]) builds the tests of a module as the program
-# test_<room>, if it has any. tests/<room>/<header>_test.cpp tests the header <room>/<header>.hpp.
-# Modules after WITH share the program, so that their common code is compiled once.
-function(understudy_room room)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "CAF" "" "WITH")
-  list(TRANSFORM arg_WITH APPEND "/*_test.cpp")
-  understudy_glob(sources . ${room}/*_test.cpp ${arg_WITH})
-  if(sources AND NOT arg_CAF)
-    understudy_tests(test_${room} ${sources})
-  elseif(sources AND UNDERSTUDY_CAF)
-    understudy_tests(test_${room} CAF ${sources})
+# The target module_tests builds the tests of all modules.
+add_custom_target(module_tests)
+
+# understudy_module(<module> <library> [<source>...]) builds the program test_<module> from the
+# files tests/<module>/*_test.cpp, except for the given sources. `tools/test <module>` runs it.
+function(understudy_module module library)
+  understudy_glob(sources . ${module}/*_test.cpp)
+  list(REMOVE_ITEM sources ${ARGN})
+  if(sources AND TARGET ${library} AND NOT TARGET test_${module})
+    understudy_tests(test_${module} ${library} ${sources})
+    add_dependencies(module_tests test_${module})
   endif()
 endfunction()
 
+# The long random tests need optimization.
+set(long_runs testing/linearizability_test.cpp testing/seeds_test.cpp)
+understudy_tests(test_long_runs understudy_checked_headers ${long_runs})
+target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
+understudy_module(storage understudy_checked_headers)
+foreach(program IN ITEMS test_long_runs test_storage)
+  target_compile_options(${program} PRIVATE ${understudy_optimization})
+endforeach()
+
+understudy_module(testing understudy_compiled_testing ${long_runs})
+add_dependencies(test_testing test_long_runs)
+understudy_module(structures understudy_compiled_testing)
+
 foreach(row IN LISTS understudy_rooms)
-  cmake_path(GET row STEM room)
-  if(room STREQUAL "node")
-    understudy_room(node CAF WITH client)
-  elseif(room STREQUAL "actors")
-    understudy_room(actors CAF WITH api status)
-  elseif(row MATCHES "^(api|status|client.hpp|parts.hpp)$")
-    continue()
-  elseif(understudy_${row}_kind STREQUAL "caf")
-    understudy_room(${room} CAF)
+  cmake_path(GET row STEM module)
+  if(understudy_${row}_kind STREQUAL "caf")
+    understudy_module(${module} understudy_compiled)
   else()
-    understudy_room(${room})
+    understudy_module(${module} understudy_compiled_pure)
   endif()
 endforeach()
-target_link_libraries(test_testing PRIVATE understudy::compiled_testing)
-target_link_libraries(test_structures PRIVATE understudy::compiled_testing)
 
-set(optimized storage testing) # they have long random tests
-if(UNDERSTUDY_SANITIZE)
-  list(APPEND optimized forwarding membership protocol)
-endif()
-foreach(room IN LISTS optimized)
-  target_compile_options(test_${room} PRIVATE ${understudy_optimization})
-endforeach()
-
-if(TARGET test_actors AND UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
+if(TARGET test_api AND UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
   set_tests_properties(api.caf_fallback PROPERTIES DISABLED ON) # only CAF 0.17 needs the fallback
 endif()
 
@@ -56,19 +53,20 @@ set_tests_properties(forwarding.exactly_once membership.evicting storage.bit_fli
   storage.crash_matrix storage.disk_fault testing.seeds testing.sweep wire.codec
   PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
 
-# Tests the code on which the demo's verdict depends: reading, distributing and comparing data. Also
-# tests the parts of the node program that need no node.
-understudy_room(examples)
-understudy_with_examples(test_examples)
-
-# Tests the parts of the node program that need running nodes.
+# tests/examples/ has the parts of the programs that need no running node, and the code on which the
+# demo's verdict depends. tests/node_program/ has the parts that need running nodes.
 if(UNDERSTUDY_CAF)
-  understudy_room(node_program CAF)
+  include("${PROJECT_SOURCE_DIR}/examples/node/node_code.cmake")
+  understudy_module(examples node_code)
+  understudy_module(node_program node_code)
   understudy_with_examples(test_node_program)
+else()
+  understudy_module(examples understudy_compiled_pure)
 endif()
+understudy_with_examples(test_examples)
 
 # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
 if(TARGET node)
-  understudy_room(hostile)
+  understudy_module(hostile understudy_compiled_pure)
   understudy_with_node(test_hostile)
 endif()

@@ -5,34 +5,36 @@
 if(UNDERSTUDY_SANITIZE MATCHES "address|undefined")
   set(understudy_optimization -Oz)
 elseif(NOT UNDERSTUDY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-  # With less inlining, clang takes a quarter less time, and the code runs a third slower.
-  set(understudy_optimization -O1 "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=25>")
+  set(understudy_optimization -O1)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    # With less inlining, clang takes a quarter less time, and the code runs a third slower.
+    list(APPEND understudy_optimization -mllvm -inline-threshold=25)
+  endif()
 endif()
-if(understudy_optimization)
-  target_compile_options(understudy_compiled_testing PRIVATE ${understudy_optimization})
+understudy_first_source_options(understudy_compiled_testing ${understudy_optimization})
+
+# Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+  target_compile_definitions(understudy_compiled_pure PRIVATE _GLIBCXX_ASSERTIONS)
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
 
-# understudy_tests(<program> [CAF] <source>...) builds a program from sources, which are named as
+# For tests that compile their headers themselves, such as with optimization.
+add_library(understudy_checked_headers INTERFACE)
+target_compile_definitions(understudy_checked_headers INTERFACE _GLIBCXX_ASSERTIONS)
+
+# understudy_tests(<program> <library> <source>...) builds a program from sources that are named as
 # <module>/<header>_test.cpp. They form one translation unit, because the common headers take most
 # of the compile time. So each file needs its own namespace.
 #
 # Each file is one test, <module>.<header>. So a failure names the header, and CMake can list the
 # tests without running the program.
-function(understudy_tests program)
-  cmake_parse_arguments(PARSE_ARGV 1 arg CAF "" "")
+function(understudy_tests program library)
   add_executable(${program})
   set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   target_link_libraries(${program} PRIVATE understudy_test_main)
-  if(arg_CAF)
-    target_link_libraries(${program} PRIVATE understudy::compiled)
-    target_precompile_headers(${program} REUSE_FROM understudy_caf_precompiled)
-    set_target_properties(${program} PROPERTIES CXX_COMPILER_LAUNCHER "")
-  else()
-    # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
-    target_compile_definitions(${program} PRIVATE _GLIBCXX_ASSERTIONS)
-  endif()
-  foreach(source IN LISTS arg_UNPARSED_ARGUMENTS)
+  understudy_reuse_code(${program} ${library})
+  foreach(source IN LISTS ARGN)
     target_sources(${program} PRIVATE "${PROJECT_SOURCE_DIR}/tests/${source}")
     cmake_path(GET source PARENT_PATH module)
     string(REGEX REPLACE "^.*/(.*)_test[.]cpp$" "${module}.\\1" test ${source})

@@ -26,9 +26,3 @@ foreach(script IN LISTS scripts)
     set_tests_properties(scenario.${name}.on_files PROPERTIES LABELS scenario TIMEOUT 120)
   endif()
 endforeach()
-
-# g++ gets seeds of its own, after those of the test testing.seeds.
-if(TARGET simulate AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_test(NAME sweep COMMAND simulate --seed 2001 --seeds 1200)
-  set_tests_properties(sweep PROPERTIES LABELS sweep TIMEOUT 1200 PROCESSORS 2)
-endif()

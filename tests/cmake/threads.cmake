@@ -1,7 +1,7 @@
 # Lists the tests without CAF that start threads. Only these tests can have data races, so only they
 # run under ThreadSanitizer.
 
-understudy_tests(test_threads
+understudy_tests(test_threads understudy_compiled_pure
   containers/cow_element_test.cpp
   core/error_counts_test.cpp
   observe/stderr_lines_test.cpp
@@ -11,7 +11,7 @@ understudy_tests(test_threads
   storage/snapshot_staging_test.cpp
   transport/blocking_call_test.cpp)
 
-understudy_tests(test_http
+understudy_tests(test_http understudy_compiled_pure
   examples/http_framing_test.cpp
   examples/http_server_test.cpp
   examples/in_workers_test.cpp
@@ -19,5 +19,4 @@ understudy_tests(test_http
   examples/nodectl_test.cpp)
 understudy_with_examples(test_http)
 
-understudy_tests(test_sweep testing/sweep_test.cpp)
-target_link_libraries(test_sweep PRIVATE understudy::compiled_testing)
+understudy_tests(test_sweep understudy_compiled_testing testing/sweep_test.cpp)

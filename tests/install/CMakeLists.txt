@@ -4,7 +4,6 @@
 #   compiled      find_package, with the compiled engine
 #   pure          find_package without CAF
 #   subdirectory  add_subdirectory
-#   fetched       FetchContent from a git repository
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
 
@@ -20,18 +19,6 @@ if(CONSUME STREQUAL "subdirectory")
   set(vendored "${CMAKE_BINARY_DIR}/service [2]/third_party/understudy")
   copy_library("${vendored}")
   add_subdirectory("${vendored}" understudy)
-elseif(CONSUME STREQUAL "fetched")
-  set(origin "${CMAKE_BINARY_DIR}/origin")
-  copy_library("${origin}")
-  file(REMOVE_RECURSE "${CMAKE_BINARY_DIR}/_deps")
-  find_package(Git REQUIRED)
-  set(git "${GIT_EXECUTABLE}" -C "${origin}" -c user.name=test -c user.email=test@localhost)
-  execute_process(COMMAND ${git} init --quiet --initial-branch=main COMMAND_ERROR_IS_FATAL ANY)
-  execute_process(COMMAND ${git} add --all COMMAND_ERROR_IS_FATAL ANY)
-  execute_process(COMMAND ${git} commit --quiet --message=all COMMAND_ERROR_IS_FATAL ANY)
-  include(FetchContent)
-  FetchContent_Declare(understudy GIT_REPOSITORY "file://${origin}" GIT_TAG main)
-  FetchContent_MakeAvailable(understudy)
 elseif(CONSUME STREQUAL "pure")
   find_package(understudy ${UNDERSTUDY_VERSION} REQUIRED COMPONENTS pure)
   if(TARGET understudy::caf)
@@ -48,11 +35,12 @@ if(CONSUME STREQUAL "pure")
   add_executable(consumer pure.cpp)
   target_link_libraries(consumer PRIVATE understudy::pure)
 elseif(CONSUME STREQUAL "compiled") # the docs quote this case
-  add_executable(service "${UNDERSTUDY_SOURCE}/tests/compatibility/smallest_cluster.cpp")
+  add_executable(service
+    "${UNDERSTUDY_SOURCE}/tests/compatibility/first_release/smallest_cluster.cpp")
   set_target_properties(service PROPERTIES OUTPUT_NAME consumer)
   find_package(understudy REQUIRED)
   target_link_libraries(service PRIVATE understudy::compiled)
-elseif(CONSUME MATCHES "^(subdirectory|fetched)$") # the other cases cover the slow builds
+elseif(CONSUME STREQUAL "subdirectory") # the other cases cover the slow builds
   add_executable(consumer pure.cpp)
   target_link_libraries(consumer PRIVATE understudy::compiled_pure)
 else()

@@ -13,6 +13,8 @@ function(understudy_system_test name seconds)
   set_tests_properties(${name} PROPERTIES LABELS ${group} TIMEOUT ${seconds} SKIP_RETURN_CODE 77)
 endfunction()
 
+include(applications.cmake)
+include(compatibility.cmake)
 if(UNDERSTUDY_INSTALL)
   include(install.cmake)
 endif()
@@ -31,10 +33,10 @@ set(node $<TARGET_FILE:node>)
 set(nodectl $<TARGET_FILE:nodectl>)
 
 # Node processes under faults.
-understudy_tests(test_processes CAF processes/torture_test.cpp)
+understudy_tests(test_processes node_code processes/torture_test.cpp)
 set(lives founding identity lives paused_leader) # they use HTTP, so they compile in seconds
 list(TRANSFORM lives REPLACE ".+" "processes/\\0_test.cpp" OUTPUT_VARIABLE sources)
-understudy_tests(test_lives ${sources})
+understudy_tests(test_lives understudy_compiled_pure ${sources})
 foreach(program IN ITEMS test_processes test_lives)
   understudy_with_examples(${program})
   understudy_with_node(${program})
@@ -44,7 +46,7 @@ set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free proces
 
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/examples/node.cpp")
-understudy_program(node_1 understudy::compiled)
+understudy_program(node_1 understudy_public_code)
 target_link_libraries(node_1 PRIVATE node_admin_table node_http_server CLI11::CLI11)
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
 understudy_system_test(example.node.update 120

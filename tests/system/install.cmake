@@ -27,10 +27,8 @@ understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${P
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
-find_package(Git QUIET)
-if(Git_FOUND)
-  understudy_consumer(consume_fetched fetched)
-endif()
+understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run" ${PROJECT_VERSION}
+  -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 
 if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
   return()

@@ -43,27 +43,29 @@ macro(understudy_require part)
   endforeach()
 endmacro()
 
-# understudy_program(<target> <library>) configures an example or a benchmark. Unoptimized builds by
-# clang precompile the framework's headers, which are a third of the work. ccache is then off,
-# because precompiled headers defeat it. The preset gcc has too few programs to gain from them.
+include(UnderstudySharedCode)
+
+# Each library of the engine holds the code of its headers, for the tests of these headers.
+foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing understudy_compiled)
+  if(TARGET ${_engine})
+    target_link_libraries(${_engine} PRIVATE $<BUILD_INTERFACE:understudy_dev>)
+    get_target_property(_headers ${_engine} UNDERSTUDY_HEADERS)
+    list(FILTER _headers EXCLUDE REGEX "_engine[.]hpp$")
+    understudy_share_code(${_engine} ${_headers})
+  endif()
+endforeach()
+
+# Examples share only the header that they all include, so that a missing include stays an error.
+if(UNDERSTUDY_CAF)
+  understudy_shared_headers(understudy_public_code understudy/understudy.hpp)
+  target_link_libraries(understudy_public_code PUBLIC understudy::compiled)
+endif()
+
+# understudy_program(<target> <library>) configures an example or a benchmark.
 function(understudy_program target library)
-  target_link_libraries(${target} PRIVATE understudy_dev ${library})
+  understudy_reuse_code(${target} ${library})
+  target_link_libraries(${target} PRIVATE understudy_dev)
   if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only `send` and `request` exist in both
     target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
   endif()
-  if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-     OR NOT library STREQUAL "understudy::compiled")
-    return()
-  endif()
-  if(NOT TARGET understudy_programs_precompiled)
-    add_library(understudy_programs_precompiled OBJECT EXCLUDE_FROM_ALL
-      "${PROJECT_SOURCE_DIR}/tests/support/caf_precompiled.cpp")
-    target_link_libraries(understudy_programs_precompiled
-      PRIVATE understudy_dev understudy::compiled)
-    target_precompile_headers(understudy_programs_precompiled PRIVATE
-      <understudy/understudy.hpp>)
-    set_target_properties(understudy_programs_precompiled PROPERTIES CXX_COMPILER_LAUNCHER "")
-  endif()
-  target_precompile_headers(${target} REUSE_FROM understudy_programs_precompiled)
-  set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "")
 endfunction()
