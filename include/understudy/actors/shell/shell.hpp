@@ -61,7 +61,7 @@ public:
         [this](from_sibling& notice) { tell(std::move(notice.what)); },
         [this](shell_control& control) { control.what.visit([this](auto& m) { this->obey(m); }); },
         std::move(own)...};
-    return all.unbox().as_behavior_impl();
+    return caf::message_handler{all.unbox().as_behavior_impl()};
   }
 
   /// Releases all that the actor owns.
