@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -98,10 +99,18 @@ private:
     const auto* ended = notice.as<leave_ended>();
     if (!ended)
       return false;
+    left_ = leave_result{ended->how, ended->detail};
+    return false; // the log writer retires the store
+  }
+
+  /// Stops the node after its leave, now that the other actors have the notice.
+  void settled() override {
+    const auto result = std::exchange(left_, std::nullopt);
+    if (!result)
+      return;
     for (auto& waiting : std::exchange(leaving_, {}))
-      waiting->answer(leave_result{ended->how, ended->detail});
+      waiting->answer(*result);
     post(origin_of(*this), this->supervisor(), supervisor_control{stop_node{}});
-    return true;
   }
 
   void closing() override { ending(); }
@@ -114,6 +123,7 @@ private:
 
   std::map<ticket, std::shared_ptr<result_slot<log_index>>> orders_;
   std::vector<std::shared_ptr<result_slot<leave_result>>> leaving_;
+  std::optional<leave_result> left_;
   std::uint64_t last_ = 0;
   bool closed_ = false;
 };
