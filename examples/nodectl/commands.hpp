@@ -71,7 +71,10 @@ private:
     };
     switch (row.command.view) {
     case reply_view::sentence:
-      return print([&](const json& said) { return sentence_text(row.command.sentence, said); });
+      return print([&](const json& said) {
+        const auto unmet = text_in(said, "unmet");
+        return sentence_text(row.command.sentence, said) + (unmet.empty() ? "" : unmet + '\n');
+      });
     case reply_view::members:
       return status(what);
     case reply_view::events:

@@ -4,6 +4,7 @@
 
 #include "http_admin_client.hpp"
 
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/security/openssl.hpp>
 
 #include <nlohmann/json.hpp>
@@ -236,7 +237,9 @@ std::string text_of(const request& what, const admin_address& to, const std::str
   for (const auto& [name, value] : what.headers)
     text += name + ": " + value + "\r\n";
   if (what.on_file)
-    text += std::string{"Accept: "} + node_program::remains_type_2 + ", */*\r\n";
+    text += std::string{"Accept: "} + node_program::remains_type_2 + ", */*\r\n"
+            + node_program::protocol_header + ": " + std::to_string(understudy::protocol_newest)
+            + "\r\n";
   return text + "\r\n" + what.body;
 }
 

@@ -171,6 +171,22 @@ struct member_view {
   return "all members are updated: finish with use-protocol " + std::to_string(usable) + '\n';
 }
 
+[[nodiscard]] inline std::vector<std::string> texts_in(const nlohmann::json& from,
+                                                       const char* key) {
+  std::vector<std::string> all;
+  for (const auto& item : items_in(from, key))
+    all.push_back(text_in(nlohmann::json{{"text", item}}, "text"));
+  return all;
+}
+
+/// Returns a line with the steps that remain of an update. Older nodes do not list them.
+[[nodiscard]] inline std::string update_line(const nlohmann::json& status) {
+  std::string steps;
+  for (const auto& step : texts_in(status, "update_steps"))
+    steps += (steps.empty() ? "" : ", ") + step;
+  return steps.empty() ? protocol_hint(status) : "to finish the update: " + steps + '\n';
+}
+
 /// Returns a line about the loss of a zone, if `reply` has one.
 [[nodiscard]] inline std::string survival_line(const nlohmann::json& reply) {
   const auto zones = part_in(reply, "zones");
@@ -246,7 +262,9 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
   text += detail::survival_line(best);
   if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
     text += "the leader should be in " + zone + '\n';
-  text += detail::protocol_hint(best);
+  for (const auto& wish : detail::texts_in(best, "unmet_wishes"))
+    text += wish + '\n';
+  text += detail::update_line(best);
   if (detail::is_true(best, "changing"))
     text += "a change of the voters or the roster is in progress\n";
   if (const auto plan = text_in(best, "plan");

@@ -87,4 +87,29 @@ TEST_CASE("a call that has waited too long expires, and takes no space") {
   CHECK(all.size() == 1);
 }
 
+TEST_CASE_FIXTURE(fixture, "the futures and the messages of one sender keep their order") {
+  start(1'000);
+  for (int round = 0, sent = 0; round < 20; ++round) {
+    std::vector<std::pair<int, std::future<expected<int>>>> futures;
+    for (int i = 0; i < 10; ++i) {
+      for (int messages = i == 0 ? 100 : 1; messages > 0; --messages, ++sent)
+        post_from_outside(forget_type(nodes[0].actor()), inventory::restock{"apple", 1});
+      futures.emplace_back(sent, nodes[0].submit(inventory::restock{"apple", 0}));
+    }
+    for (auto& [before, future] : futures) {
+      const auto stock = future.get();
+      CHECK((stock ? *stock == before : stock.error().code == errc::overloaded));
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "a future behind waiting requests ends at its own deadline") {
+  start(100, {nobody});
+  for (int i = 0; i < 30; ++i)
+    post_from_outside(forget_type(nodes[0].actor()), inventory::restock{"apple", 1});
+  CHECK(test_support::code(nodes[0].submit(inventory::restock{"apple", 1}, 10ms))
+        == errc::overloaded);
+  CHECK(nodes[0].status().measures.calls.refused.of(errc::no_leader) == 0); // the others still wait
+}
+
 } // namespace waiting_calls_test

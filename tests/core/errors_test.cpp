@@ -60,6 +60,7 @@ constexpr bool is_listed(errc code) {
   case errc::directory_copied:
   case errc::directory_outdated:
   case errc::history_lost:
+  case errc::out_of_order:
   case errc::outcome_unknown:
     return true;
   }
@@ -80,8 +81,8 @@ TEST_CASE("every error has a name of its own") {
     ++listed;
     names.insert(name);
   }
-  CHECK(listed == 44);
-  CHECK(names.size() == 44);
+  CHECK(listed == 45);
+  CHECK(names.size() == 45);
 }
 
 TEST_CASE("only an unknown outcome is uncertain") {

@@ -60,4 +60,10 @@ TEST_CASE("only a local query may ask for data that is no older than it says") {
   CHECK(!is_too_old({.consistency = consistency::session, .age_max = 1s}, 2s));
 }
 
+TEST_CASE("a new leader's data is old until it has applied the first entry of its term") {
+  const core_view view{.leads = true, .led_from = {9}, .fresh_before = instant{3s}};
+  CHECK(data_age(view, instant{5s}, {8}) == 2s);
+  CHECK(data_age(view, instant{5s}, {9}) == 0s);
+}
+
 } // namespace freshness_test

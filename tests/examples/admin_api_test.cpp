@@ -60,8 +60,9 @@ public:
         note("remains", {}, limit).map([](log_index) { return understudy::remains{.node = {1}}; }));
   }
   void backup(interval limit, taker<understudy::remains> then) override {
-    then(note("backup", {}, limit).map([](log_index) { return understudy::remains{.node = {2}}; }));
+    then(note("backup", {}, limit).map([this](log_index) { return backed_up; }));
   }
+  understudy::remains backed_up{.node = {2}};
   void read_files(std::function<http_answer()> open, http_reply reply) override { reply(open()); }
   void execute(const understudy::order& what, interval limit, taker<log_index> then) override {
     understudy::configuration roster;
@@ -180,8 +181,12 @@ TEST_CASE_FIXTURE(fixture, "a node serves its remains in version 1, with their l
 }
 
 TEST_CASE_FIXTURE(fixture, "the leader's zone is a name, or any zone without the parameter") {
-  CHECK(json_of(ask("POST", "/admin/leader-zone", {{"zone", "west"}}))
-        == nlohmann::json{{"done", "leader-zone"}, {"zone", "west"}, {"index", 7}});
+  CHECK(
+      json_of(ask("POST", "/admin/leader-zone", {{"zone", "west"}}))
+      == nlohmann::json{{"done", "leader-zone"},
+                        {"zone", "west"},
+                        {"index", 7},
+                        {"unmet", "the leader cannot be in zone west, because it has no member"}});
   CHECK(ask("POST", "/admin/leader-zone").status == 200);
   CHECK(node.executed.at(0) == "prefer a leader in zone west");
   CHECK(node.executed.at(1) == "prefer a leader in any zone");
@@ -436,8 +441,6 @@ TEST_CASE_FIXTURE(fixture, "a backup is a file, or an error with the reason") {
   CHECK(got.type == "application/octet-stream");
   CHECK(file_in(got) == understudy::encode_remains({.node = {2}}).text());
   CHECK(node.asked_limit == 3s);
-  const auto newer = ask("GET", "/admin/backup", {}, {}, {{"accept", remains_type_2}});
-  CHECK(file_in(newer).starts_with("understudy rem 2"));
   node.wanted = {errc::stale, ""};
   CHECK(error_of(ask("GET", "/admin/backup")) == "503 stale not_applied");
 }
@@ -499,6 +502,25 @@ TEST_CASE("the documentation has the admin routes and the settings of this build
 TEST_CASE_FIXTURE(fixture, "a node without a roster does not report a member as unknown") {
   node.now.members.clear();
   CHECK(error_of(ask("POST", "/admin/pin", {{"member", "bob"}})) == "503 no_leader not_applied");
+}
+
+TEST_CASE_FIXTURE(fixture, "a backup follows the protocol in use, and an old nodectl is refused") {
+  const auto backup = [&](std::uint32_t protocol, std::vector<name_value> headers) {
+    const understudy::configuration in{.cluster = {1}, .protocol_version = protocol};
+    node.backed_up.kept.entries = {
+        {{1}, {1}, {}, understudy::share(std::make_shared<const understudy::configuration>(in))}};
+    return ask("GET", "/admin/backup", {}, {}, std::move(headers));
+  };
+  const name_value json{"content-type", "application/json"};
+  const name_value dated{"accept", std::string{remains_type_2} + ", */*"};
+  const name_value second_release{"user-agent", "cpp-httplib/0.11.4"};
+  CHECK(file_in(backup(1, {dated})).starts_with("understudy rem 1"));
+  CHECK(file_in(backup(7, {dated})).starts_with("understudy rem 2"));
+  CHECK(backup(1, {json, second_release}).status == 200);
+  CHECK(backup(6, {json, second_release}).status == 409);
+  CHECK(backup(6, {json, dated}).status == 200);
+  CHECK(backup(7, {json, dated}).status == 409);
+  CHECK(backup(7, {json, dated, {protocol_header, "7"}}).status == 200);
 }
 
 } // namespace admin_api_test

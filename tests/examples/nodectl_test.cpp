@@ -128,10 +128,11 @@ json status_of(const char* id, const char* name, const char* role) {
 }
 
 /// Returns the data of a table with the key `k`.
-understudy::remains one_key() {
+understudy::remains one_key(std::uint32_t protocol = 1) {
   using node_program::key_value;
   auto roster = support::made_of({4}, {4});
   roster.members.front().name = "ann";
+  roster.protocol_version = roster.members.front().protocol_version = protocol;
   understudy::remains all{.node = {4}, .kept = {.entries = {support::entry_of(1, 1, roster)}}};
   const auto body = understudy::encode_command<key_value>(key_value::put{"k", "value"});
   all.kept.entries.push_back({{2}, {1}, {}, share(understudy::command{{1}, {1}, {1}, body})});
@@ -559,7 +560,7 @@ TEST_CASE_FIXTURE(fixture, "verify and restore name an unusable file and its fau
 TEST_CASE_FIXTURE(fixture, "a backup shows its date, and its progress only on a terminal") {
   const test_support::scratch disk;
   const auto file = disk.path("backup");
-  auto data = one_key();
+  auto data = one_key(understudy::dated_backups_since);
   const auto body = understudy::encode_command<node_program::key_value>(
       node_program::key_value::put{"large", std::string(1'000'000, 'x')});
   data.kept.entries.push_back({{3}, {1}, {}, share(understudy::command{{1}, {2}, {1}, body})});

@@ -24,6 +24,7 @@ struct fixture {
 
   /// Sends all ready calls to `to`.
   std::vector<request> send(member_id to, std::uint32_t window = 1'024) {
+    it.regroup();
     it.number_waiting(window);
     std::vector<request> sent;
     it.each_held([&](ticket id, call&) { sent.push_back(it.begin_attempt(id, to, now)); });
@@ -274,6 +275,7 @@ TEST_CASE("C6: a command in doubt at its session's end is settled, and resent if
   }
   SUBCASE("it was not: it goes under the next session") {
     d.it.end_attempt(sent[0].id, fail(errc::not_applied), 0ms, d.now);
+    d.it.regroup();
     CHECK(d.ended().empty());
     CHECK(d.it.waits_for_session());
     CHECK(!d.it.window().open());
@@ -298,30 +300,62 @@ TEST_CASE("a command known to be unapplied at its session's end uses the next se
   d.own(1);
   const auto sent = d.send(a);
   d.it.end_attempt(sent[0].id, fail(errc::session_unknown), 0ms, d.now);
+  d.it.regroup();
   CHECK(d.ended().empty());
   CHECK(!d.it.window().open());
   CHECK(d.it.waits_for_session());
 }
 
-TEST_CASE("C6: when the session is left, what is certain is renewed, and what is not is settled") {
+TEST_CASE("C6: after the end of a session, no command passes a predecessor that is in doubt") {
   fixture d;
   d.it.window().opened({40});
   d.own(1);
-  d.send(a);
-  d.it.lose_attempts_at([](member_id) { return true; });
   d.own(2);
-  d.it.number_waiting(10);
+  auto sent = d.send(a);
+  d.it.end_attempt(sent.at(1).id, fail(errc::session_unknown), 0ms, d.now);
+  d.it.lose_attempt(sent[0].id);
   d.own(3);
-  d.it.leave_session();
-  CHECK(!d.it.window().open());
-  auto sent = d.send(b);
-  REQUIRE(sent.size() == 1);
-  CHECK(std::get<settle>(sent[0].body) == settle{{40}, {1}});
   d.it.window().opened({60});
   sent = d.send(b);
-  REQUIRE(sent.size() == 2);
-  for (const auto& r : sent)
+  REQUIRE(sent.size() == 1);
+  CHECK(std::get<settle>(sent[0].body) == settle{{40}, {1}});
+  d.it.end_attempt(sent[0].id, fail(errc::not_applied), 0ms, d.now);
+  sent = d.send(b);
+  REQUIRE(sent.size() == 3);
+  for (const auto& r : sent) {
     CHECK(std::get<command>(r.body).session == session_id{60});
+    CHECK(std::get<command>(r.body).number.value == d.it.find(r.id)->caller.value);
+  }
+}
+
+TEST_CASE("a command gets no new number once its successor has been applied") {
+  fixture d;
+  d.it.window().opened({40});
+  d.own(1);
+  d.own(2);
+  const auto sent = d.send(a);
+  d.it.end_attempt(sent.at(1).id, reply{}, 0ms, d.now);
+  d.it.end_attempt(sent[0].id, fail(errc::session_unknown), 0ms, d.now);
+  d.it.window().opened({60});
+  CHECK(d.send(a).empty());
+  CHECK(code_of(d.ended().at(1)) == errc::not_applied);
+}
+
+TEST_CASE("a retry follows the commands that are open or in doubt, but not those that failed") {
+  fixture d;
+  d.it.window().opened({40});
+  for (std::uint64_t caller = 1; caller <= 5; ++caller)
+    d.own(caller, caller == 4 ? 10ms : 10s);
+  auto sent = d.send(a);
+  d.it.end_attempt(sent.at(1).id, fail(errc::too_large), 0ms, d.now);
+  d.it.end_attempt(sent.at(2).id, fail(errc::out_of_order), 0ms, d.now);
+  d.pass(100ms);
+  CHECK(d.send(a).empty()); // the first and the last command are still in flight
+  d.it.lose_attempts_at([](member_id) { return true; });
+  std::vector<std::uint64_t> follows;
+  for (const auto& r : d.send(a))
+    follows.push_back(r.follows.value);
+  CHECK(follows == std::vector<std::uint64_t>{1, 2, 5});
 }
 
 TEST_CASE("resume_all retries paused calls immediately, and leaves calls in flight alone") {

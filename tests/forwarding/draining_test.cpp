@@ -70,11 +70,11 @@ TEST_CASE("open calls continue to their end, retries and all, and only then is t
   const auto again = s.sent<requests>(b);
   REQUIRE(again.size() == 1);
   REQUIRE(again[0].batch.size() == 2);
-  s.answer_from(b, again[0].batch[0].id, reply{});
+  s.answer_from(b, again[0].batch[1].id, reply{}); // own commands are repeated last
   CHECK(s.answer_to(1));
   CHECK(s.told<calls_drained>().empty());
   SUBCASE("answered") {
-    s.answer_from(b, again[0].batch[1].id, reply{});
+    s.answer_from(b, again[0].batch[0].id, reply{});
   }
   SUBCASE("its deadline passed") {
     s.pass(5s);

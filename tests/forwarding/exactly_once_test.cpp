@@ -89,7 +89,8 @@ private:
       const auto code = result.error().code;
       CAPTURE(code);
       CHECK_MESSAGE(times == 0, "what is called not applied is not applied");
-      CHECK((code == errc::no_leader || code == errc::overloaded
+      // This leader keeps no order, as in older releases. So a command may lose its turn.
+      CHECK((code == errc::no_leader || code == errc::overloaded || code == errc::not_applied
              || (code == errc::removed && !cluster_.is_member(made.at))));
     }
   }

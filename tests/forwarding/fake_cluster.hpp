@@ -34,7 +34,7 @@ class applied_once {
 public:
   expected<bytes> apply(log_index index, const payload& what) {
     if (const auto* c = std::get_if<command>(&what))
-      return apply_command(*c);
+      return apply_command(*c, index);
     if (std::holds_alternative<open_session>(what)) {
       sessions_[index.value].portable = true;
       return bytes{};
@@ -54,6 +54,13 @@ public:
     return bytes{};
   }
 
+  /// Returns the index of the entry that has applied the command `what`, or 0.
+  [[nodiscard]] log_index applied_by(const payload& what) const {
+    const auto* c = std::get_if<command>(&what);
+    const auto found = c ? indexes_.find(std::string{c->body.text()}) : indexes_.end();
+    return found == indexes_.end() ? log_index{} : found->second;
+  }
+
   void open_node_session(session_id id) { sessions_[id.value]; }
   [[nodiscard]] int times(const std::string& what) const {
     const auto found = times_.find(what);
@@ -68,7 +75,7 @@ private:
     std::map<request_number, std::optional<std::string>> replies = {}; ///< none: used up
   };
 
-  expected<bytes> apply_command(const command& c) {
+  expected<bytes> apply_command(const command& c, log_index index) {
     const auto found = sessions_.find(c.session.value);
     if (found == sessions_.end() || !found->second.open)
       return fail(errc::session_unknown);
@@ -84,6 +91,7 @@ private:
                                             : fail(errc::sequence_reused);
     }
     ++times_[std::string{c.body.text()}];
+    indexes_[std::string{c.body.text()}] = index;
     s.replies[c.number] = reply_to(c);
     return bytes{reply_to(c)};
   }
@@ -107,6 +115,7 @@ private:
 
   std::map<std::uint64_t, session> sessions_;
   std::map<std::string, int> times_;
+  std::map<std::string, log_index> indexes_;
 };
 
 /// Three nodes and any number of clients, on one timeline.
@@ -188,6 +197,7 @@ public:
     for (; commit_ < until; ++commit_) {
       const log_index index{commit_ + 1};
       outcomes.batch.push_back({index, applied_.apply(index, *log_[commit_])});
+      outcomes.batch.back().applied_by = applied_.applied_by(*log_[commit_]);
       if (const auto* next = std::get_if<configuration_ptr>(log_[commit_].get()))
         show({index, *next});
     }

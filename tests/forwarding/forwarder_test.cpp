@@ -366,23 +366,25 @@ TEST_CASE("C6: an evicted node settles commands in doubt, and resends unapplied 
   auto sent = s.sent<requests>(b);
   REQUIRE(sent.size() == 1);
   REQUIRE(sent[0].batch.size() == 2);
-  CHECK(std::get<settle>(sent[0].batch[0].body) == settle{{4}, {1}});
-  CHECK(std::holds_alternative<open_session>(sent[0].batch[1].body));
-  s.answer_from(b, sent[0].batch[1].id, reply{.index = {90}});
-  auto anew = s.forwarded(b);
-  CHECK(std::get<command>(anew.body) == command{{90}, {1}, {1}, bytes{"never sent"}});
-  s.answer_from(b, anew.id, reply{});
-  CHECK(s.answer_to(2));
+  for (const auto& r : sent[0].batch)
+    s.answer_from(b, r.id, fail(errc::session_unknown));
+  const auto question = s.forwarded(b);
+  CHECK(std::get<settle>(question.body) == settle{{4}, {1}});
+  std::vector<std::string> wanted{"never sent"};
   SUBCASE("it had been applied") {
-    s.answer_from(b, sent[0].batch[0].id, reply{.body = bytes{"stored"}});
+    s.answer_from(b, question.id, reply{.body = bytes{"stored"}});
     CHECK(s.answer_to(1)->body == bytes{"stored"});
   }
   SUBCASE("it had not") {
-    s.answer_from(b, sent[0].batch[0].id, fail(errc::not_applied));
-    anew = s.forwarded(b);
-    CHECK(std::get<command>(anew.body) == command{{90}, {2}, {2}, bytes{"doubtful"}});
+    s.answer_from(b, question.id, fail(errc::not_applied));
+    wanted.insert(wanted.begin(), "doubtful");
+  }
+  s.answer_from(b, s.forwarded(b).id, reply{.index = {90}});
+  sent = s.sent<requests>(b);
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    const auto& anew = sent.at(0).batch.at(i);
+    CHECK(std::get<command>(anew.body) == command{{90}, {i + 1}, {1}, bytes{wanted[i]}});
     s.answer_from(b, anew.id, reply{});
-    CHECK(s.answer_to(1));
   }
   CHECK(s.it.open_calls() == 0);
 }
@@ -418,7 +420,7 @@ TEST_CASE("an evicted node that hears of no leader asks the members that it knew
   s.pass(s.options.calls.retry_pause);
   s.answer_from(b, s.forwarded(b).id, fail(errc::not_leader, {}, outsider));
   s.pass(s.options.calls.retry_pause);
-  CHECK(std::holds_alternative<open_session>(s.forwarded(outsider).body));
+  CHECK(std::holds_alternative<command>(s.forwarded(outsider).body));
 }
 
 TEST_CASE("a node that restarted and is evicted keeps the session that it opened") {

@@ -53,35 +53,28 @@ TEST_CASE("S6: a command applied before the seat is found in the log, and not ap
   s.hanging_call(1);
   s.takes_seat(b);
   const auto question = s.forwarded(b);
-  CHECK(std::get<settle>(question.body) == settle{{4}, {1}});
+  CHECK(std::get<command>(question.body) == command{{4}, {1}, {1}, bytes{"x"}});
   CHECK(s.told<node_event>().empty());
-  s.answer_from(b, question.id, reply{.body = bytes{"stored"}, .index = {31}});
+  s.answer_from(b, question.id, reply{.body = bytes{"stored"}, .index = {29}});
   CHECK(s.answer_to(1)->body == bytes{"stored"});
   CHECK(s.event() == "1 call: 1 applied before, 0 applied now, 0 not applied");
   CHECK(s.it.reconciled() == reconcile_counters{.taken = 1, .applied_before = 1});
 }
 
-TEST_CASE("S6: an unapplied command is settled as unapplied, and then applied once") {
+TEST_CASE("S6: an unapplied command keeps its number, and is applied once") {
   fixture s;
   s.follows(a);
   s.hanging_call(1);
   SUBCASE("under another leader") {
     s.takes_seat(b);
-    const auto question = s.forwarded(b);
-    CHECK(std::get<settle>(question.body) == settle{{4}, {1}});
-    s.answer_from(b, question.id, fail(errc::not_applied));
     const auto again = s.forwarded(b);
-    CHECK(std::get<command>(again.body) == command{{4}, {2}, {2}, bytes{"x"}});
+    CHECK(std::get<command>(again.body) == command{{4}, {1}, {1}, bytes{"x"}});
     s.answer_from(b, again.id, reply{.index = {32}});
   }
   SUBCASE("leading itself") {
     s.takes_seat(self);
-    const auto question = s.proposal();
-    CHECK(std::get<settle>(*question.what.at(0)) == settle{{4}, {1}});
-    s.notice(proposed{.batch = question.batch, .first = {31}, .count = 1});
-    s.applied(31, fail(errc::not_applied));
     const auto again = s.proposal();
-    CHECK(std::get<command>(*again.what.at(0)) == command{{4}, {2}, {2}, bytes{"x"}});
+    CHECK(std::get<command>(*again.what.at(0)) == command{{4}, {1}, {1}, bytes{"x"}});
     s.notice(proposed{.batch = again.batch, .first = {32}, .count = 1});
     s.applied(32);
   }
@@ -90,7 +83,7 @@ TEST_CASE("S6: an unapplied command is settled as unapplied, and then applied on
   CHECK(s.it.reconciled() == reconcile_counters{.taken = 1, .applied_after = 1});
 }
 
-TEST_CASE("S6: a retry that is under way when the seat is taken gives way to the question") {
+TEST_CASE("S6: a retry that is under way when the seat is taken is counted by its reply") {
   fixture s;
   s.follows(a);
   s.hanging_call(1);
@@ -98,11 +91,8 @@ TEST_CASE("S6: a retry that is under way when the seat is taken gives way to the
   const auto retry = s.forwarded(b);
   CHECK(std::holds_alternative<command>(retry.body));
   s.takes_seat(b);
-  const auto question = s.forwarded(b);
-  CHECK(std::holds_alternative<settle>(question.body));
-  s.answer_from(b, retry.id, fail(errc::not_applied));
-  CHECK_MESSAGE(s.silent(), "the answer to the retry is no answer to the question");
-  s.answer_from(b, question.id, reply{.index = {31}});
+  CHECK(s.silent());
+  s.answer_from(b, retry.id, reply{.index = {29}});
   CHECK(s.answer_to(1));
   CHECK(s.it.reconciled().applied_before == 1);
 }

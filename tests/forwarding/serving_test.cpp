@@ -25,7 +25,7 @@ struct fixture {
 
   void taken(generation batch, std::uint64_t first, std::size_t count) {
     it.on(proposed{.batch = batch, .first = {first}, .count = count},
-          [&](ticket id) { refused.push_back(id); });
+          [&](ticket id, const failure&) { refused.push_back(id); });
   }
 
   void applied(std::vector<std::uint64_t> indexes) {

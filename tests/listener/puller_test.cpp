@@ -459,6 +459,9 @@ TEST_CASE("a snapshot is pulled chunk by chunk, and resumed from another source"
   s.it.settle(s.now, s.out);
   s.question();
   s.lose(first.to);
+  s.pass(50ms);
+  CHECK(s.question().to == first.to); // only this source may have the snapshot
+  s.pass(3s);
   const auto second = s.question();
   CHECK(second.to != first.to);
   CHECK(s.ask_in(second).resume == key);

@@ -148,6 +148,7 @@ TEST_CASE("an answer makes up for all failures before it") {
   choice.succeeded(a);
   CHECK(picked(choice, start, b) == a);
   choice.failed(a, start);
+  CHECK(picked(choice, start, b) == b);
   CHECK(picked(choice, start + options.backoff_min, b) == a);
 }
 
@@ -240,6 +241,20 @@ TEST_CASE("N7: a source that has sent half a snapshot is asked on, its turn over
   const auto second = picked(choice, later);
   choice.failed(second, later);
   CHECK(choice.pick(later, {}, true)->source != second); // unless it has failed
+}
+
+TEST_CASE("every voter is asked before one is repeated, even if timeouts outlast the pauses") {
+  auto choice = among({a, b, c});
+  auto now = start;
+  for (int round = 0; round < 5; ++round) {
+    std::set<member_id> asked;
+    for (int i = 0; i < 3; ++i) {
+      const auto source = picked(choice, now, a);
+      asked.insert(source);
+      choice.failed(source, now += 2 * options.backoff_max, 2 * options.backoff_max);
+    }
+    CHECK(asked == std::set{a, b, c});
+  }
 }
 
 } // namespace source_choice_test

@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(fixture, "reports of strangers, empty reports and long reports
   show({{.id = {1}}, {.id = {2}}});
   const auto is_taken = [&](member_id from, std::size_t sums) {
     digest_report report{.sums = std::vector<digest_sum>(sums)};
-    divergence_watch::heard(from, report, context());
+    watch.heard(from, report, context());
     return !out.notices.empty();
   };
   CHECK(is_taken({1}, 2));

@@ -32,7 +32,7 @@ struct leader {
     const auto begin = now;
     for (; now - begin < 1h; now += 1s) {
       outbox out;
-      keeper.pump({{1}, view, signs, now, tickets, notes, out});
+      keeper.pump({{1}, view, signs, now, tickets, notes, out}, {}, 600ms, false);
       if (std::ranges::any_of(out.notices, [](const sibling_message& one) {
             const auto* transfer = one.as<transfer_leadership>();
             return transfer && transfer->to == member_id{2};

@@ -222,7 +222,7 @@ TEST_CASE("a seat request that arrives together with the start of the leadership
   ticket_sequence tickets{7};
   journal notes;
   outbox out;
-  giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, {}, false);
+  giver.pump({{1}, view, signs, instant{1s}, tickets, notes, out}, {}, {}, false, false);
   const auto told = std::ranges::find_if(
       out.notices, [](const sibling_message& n) { return n.is<track_members>(); });
   REQUIRE(told != out.notices.end());

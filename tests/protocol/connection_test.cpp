@@ -750,4 +750,15 @@ TEST_CASE("Z8: a node's zone reaches only the peers whose version has zones") {
   }
 }
 
+TEST_CASE("a node can ask to enter only under the name of its hello") {
+  end a{node(1)};
+  end b{node(2), {}, side::acceptor};
+  exchange(a, b);
+  CHECK(b.it.send(enter_request{.newcomer = {.id = {2}, .name = "n2"}}));
+  CHECK(b.it.send(enter_request{.newcomer = {.id = {2}, .name = "n3"}}));
+  exchange(a, b);
+  CHECK(a.messages.size() == 1);
+  CHECK_FALSE(a.it.send(presence{}));
+}
+
 } // namespace connection_test

@@ -296,4 +296,32 @@ TEST_CASE("zones are refused in a configuration of an older version, and if they
   CHECK_FALSE(decode({frame_kind_of<enter_request>, wire::encode(enter_request{}, std::string{})}));
 }
 
+TEST_CASE("the tails of version 7 keep their bytes, and older peers receive none") {
+  const request ordered{.id = {1}, .body = command{}, .follows = {2}};
+  const std::vector<peer_message> all{
+      pull_reply{.trails = interval{3}},
+      census_reply{.applied = {4}},
+      presence{{{5}}},
+      order_request{{6}, pin_member{.who = {7}, .is_temporary = true}},
+      relayed{.what = census_reply{.applied = {8}}},
+      requests{.batch = {ordered, {}}},
+      relayed_requests{.batch = {ordered}}};
+  check_golden("version_7_tails.txt", all);
+  for (const auto& m : all) {
+    const auto whole = protocol::encode(m);
+    const auto plain = m.visit([](const auto& one) { return wire::encode(one); });
+    CHECK(whole.body.size() > plain.size());
+    CHECK(for_version(7, whole) == whole);
+    CHECK(for_version(6, whole).body == plain);
+  }
+}
+
+TEST_CASE("temporary pins and relayed entries of version 7 keep their bytes") {
+  const member who{.id = {1}, .pinned = true, .zone = "a", .pin_is_temporary = true};
+  const relayed asked{.what = enter_request{.newcomer = who}};
+  check_golden("version_7_members.txt",
+               std::vector<peer_message>{asked, relayed{.what = enter_reply{}}});
+  CHECK(std::get<enter_request>(there_and_back(asked).what).newcomer == who);
+}
+
 } // namespace message_codec_test

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/recovery/directory_keeper.hpp>
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/storage/store_in.hpp>
 
@@ -133,6 +134,27 @@ TEST_CASE("a head start survives a restart under the new id") {
   CHECK(found.vote == ballot{{2}, {}});
   CHECK(found.base->loaded().value().image.text() == "all");
   CHECK(found.entries.size() == 1);
+}
+
+TEST_CASE("a log without space goes after the admission, and leaves its cluster and contacts") {
+  test_support::scratch disk;
+  const auto path = disk.make("a");
+  store_log(path + "/aside-1", 1, 12);
+  store_log(path + "/aside-2", 2, 9);
+  detail::directory_keeper keeper{{3}, path, path + "/aside-2"};
+  auto roster = made_of({1, 3}, {1});
+  roster.cluster = {77};
+  entered_cluster admitted{.roster = {{20}, std::make_shared<const configuration>(roster)}};
+  outbox out;
+  keeper.on(admitted, {}, out);
+  CHECK(detail::files_in(path + "/aside-2").size() == 1);
+  const auto found = find_head_start(path);
+  REQUIRE(found);
+  CHECK(found->is_dropped);
+  CHECK(*found->from.members().content == roster);
+
+  std::filesystem::resize_file(path + "/aside-2/roster", 20);
+  CHECK(find_head_start(path)->path == path + "/aside-1");
 }
 
 } // namespace head_start_test

@@ -63,4 +63,14 @@ TEST_CASE("a voter that does not reply counts as lost") {
   CHECK(report(zoned("ABCDE", 5), 2) == "the loss of any zone leaves a majority");
 }
 
+TEST_CASE("a voter without a zone counts as lost with any zone") {
+  auto in = test_support::zoned("ABC");
+  in.members[2].zone.clear();
+  in.members[2].name = "forgotten";
+  const auto found = survival_of(in, [](member_id) { return true; });
+  REQUIRE(found);
+  CHECK_FALSE(found->survives);
+  CHECK(found->remedy == "name the zone of forgotten");
+}
+
 } // namespace survival_test

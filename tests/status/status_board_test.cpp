@@ -235,4 +235,18 @@ TEST_CASE("Z7: the status reports the risk of a zone's loss, and the leader coun
   CHECK(board.read().zones.value().remedy == "restart or replace 3");
 }
 
+TEST_CASE("a node is unready while it trails, and while it waits for the seat of its predecessor") {
+  auto in = *four();
+  in.members[3].name = "c";
+  status_board board{{4}};
+  write(board, view_of(std::make_shared<const configuration>(in)));
+  for (const auto reason : {&status_notes::trails, &status_notes::heeds_predecessor}) {
+    CHECK(board.read().ready);
+    board.update([&](status_notes& notes) { notes.*reason = true; });
+    CHECK(readiness_of(board.read()) == readiness::catching_up);
+    CHECK_FALSE(progress_of(board.read()).empty());
+    board.update([&](status_notes& notes) { notes.*reason = false; });
+  }
+}
+
 } // namespace status_test

@@ -114,7 +114,7 @@ TEST_CASE("a voter that cannot reach the leader gives its seat to a listener, an
 
 TEST_CASE("Z3: a zone whose link to the leader breaks repeatedly waits for its seat") {
   typed_cluster<tally> run{options_for(timing::standard), 1};
-  run.zones = {{"a", "west"}, {"b", "north"}, {"c", "east"}, {"d", "west"}};
+  run.zones = {{"a", "west"}, {"b", "west"}, {"c", "east"}, {"d", "west"}};
   const auto a = run.found("a");
   run.enter("b");
   const auto c = run.enter("c");

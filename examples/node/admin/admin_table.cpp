@@ -6,6 +6,7 @@
 
 #include <understudy/core/roster_change.hpp>
 #include <understudy/membership/forecast.hpp>
+#include <understudy/status/open_steps.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -88,11 +89,11 @@ void take_snapshot(const admin_call& call) {
 }
 
 void send_data(const admin_call& call, understudy::remains data) {
-  auto open
-      = [data = std::move(data), accept = call.asked.header("Accept").value_or("")]() mutable {
-          auto answer = remains_answer(std::move(data), accept);
-          return answer ? std::move(*answer) : error_answer(answer.error());
-        };
+  auto open = [data = std::move(data), accept = call.asked.header("Accept").value_or(""),
+               knows = protocol_of_caller(call.asked)]() mutable {
+    auto answer = remains_answer(std::move(data), accept, knows);
+    return answer ? std::move(*answer) : error_answer(answer.error());
+  };
   call.node.read_files(std::move(open), call.reply);
 }
 
@@ -123,11 +124,14 @@ nlohmann::ordered_json argument_as_json(const admin_call& call, const admin_para
 
 /// Sends `what` to the leader. The response has the arguments and the `index` of the change.
 void execute(const admin_call& call, const understudy::order& what) {
-  call.node.execute(what, call.limit, call.reply_with([](const admin_call& c, log_index at) {
+  call.node.execute(what, call.limit, call.reply_with([what](const admin_call& c, log_index at) {
     nlohmann::ordered_json body{{"done", c.row.name}};
     for (const auto& parameter : c.row.parameters)
       body[parameter.name] = argument_as_json(c, parameter);
     body["index"] = at.value;
+    if (const auto* wish = std::get_if<understudy::prefer_leader_zone>(&what))
+      if (auto why = understudy::detail::why_no_leader_in(wish->zone, c.before); !why.empty())
+        body["unmet"] = std::move(why);
     return json_answer(body);
   }));
 }

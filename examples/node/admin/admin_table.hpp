@@ -22,6 +22,8 @@ struct admin_call;
 
 /// The value of the header `Accept` that requests a backup or remains in version 2.
 inline constexpr const char* remains_type_2 = "application/vnd.understudy.remains.2";
+/// The header with the newest protocol version whose backups the caller can read.
+inline constexpr const char* protocol_header = "Understudy-Protocol";
 /// The header with the approximate size of such a response, in bytes.
 inline constexpr const char* estimated_length_header = "Estimated-Length";
 

@@ -88,7 +88,8 @@ void pin_until_relieved(Node& node, const understudy::member_status& own,
                      errc::outcome_unknown,
                      name + " does not leave, but may be pinned: unpin it. The cause is: " + why));
     };
-    node.execute(understudy::pin_member{own.id, false}, timeout, report);
+    node.execute(understudy::pin_member{.who = own.id, .pinned = false, .is_temporary = true},
+                 timeout, report);
   };
   const auto proceed = [&node, limit, then, finish](const outcome& pinned) {
     if (pinned)
@@ -98,7 +99,7 @@ void pin_until_relieved(Node& node, const understudy::member_status& own,
     else
       then(understudy::fail(errc::rejected, pinned.error().detail));
   };
-  node.execute(understudy::pin_member{own.id, true}, timeout, proceed);
+  node.execute(understudy::pin_member{.who = own.id, .is_temporary = true}, timeout, proceed);
 }
 
 } // namespace detail

@@ -10,6 +10,8 @@
 #include "../http/http_message.hpp"
 #include "admin_table.hpp"
 
+#include <charconv>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,11 +19,32 @@
 
 namespace node_program {
 
-/// Returns a stream with a file of version 2 if the header `accept` names it, or else of version 1.
-[[nodiscard]] inline understudy::expected<http_answer> remains_answer(understudy::remains data,
-                                                                      std::string_view accept) {
+/// Returns the newest protocol version whose data the caller can read. Other callers than `nodectl`
+/// only store the file. Its older releases name no version, but only they send these headers.
+[[nodiscard]] inline std::uint32_t protocol_of_caller(const http_request& asked) {
+  auto known = understudy::protocol_newest;
+  if (const auto text = asked.header(protocol_header))
+    std::from_chars(text->data(), text->data() + text->size(), known);
+  else if (asked.header("Content-Type") != "application/json")
+    return known;
+  else if (asked.header("Accept") == std::string{remains_type_2} + ", */*")
+    return 6;
+  else if (asked.header("User-Agent").value_or("").starts_with("cpp-httplib/"))
+    return 5;
+  return known;
+}
+
+/// Returns a stream with a file of version 1, or of its `portable_version` if the header `accept`
+/// names version 2. The caller `knows` the protocol up to this version.
+[[nodiscard]] inline understudy::expected<http_answer>
+remains_answer(understudy::remains data, std::string_view accept, std::uint32_t knows) {
   using understudy::remains_version;
-  const bool is_first = accept.find(remains_type_2) == std::string_view::npos;
+  if (const auto used = protocol_of(data); used > knows)
+    return understudy::fail(understudy::errc::version_unsupported,
+                            "this nodectl is too old for the data of protocol version "
+                                + std::to_string(used) + ": update nodectl");
+  const bool is_first = accept.find(remains_type_2) == std::string_view::npos
+                        || portable_version(data) == remains_version::first;
   auto made = understudy::remains_encoder::of(std::move(data), is_first ? remains_version::first
                                                                         : remains_version::second);
   if (!made)

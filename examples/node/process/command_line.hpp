@@ -105,6 +105,12 @@ inline void add_cluster_options(CLI::App& app, program_options& o) {
   app.add_option("--name", o.name, "name for logs and /status; the default is the host name")
       ->type_name("NAME")
       ->group(group);
+  app.add_flag("--listener", o.listener, "start pinned, so that this node does not vote")
+      ->group(group);
+  app.add_option("--lag-max", o.lag_max, "lag behind the leader that ends readiness; 0: none does")
+      ->type_name("SECONDS")
+      ->capture_default_str()
+      ->group(group);
   app.add_option("--zone", o.zone,
                  "zone, rack or data center of this node; the cluster spreads its\n"
                  "voters over the zones")

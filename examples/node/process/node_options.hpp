@@ -78,6 +78,8 @@ make_node_options(const program_options& from, const trust& trusted,
                                 .log = {},
                                 .rejoin = true};
   made.zone = from.zone;
+  made.listener = from.listener;
+  made.monitor.lag_max = seconds(from.lag_max);
   made.timing = understudy::timing_named(from.timing).value_or(made.timing);
   made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
   made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);

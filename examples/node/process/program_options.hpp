@@ -33,6 +33,8 @@ namespace node_program {
 struct program_options {
   std::string name = {};
   std::string zone = {};
+  bool listener = false;
+  double lag_max = 10;
 
   bool found = false;
   std::int64_t expect = 0; ///< 0: not set
@@ -121,6 +123,8 @@ inline void check_beginning(const program_options& o, complaint_list& found) {
                        "other nodes");
   if (!o.recover.empty() && (o.found || o.expect != 0 || !o.seeds.empty()))
     found.emplace_back("--recover founds a new cluster, so remove --found, --expect and --seed");
+  if (o.listener && (o.found || o.expect != 0 || o.seeds.empty()))
+    found.emplace_back("--listener cannot found a cluster: use it with --seed only");
   if (o.found && o.expect != 0)
     found.emplace_back("--found and --expect cannot be used together; use --expect on all nodes");
   if (o.expect < 0 || o.expect > std::int64_t{understudy::contacts_limit})
@@ -257,6 +261,7 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   if (o.leave_on_stop && o.leave_limit == 0)
     found.emplace_back(
         "--leave-on-stop cannot be used with --leave-limit 0, which turns leaving off");
+  detail::check_seconds("--lag-max", o.lag_max, found);
   detail::check_seconds("--drain", o.drain, found);
   if (!level_named(o.log_level))
     found.push_back("--log-level must be debug, info, warning or error, but is "

@@ -109,6 +109,8 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"plan_settled", s.plan_settled},
       {"zone", s.zone},
       {"leader_zone", s.leader_zone},
+      {"unmet_wishes", s.unmet_wishes},
+      {"update_steps", s.update_steps},
       {"zones", detail::as_json(s.zones)},
       {"members", std::move(members)},
       {"source", detail::as_text(s.source)},

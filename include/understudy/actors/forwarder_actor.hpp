@@ -6,7 +6,6 @@
 /// node or client, and returns the results.
 
 #include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/answer_async.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/actors/shell/reservation_queue.hpp>
@@ -20,6 +19,8 @@
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -57,13 +58,21 @@ public:
   /// even after this actor has ended.
   using super::enqueue;
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
-    if (this->shared().outgoing && !is_internal(*what))
-      if (const auto next = successor())
-        return next->enqueue(std::move(what), nullptr);
+    if (is_internal(*what))
+      return super::enqueue(std::move(what), by);
+    if (const auto next = this->shared().outgoing ? successor() : nullptr)
+      return next->enqueue(std::move(what), nullptr);
+    const sealing afterwards{this->shared().calls};
     return super::enqueue(std::move(what), by);
   }
 
 private:
+  /// Keeps the next calls of a sender from overtaking its message.
+  struct sealing {
+    call_intake& calls;
+    ~sealing() { calls.seal(); }
+  };
+
   [[nodiscard]] static bool is_internal(caf::mailbox_element& what) {
     const auto& content = what.content();
     return content.match_elements<shell_control>() || content.match_elements<forwarder_control>()
@@ -114,12 +123,15 @@ private:
   }
 
   [[nodiscard]] std::size_t free_space() const {
-    return reservations_.unreserved(this->template part<Component>().space());
+    const auto space = this->template part<Component>().space();
+    return waiting_.are_urgent() ? space.free : reservations_.unreserved(space);
   }
 
   void begin_waiting() {
+    if (waiting_.size() == 0)
+      return;
     waiting_.take(free_space(), this->clock().now(), arrived_, [this](call_slot& slot) {
-      refuse(slot, {errc::overloaded, "the request has waited for space for deadline_default"});
+      refuse(slot, {errc::overloaded, "the request has waited for space until its deadline"});
     });
     begin_arrived();
   }
@@ -127,38 +139,49 @@ private:
   void take_call(call_from_outside& call) {
     if (call.slot)
       arrived_.push_back({std::move(call.body), std::move(*call.slot), call.deadline});
-    begin_arrived();
+    begin_in_order();
   }
 
-  void serve(calls_wait) { use_space(); }
+  void serve(calls_wait) {
+    this->shared().calls.take(arrived_);
+    begin_in_order();
+  }
 
   void serve(reserve_calls& wish) {
     if (!closed_)
       reservations_.add(std::move(wish));
-    use_space();
+    begin_waiting();
   }
 
   void serve(release_calls ended) {
     reservations_.release(ended.count);
-    use_space();
+    begin_waiting();
   }
 
-  void use_space() {
-    take_intake(); // the calls of a reservation count before its space is granted again
-    if (waiting_.size() > 0)
-      begin_waiting();
-  }
-
-  /// A call that began before `leave()` is taken, even if its `calls_wait` is late.
-  bool overhear(sibling_message& notice) override {
-    if (notice.is<drain_calls>())
-      take_intake();
-    return false;
-  }
-
-  void take_intake() {
-    this->shared().calls.take(arrived_);
+  /// Begins the arrived calls, but lets no command overtake a waiting request. Such requests may
+  /// have taken reserved space, for which the commands of its owner then wait too.
+  void begin_in_order() {
+    if (waiting_.size() > 0
+        || (limits().waiting_max > 0 && !closed_ && reservations_.any_granted()
+            && this->template part<Component>().space().free < arrived_.size()))
+      for (auto& one : std::exchange(arrived_, {})) {
+        const auto* written = std::get_if<command>(&one.body);
+        if (written && !written->session)
+          wait_in_line(std::move(one));
+        else
+          arrived_.push_back(std::move(one));
+      }
     begin_arrived();
+  }
+
+  void wait_in_line(outside_call call) {
+    if (waiting_.size() - std::min(waiting_.size(), limits().waiting_max) >= limits().calls_max)
+      return refuse(call.slot, {errc::overloaded, "too many open calls: calls_max is reached"});
+    const auto now = this->clock().now();
+    const auto until = call.deadline == instant{}
+                           ? end_of_wait(now, limits().deadline_default)
+                           : std::min(call.deadline, now + limits().deadline_max);
+    waiting_.add(std::move(call), until, true);
   }
 
   void begin_arrived() {
@@ -193,8 +216,17 @@ private:
       };
       return reservation{{nullptr, release}};
     });
-    if (waiting_.size() > 0 && waiting_.is_due(free_space(), this->clock().now()))
-      post_from_outside(own_handle(), forwarder_control{calls_wait{}});
+    if (waiting_.size() > 0)
+      wake_for_waiting(this->clock().now());
+  }
+
+  void wake_for_waiting(instant now) {
+    if (waiting_.is_due(free_space(), now)) {
+      post_from_outside(own_handle(), forwarder_control{release_calls{}});
+    } else if (alarm_ <= now || waiting_.next_due() < alarm_) {
+      alarm_ = std::min(waiting_.next_due(), now + std::chrono::seconds{1});
+      post_to_self_at(*this, alarm_, forwarder_control{release_calls{}});
+    }
   }
 
   /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
@@ -232,7 +264,7 @@ private:
       return true;
     auto slot = callers_.remove(answer->id);
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
-      answer_async(this->system(), std::move(slot), std::move(answer->result));
+      this->shared().replies.answer(this->system(), std::move(slot), std::move(answer->result));
     else if (slot.has_future())
       futures_.emplace_back(std::move(slot), std::move(answer->result));
     else
@@ -254,10 +286,11 @@ private:
     this->shared().calls.close();
     reservations_.abandon_all();
     waiting_.abandon_all();
+    this->shared().replies.end();
     callers_.clear(); // each slot reports that the node has stopped
   }
 
-  /// A larger reply takes long to decode. On an event loop, CAF's threads do that.
+  /// A larger reply takes long to decode. On an event loop, another thread does that.
   static constexpr std::size_t small_reply_max = std::size_t{64} << 10;
 
   const machine_interface machine_;
@@ -268,6 +301,8 @@ private:
   std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
   reservation_queue reservations_;
   detail::waiting_calls waiting_;
+  instant alarm_
+      = {}; ///< the next look at `waiting_`; soon, because a timer keeps this actor's memory
   bool closed_ = false;
 };
 

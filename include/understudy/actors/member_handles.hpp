@@ -75,10 +75,10 @@ struct monitor_control {
 
 // -- request forwarder ----------------------------------------------------------------------------
 
-/// There are calls in the `call_intake`, or space for waiting calls.
+/// The `call_intake` has a further batch of calls.
 struct calls_wait {};
 
-/// A `reservation` for `count` calls has ended.
+/// A `reservation` for `count` calls has ended. With 0, waiting calls are due for another reason.
 struct release_calls {
   std::size_t count = 0;
 };

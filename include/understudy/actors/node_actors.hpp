@@ -48,7 +48,8 @@ class node_actors {
 public:
   node_actors(caf::actor_system& system, std::shared_ptr<node_context> shared, node_hooks hooks)
       : shared_{std::move(shared)} {
-    table_->supervisor = spawn_actor<supervisor>(system, false, shared_, std::move(hooks));
+    table_->supervisor
+        = spawn_actor<supervisor>(system, shared_->detaches, shared_, std::move(hooks));
     table_->notices[index_in<node_event, notice_types>].push_back(table_->supervisor);
     table_->notices[index_in<enter_again, notice_types>].push_back(table_->supervisor);
   }

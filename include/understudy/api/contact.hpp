@@ -17,8 +17,8 @@ struct contact {
 
 /// The threads of a node's actors. `actors/shell/workplace.hpp` has the details.
 enum class placement : std::uint8_t {
-  /// The raft core has its own thread. Elections do not wait for the application's busy actors, and
-  /// an idle node replies in a fraction of a millisecond.
+  /// Each actor has its own thread, so elections and deadlines never wait for the application's
+  /// actors.
   detached_core = 0,
   /// Everything shares the actor system's threads. For many nodes in a process, and for tests on
   /// CAF's deterministic scheduler.

@@ -102,6 +102,8 @@ struct node_options {
   /// Adapts the times of elections, heartbeats, pulls and connections to the network. Times that
   /// differ from their defaults stay, and so do the cluster's `rules`.
   understudy::timing timing = timing::standard;
+  /// The node starts pinned, so it gets no seat until `unpin`. It cannot found a cluster.
+  bool listener = false;
 };
 
 } // namespace understudy

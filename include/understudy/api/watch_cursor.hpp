@@ -33,6 +33,7 @@ public:
   struct reader {
     std::function<expected<void>(const applied_command&)> add = {}; ///< a failure ends the batch
     result_taker<void> done = {};
+    bool sets_future = false; ///< `done` runs no code of the application, which may be waiting
   };
 
   /// With `route`, the reader receives only the changes of that member.

@@ -17,7 +17,8 @@ namespace understudy {
 namespace detail {
 
 /// Passes the next batch of `cursor` to `then(expected<std::vector<change<M>>>)`.
-template <class M, class Then> void read_changes(watch_cursor& cursor, interval wait, Then then) {
+template <class M, class Then>
+void read_changes(watch_cursor& cursor, interval wait, Then then, bool sets_future = false) {
   const auto all = std::make_shared<std::vector<change<M>>>();
   const auto add = [all](const applied_command& encoded) {
     auto one = decode_change<M>(encoded);
@@ -28,7 +29,7 @@ template <class M, class Then> void read_changes(watch_cursor& cursor, interval 
   const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
     (*to)(std::move(good).map([&] { return std::move(*all); }));
   };
-  cursor.next(wait, {add, done});
+  cursor.next(wait, {add, done, sets_future});
 }
 
 } // namespace detail
@@ -52,7 +53,7 @@ public:
   /// destroyed, and ends with its node or client.
   [[nodiscard]] std::future<batch> next(interval wait = wait_default) {
     std::future<batch> result;
-    async_next({}, wait).then(detail::fulfiller_of(result));
+    detail::read_changes<M>(*cursor_, wait, detail::fulfiller_of(result), true);
     return result;
   }
 

@@ -49,12 +49,21 @@ struct member {
   /// The members of one zone may fail together; empty: none is named. `serialize` omits the zone,
   /// because older releases lack it. A configuration or a message encodes it at its end.
   std::string zone = {};
+  /// The pin belongs to a leave or to an operator's eviction. Needs `lasting_pins_since`.
+  bool pin_is_temporary = false;
 
   friend bool operator==(const member&, const member&) = default;
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(id, name, address, start, entered, status, pinned, durable, protocol_version,
+    std::uint8_t pin = !pinned ? 0 : pin_is_temporary ? 2 : 1;
+    archive(id, name, address, start, entered, status, pin, durable, protocol_version,
             machine_version);
+    if constexpr (Archive::is_loading::value) {
+      if (pin > 2)
+        throw std::range_error{"has an unknown kind of pin"};
+      pinned = pin > 0;
+      pin_is_temporary = pin == 2;
+    }
   }
 };
 

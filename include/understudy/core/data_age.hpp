@@ -16,13 +16,12 @@ namespace understudy {
 
 /// Returns the time since the data was last up to date with the leader, or the maximum if it never
 /// was. A leader that has lost the majority may be unaware of its successor for an election
-/// timeout.
-[[nodiscard]] inline interval data_age(const core_view& view, instant now) {
-  if (view.leads)
+/// timeout. A new leader is up to date once it has `applied` the entries of its predecessors.
+[[nodiscard]] inline interval data_age(const core_view& view, instant now, log_index applied = {}) {
+  if (view.leads && std::max(applied, view.applied) >= view.led_from)
     return interval{0};
-  if (view.fresh_at == instant{})
-    return interval::max();
-  return std::max<interval>(interval{0}, now - view.fresh_at);
+  const auto fresh_at = view.leads ? view.fresh_before : view.fresh_at;
+  return fresh_at == instant{} ? interval::max() : std::max<interval>(interval{0}, now - fresh_at);
 }
 
 /// Returns true if `asked` is a local query and `age` exceeds its `age_max`.

@@ -13,8 +13,8 @@ namespace understudy {
 /// The first protocol version in which members compare digests.
 inline constexpr std::uint32_t digests_since = 6;
 
-/// The sum of the digests of a replica's entries up to `index`. Each replica begins at its own
-/// snapshot, so only the difference of two sums can be compared.
+/// The sum of the digests of a replica's entries up to `index`. Before `stored_digests_since`,
+/// each replica begins at its own snapshot, so only the difference of two sums can be compared.
 struct digest_sum {
   log_index index = {};
   std::uint64_t sum = 0;

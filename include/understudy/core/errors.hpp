@@ -68,13 +68,14 @@ enum class errc : std::uint8_t {
   directory_outdated
   = 41,              ///< the directory is an old copy, which lacks what the node has confirmed
   history_lost = 42, ///< the node no longer has the changes that a watcher needs
+  out_of_order = 43, ///< an earlier command is missing at the leader; callers never receive this
   // The request may have been applied.
   outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
 };
 
 namespace detail {
 
-inline constexpr std::array<std::pair<errc, std::string_view>, 44> errc_names{{
+inline constexpr std::array<std::pair<errc, std::string_view>, 45> errc_names{{
     {errc::none, "none"},
     {errc::invalid_option, "invalid_option"},
     {errc::cluster_exists, "cluster_exists"},
@@ -118,6 +119,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 44> errc_names{{
     {errc::directory_copied, "directory_copied"},
     {errc::directory_outdated, "directory_outdated"},
     {errc::history_lost, "history_lost"},
+    {errc::out_of_order, "out_of_order"},
     {errc::outcome_unknown, "outcome_unknown"},
 }};
 

@@ -6,6 +6,7 @@
 ///
 /// A message is a struct and a row of the table at the end of this file. Its `fields` lists the
 /// fields in the order of their encoding, which the files in tests/protocol/golden pin.
+/// protocol/message_tails.hpp encodes the fields that later versions have added.
 ///
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
@@ -198,6 +199,8 @@ struct pull_reply {
   term_number term = {};     ///< the source's term; a hint, with no authority
   member_id leader = {};     ///< the leader, as far as the source knows
   interval leader_silent{0}; ///< time since the source's last contact with that leader
+  /// Time before that contact at which `commit` last covered all that the leader had committed.
+  interval trails{0};
 
   /// Returns true if the source has further committed entries, or further chunks of this snapshot.
   [[nodiscard]] bool has_more() const {
@@ -226,6 +229,7 @@ struct census_reply {
   std::string leader_address = {};
   bool founding = false;    ///< the sender is still founding a cluster
   log_index committed = {}; ///< index of the sender's committed configuration; 0: none yet
+  log_index applied = {};   ///< the last entry that the sender has applied; 0: it does not lead
 
   void fields(auto visit) { visit(cluster, members, leader, leader_address, founding, committed); }
 };
@@ -289,7 +293,10 @@ struct seat_request {
 };
 
 /// A heartbeat from every member to the leader, which can then tell failed from idle members.
+/// Voters in zones also send it to each other (membership/voter_links.hpp).
 struct presence {
+  std::vector<member_id> unheard = {}; ///< the voters from which this voter receives nothing
+
   void fields(auto visit) { visit(); }
 };
 
@@ -322,7 +329,8 @@ struct relayed {
   /// On the first hop, the receiver; none: the relay's leader. On the last hop, the origin.
   member_id peer = {};
   bool is_last_hop = false;
-  std::variant<census_request, census_reply, order_request, order_reply> what = {};
+  std::variant<census_request, census_reply, order_request, order_reply, enter_request, enter_reply>
+      what = {};
 
   void fields(auto visit) { visit(peer, is_last_hop, what); }
 };
@@ -351,6 +359,8 @@ struct request {
   ticket id = {};
   request_body body = {};
   interval time_left{0}; ///< until the caller stops waiting
+  /// A command must follow all numbers of its session below this number; 0: it has no order.
+  request_number follows = {};
 };
 
 /// A batch of requests. The receiver never forwards a batch that is already `forwarded` (C5).

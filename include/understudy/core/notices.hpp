@@ -225,7 +225,10 @@ struct core_view {
   bool disk_fails = false;          ///< this node's disk is full or hangs
   bool evicted_by_operator = false; ///< by the last committed roster that lists this node
   incoming_snapshot incoming = {};
-  instant founded_at = {}; ///< leading: the time on this node's clock at which log time was 0
+  instant founded_at = {};   ///< leading: the time on this node's clock at which log time was 0
+  instant fresh_before = {}; ///< leading: the `fresh_at` from before this leadership
+  /// The last committed roster that lists this node shows a lasting pin; none: the log has none.
+  std::optional<bool> has_lasting_pin = {};
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -262,7 +265,8 @@ struct leader_hint {
   term_number term = {};
   instant heard = {};    ///< time of the source's last contact with that leader
   log_index commit = {}; ///< the source's commit index
-  interval pause{0}; ///< time for which the source may hold the next request of an idle listener
+  interval pause{0};  ///< time for which the source may hold the next request of an idle listener
+  interval trails{0}; ///< as in `pull_reply`
 };
 
 // -- membership monitor <-> raft core ------------------------------------------------------------
@@ -361,14 +365,17 @@ struct propose {
   generation batch = {};
   std::vector<std::shared_ptr<const payload>> what = {};
   bool urgent = true; ///< a caller at another node may read its write next: see `commit_delay`
+  std::vector<request_number> follows = {}; ///< as in `request`, for each payload or for none
 };
 
-/// The core appended the first `count` payloads from index `first`. It refused the rest with `why`.
+/// The core appended the first `count` payloads from index `first`, except for those in `early`. It
+/// refused the rest with `why`.
 struct proposed {
   generation batch = {};
   log_index first = {};
   std::size_t count = 0;
   failure why = {};
+  std::vector<std::size_t> early = {}; ///< the positions of commands that are out of order, rising
 };
 
 /// Requests the index that a linearizable read must wait for. The core replies once it has
@@ -528,6 +535,7 @@ struct enter_again {
   cluster_id cluster = {};
   configuration_ptr roster = nullptr; ///< the newest in the log, if any; its members are seeds
   backup_id restore = {};             ///< if set, the incarnation founds a cluster with this backup
+  bool pinned = false;                ///< the last pin that the node knew was a lasting pin
 };
 
 /// Allows or forbids this node to lead a group in which it is the only voter. A node that resumes

@@ -17,7 +17,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 6;
+inline constexpr std::uint32_t protocol_newest = 7;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -31,6 +31,12 @@ inline constexpr std::uint32_t zones_since = 6;
 inline constexpr std::uint32_t resumed_sessions_since = 6;
 /// The first version with the entry `keep_session`, and with the expiry of sessions in snapshots.
 inline constexpr std::uint32_t kept_sessions_since = 6;
+/// The first version whose releases all read version 2 of a backup.
+inline constexpr std::uint32_t dated_backups_since = 6;
+/// The first version whose snapshots have the digest of all applied entries.
+inline constexpr std::uint32_t stored_digests_since = 7;
+/// The first version whose configurations tell lasting pins from temporary pins.
+inline constexpr std::uint32_t lasting_pins_since = 7;
 
 /// The first version whose sources take `pull_more`. Other members need not know it.
 inline constexpr std::uint32_t pull_streams_since = 6;
@@ -43,6 +49,12 @@ inline constexpr std::uint32_t restores_since = 6;
 
 /// The first version with `relayed` and `relayed_requests`. Other members need not know it.
 inline constexpr std::uint32_t relays_since = 6;
+
+/// The first version that relays requests to enter. Other members need not know it.
+inline constexpr std::uint32_t relayed_entries_since = 7;
+
+/// The first version whose voters test their links to each other. Other members need not know it.
+inline constexpr std::uint32_t voter_links_since = 7;
 
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
 /// entries and snapshots of version 1.

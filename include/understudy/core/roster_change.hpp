@@ -46,6 +46,7 @@ struct reinstate_member {
 struct pin_member {
   member_id who = {};
   bool pinned = true;
+  bool is_temporary = false; ///< prepares a leave, so the node enters again without this pin
 
   void fields(auto visit) { visit(who, pinned); }
 };

@@ -24,6 +24,7 @@ enum class call_phase : std::uint8_t {
   proposed = 3, ///< passed to this node's raft core, and possibly in the log
   reading = 4,  ///< waiting for this leader to confirm its leadership
   asking = 5,   ///< a query that was passed to this node's replica
+  parked = 6,   ///< an own command, kept until all own commands can be sent again in their order
 };
 
 /// An open request.
@@ -47,7 +48,9 @@ struct call {
   bool settling = false; ///< attempts send a `settle` request instead of the command
   bool offline = false;  ///< accepted without a known leader, and kept until there is a leader
   bool crowded = false;  ///< accepted although the window of the session was full
-  bool reconciling = false; ///< open when the node took its seat or found a leader again (S6)
+  bool reconciling = false;    ///< open when the node took its seat or found a leader again (S6)
+  request_number follows = {}; ///< as in `request`
+  std::shared_ptr<const failure> refusal = nullptr; ///< the result if `settle` finds no effect
 };
 
 /// A closed call whose result is still to be delivered.

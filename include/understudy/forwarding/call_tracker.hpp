@@ -7,6 +7,9 @@
 /// `call_tracker` numbers commands, retries them with the same number, and closes every call by its
 /// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
 /// which a call is sent.
+///
+/// The leader takes own commands only in their order (raft/command_order.hpp). So one failed
+/// attempt stops all of them. Once none is in flight, they start again with the oldest.
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>
@@ -18,6 +21,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -106,6 +110,23 @@ public:
 
   // -- attempts ----------------------------------------------------------------------------------
 
+  /// Continues with the own commands after a failed attempt, as soon as all of them are parked.
+  void regroup() {
+    if (!regroups_)
+      return;
+    auto line = calls_.select(has_number);
+    const auto is_parked = [this](ticket id) { return find(id)->phase == call_phase::parked; };
+    if (!std::ranges::all_of(line, is_parked))
+      return;
+    std::erase_if(held_, [&](ticket id) { return !find(id) || is_parked(id); });
+    std::ranges::sort(line, {}, [this](ticket id) { return command_of(id).number; });
+    if (!line.empty() && command_of(line.front()).session != window_.session())
+      return leave_session(line);
+    regroups_ = false;
+    for (const auto id : line)
+      queue(id);
+  }
+
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
     if (!window_.open() && internal_open_ == 0 && !waiting_.empty())
@@ -128,7 +149,7 @@ public:
 
   /// Numbers as many waiting commands as the session and `limit` allow, and queues them to be sent.
   void number_waiting(std::uint32_t limit) {
-    while (!waiting_.empty() && window_.open() && !window_.full(limit)) {
+    while (!regroups_ && !waiting_.empty() && window_.open() && !window_.full(limit)) {
       const auto id = waiting_.front();
       waiting_.pop_front();
       if (auto* c = calls_.find(id)) {
@@ -169,6 +190,11 @@ public:
     return c.body;
   }
 
+  /// Returns `request::follows` for the call's next attempt.
+  [[nodiscard]] request_number follows(const call& c) const {
+    return c.own ? window_.follows(std::get<command>(c.body)) : c.follows;
+  }
+
   /// Begins an attempt at another node. Returns the request to send.
   [[nodiscard]] request begin_attempt(ticket id, member_id at, instant now) {
     const auto fresh = calls_.rename(id);
@@ -183,7 +209,7 @@ public:
     c.sent_at = now;
     c.phase = call_phase::sent;
     calls_.schedule(c, std::min(c.deadline, now + time_left + options_.answer_grace));
-    return {fresh, next_body(c), time_left};
+    return {fresh, next_body(c), time_left, follows(c)};
   }
 
   /// Takes the result of an attempt, and closes the call or prepares the next attempt.
@@ -200,20 +226,25 @@ public:
     c->doubtful
         = c->doubtful || (meaning_of(code) == attempt_meaning::unknown && is_write(c->body));
     if (c->own && code == errc::session_unknown)
-      window_.lost(std::get<command>(c->body).session);
+      lose_session(command_of(id).session);
     if (step != next_step::answer && step != next_step::give_up)
       counters_.retried.add(code);
     switch (step) {
     case next_step::answer:
+      if (c->refusal && code == errc::not_applied)
+        result = tl::unexpected{*c->refusal};
       return close(id, std::move(result), retry_after);
     case next_step::again:
       return pause(id, now + options_.retry_pause);
     case next_step::later:
       return pause(id, now + std::max(retry_after, options_.retry_after));
     case next_step::renew:
-      return renew(id, *c);
+      c->doubtful = c->settling = false;
+      return hold(id);
     case next_step::settle:
       c->settling = true;
+      if (code != errc::session_unknown)
+        c->refusal = std::make_shared<const failure>(std::move(result.error()));
       return hold(id);
     case next_step::give_up:
       return close(id, tl::unexpected{in_doubt_after(std::move(result.error()))});
@@ -258,30 +289,6 @@ public:
       hold(id);
   }
 
-  /// Stops using the current session, which is closed but still has its stored replies. Commands in
-  /// doubt are settled, and unapplied commands get a new session and number. Attempts in flight
-  /// continue, which is safe because a closed session applies nothing.
-  void leave_session() {
-    const auto session = window_.session();
-    window_.lost(session);
-    for (const auto id : calls_.select([&](const call& c) {
-           return c.own && std::get<command>(c.body).session == session
-                  && (c.phase == call_phase::held || c.phase == call_phase::paused);
-         })) {
-      auto& c = *calls_.find(id);
-      if (!c.doubtful) {
-        renew(id, c);
-        continue;
-      }
-      c.settling = true;
-      resume(id);
-    }
-    std::erase_if(held_, [&](ticket id) {
-      const auto* c = calls_.find(id);
-      return !c || needs_number(*c);
-    });
-  }
-
   /// Fails the held calls that must not be forwarded again, after this node has lost leadership.
   void refuse_last_hops(member_id leader) {
     for (const auto id :
@@ -297,6 +304,7 @@ public:
     if (now < next_look_)
       return;
     const auto due = calls_.due(now);
+    bool own_is_lost = false;
     for (const auto id : due) {
       auto* c = calls_.find(id);
       if (!c)
@@ -308,6 +316,7 @@ public:
           continue;
         }
         silent(std::as_const(*c));
+        own_is_lost = own_is_lost || (c->own && now < c->deadline);
       }
       if (now >= c->deadline)
         close(id, tl::unexpected{at_deadline(*c)});
@@ -316,6 +325,10 @@ public:
       else
         hold(id);
     }
+    if (own_is_lost) // otherwise it would wait for the timeouts of its successors too
+      for (const auto id :
+           calls_.select([](const call& c) { return c.own && c.phase == call_phase::sent; }))
+        lose_attempt(id, errc::timed_out);
     if (due.empty())
       return;
     next_look_ = now + look_pause;
@@ -335,7 +348,11 @@ public:
     const auto c = calls_.remove(id);
     if (c.own) {
       --own_open_;
-      window_.close(std::get<command>(c.body));
+      const auto& written = std::get<command>(c.body);
+      const auto code = result ? errc::none : result.error().code;
+      window_.close(written, is_uncertain(code));
+      if (result || is_uncertain(code) || code == errc::reply_too_large)
+        note_effect(written);
     }
     if (c.internal) {
       --internal_open_;
@@ -379,36 +396,83 @@ private:
     return c.own && !std::get<command>(c.body).session;
   }
 
+  [[nodiscard]] static bool has_number(const call& c) { return c.own && !needs_number(c); }
+
+  [[nodiscard]] command& command_of(ticket id) { return std::get<command>(find(id)->body); }
+
   void count_refused(const call& c, errc why) {
     if (!c.last_hop)
       counters_.refused.add(why);
   }
 
+  /// Keeps a call for its next attempt.
   void hold(ticket id) {
     auto& c = *calls_.find(id);
-    c.phase = call_phase::held;
     calls_.schedule(c, c.deadline);
-    if (needs_number(c))
+    if (has_number(c)) {
+      stop_own();
+      c.phase = call_phase::parked;
+    } else if (c.own) {
       waiting_.push_back(id);
-    else
-      held_.push_back(id);
+    } else {
+      queue(id);
+    }
+  }
+
+  void queue(ticket id) {
+    find(id)->phase = call_phase::held;
+    held_.push_back(id);
   }
 
   void pause(ticket id, instant until) {
     auto& c = *calls_.find(id);
     c.phase = call_phase::paused;
     calls_.schedule(c, std::min(until, c.deadline));
+    if (c.own)
+      stop_own();
   }
 
-  /// Queues a command for a new number. It must be certain that the old number is never applied.
-  void renew(ticket id, call& c) {
-    auto& written = std::get<command>(c.body);
-    window_.close(written);
+  /// Sends no own command until `regroup` continues.
+  void stop_own() {
+    if (std::exchange(regroups_, true))
+      return;
+    for (const auto id : calls_.select(has_number))
+      if (auto& phase = find(id)->phase; phase == call_phase::held)
+        phase = call_phase::parked;
+  }
+
+  void note_effect(const command& c) {
+    if (c.session != last_effect_.first || c.number > last_effect_.second)
+      last_effect_ = {c.session, c.number};
+  }
+
+  void lose_session(session_id id) {
+    window_.lost(id);
+    stop_own();
+  }
+
+  /// Takes the next step for the open commands of a session that has ended. First settles those in
+  /// doubt. Then the unapplied commands get new numbers, before all commands without one.
+  void leave_session(const std::vector<ticket>& line) {
+    regroups_ = false;
+    for (const auto id : line)
+      if (find(id)->doubtful) {
+        regroups_ = find(id)->settling = true;
+        queue(id);
+      }
+    if (!regroups_)
+      std::for_each(line.rbegin(), line.rend(), [this](ticket id) { renew(id); });
+  }
+
+  /// Makes an unapplied command the next to get a number, unless it would follow a successor.
+  void renew(ticket id) {
+    auto& written = command_of(id);
+    if (written.session == last_effect_.first && written.number < last_effect_.second)
+      return close(id, fail(errc::not_applied, "its session has ended after a later command"));
     written.session = {};
     written.number = {};
-    c.doubtful = false;
-    c.settling = false;
-    hold(id);
+    find(id)->phase = call_phase::held;
+    waiting_.push_front(id);
   }
 
   void end_internal(const call& c, const expected<reply>& result) {
@@ -421,7 +485,7 @@ private:
   /// Takes the result of `resume_session`. A rejected session stays portable.
   void end_resuming(session_id successor, errc code) {
     if (code == errc::session_unknown)
-      window_.lost(successor);
+      lose_session(successor);
     else if (code == errc::none || code == errc::rejected)
       resumed_ = successor;
   }
@@ -452,6 +516,9 @@ private:
   std::vector<ticket> held_;    ///< to be sent
   std::vector<ticket> sending_; ///< used only in `each_held`, which reuses its capacity
   std::deque<ticket> waiting_;  ///< commands that need a number
+  bool regroups_ = false;       ///< own commands wait for `regroup`
+  /// The newest closed own command that may have been applied.
+  std::pair<session_id, request_number> last_effect_ = {};
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
   session_id resumed_ = {};  ///< the last session for which `resume_session` has a final result

@@ -29,7 +29,7 @@ public:
   void opened(session_id id) {
     session_ = id;
     base_ = request_number{1};
-    closed_.clear();
+    numbers_.clear();
   }
 
   /// Drops the current session if it is `id`.
@@ -42,7 +42,7 @@ public:
   [[nodiscard]] session_id session() const { return session_; }
 
   /// Returns true if the next number would be `limit` or more above the oldest open number.
-  [[nodiscard]] bool full(std::uint32_t limit) const { return closed_.size() >= limit; }
+  [[nodiscard]] bool full(std::uint32_t limit) const { return numbers_.size() >= limit; }
 
   /// Returns the number below which all numbers are closed.
   [[nodiscard]] request_number answered_below() const { return base_; }
@@ -51,8 +51,8 @@ public:
   void number(command& c) {
     UNDERSTUDY_ASSERT(open() && !c.session, "a command is numbered once, in an open session");
     c.session = session_;
-    c.number = base_ + closed_.size();
-    closed_.push_back(false);
+    c.number = base_ + numbers_.size();
+    numbers_.push_back(fate::open);
   }
 
   /// Updates `answered_below` in an open command, for its next attempt.
@@ -61,21 +61,31 @@ public:
       c.answered_below = base_;
   }
 
+  /// Returns the number after the last predecessor of `c` that may still be applied.
+  [[nodiscard]] request_number follows(const command& c) const {
+    auto first = c.number;
+    while (c.session == session_ && first > base_ && numbers_[first - base_ - 1] == fate::final)
+      first = first.previous();
+    return first;
+  }
+
   /// Closes the number of `c`, because its caller no longer waits for a reply.
-  void close(const command& c) {
+  void close(const command& c, bool is_in_doubt = false) {
     if (!c.session || c.session != session_ || c.number < base_)
       return;
     const auto position = static_cast<std::size_t>(c.number - base_);
-    UNDERSTUDY_ASSERT(position < closed_.size(), "only assigned numbers are closed");
-    closed_[position] = true;
-    for (; !closed_.empty() && closed_.front(); ++base_)
-      closed_.pop_front();
+    UNDERSTUDY_ASSERT(position < numbers_.size(), "only assigned numbers are closed");
+    numbers_[position] = is_in_doubt ? fate::in_doubt : fate::final;
+    for (; !numbers_.empty() && numbers_.front() != fate::open; ++base_)
+      numbers_.pop_front();
   }
 
 private:
+  enum class fate : std::uint8_t { open, in_doubt, final };
+
   session_id session_ = {};
   request_number base_{1};
-  std::deque<bool> closed_; ///< from `base_` on; the first is open
+  std::deque<fate> numbers_; ///< from `base_` on; the first is open
 };
 
 } // namespace understudy

@@ -144,6 +144,7 @@ public:
 
   void settle(instant now, outbox& out) {
     calls_.look_at_due(now, [&](const call& c) { leave(c.at, now); });
+    calls_.regroup();
     calls_.want_session(now);
     calls_.number_waiting(options_.window);
     if (closing_)

@@ -17,8 +17,8 @@ struct call_counters {
 /// The outcomes of reconciled calls.
 struct reconcile_counters {
   std::uint64_t taken = 0;
-  std::uint64_t applied_before = 0; ///< applied by an earlier attempt
-  std::uint64_t applied_after = 0;  ///< applied since; for a client, possibly by an earlier attempt
+  std::uint64_t applied_before = 0; ///< applied before the seat was taken, or the leader found
+  std::uint64_t applied_after = 0;  ///< applied since; before protocol 6, possibly earlier
   std::uint64_t not_applied = 0;    ///< certainly not applied; the caller received the reason
   std::uint64_t unknown = 0;        ///< the outcome stayed unknown, as after a missed deadline
 

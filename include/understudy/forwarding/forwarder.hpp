@@ -133,8 +133,9 @@ public:
   }
 
   void on(proposed& m, instant now, outbox&) {
-    serving_.on(
-        m, [&](ticket id) { calls_.end_attempt(id, tl::unexpected{m.why}, interval{0}, now); });
+    serving_.on(m, [&](ticket id, const failure& why) {
+      calls_.end_attempt(id, tl::unexpected{why}, interval{0}, now);
+    });
   }
 
   void on(read_ready& m, instant now, outbox& out) {
@@ -173,7 +174,7 @@ public:
                          interval{0}, now);
       return;
     }
-    const auto age = data_age(view(), now);
+    const auto age = data_age(view(), now, m.applied);
     if (m.result && is_too_old(asked, age))
       return fresh_.is_expected(now) ? fresh_.hold(m.id)
                                      : calls_.close(m.id, fail(errc::stale, {}, view().leader));
@@ -203,14 +204,14 @@ public:
     members_.forget(m.who);
   }
 
-  /// Handles this node's eviction. Its own roster may lack the eviction, and may list only members
-  /// that have stopped.
+  /// Completes the open calls of an evicted node through the remaining members, as a client would.
+  /// Its own roster may lack the eviction, and may list only members that have stopped.
   void on(sent_away& m, instant, outbox&) {
     if (!membership_.note_eviction())
       return;
     auto to_ask = roster() ? roster()->voters : std::vector<member_id>{};
     to_ask.push_back(m.leader);
-    end_membership(to_ask);
+    finder_.ask_around(to_ask);
   }
 
   /// Refuses new calls and lets the open calls finish, because the node is about to stop. Watchers
@@ -233,6 +234,7 @@ public:
         finder_.silent(c.at);
     });
     reconcile_offline();
+    calls_.regroup();
     number_own(now, out);
     send_held(now, out);
     serving_.flush(out);
@@ -300,6 +302,7 @@ private:
     for (auto& r : batch) {
       auto c = blank;
       c.caller = r.id;
+      c.follows = r.follows;
       c.body = std::move(r.body);
       c.deadline = calls_.deadline_for(r.time_left, now);
       take(std::move(c), now, out);
@@ -366,7 +369,7 @@ private:
     const auto& asked = std::get<query>(c.body);
     if (asked.consistency == consistency::local && asked.age_max > interval{0})
       fresh_.wanted(roster() && !has_vote(*roster(), self_), now, out);
-    if (is_too_old(asked, data_age(view(), now)) && !fresh_.is_expected(now))
+    if (!view().leads && is_too_old(asked, data_age(view(), now)) && !fresh_.is_expected(now))
       return calls_.refuse(c, errc::stale, "", view().leader);
     const auto at_least = asked.consistency == consistency::session ? asked.at_least : log_index{};
     if (const auto id = calls_.admit(std::move(c)))
@@ -375,7 +378,7 @@ private:
 
   /// Returns true if a watcher has all changes of this node, but the cluster may have many more.
   [[nodiscard]] bool is_cut_off_watch(const query& asked, log_index applied, interval age) const {
-    if (age <= 10 * options_.suspect_after || !wire::is_watch(asked.body))
+    if (view().leads || age <= 10 * options_.suspect_after || !wire::is_watch(asked.body))
       return false;
     const auto watch = wire::decode_watch_request(asked.body);
     return watch && watch->from > applied;
@@ -393,16 +396,7 @@ private:
     if (news.seated)
       reconciling_.begin(committed.index, calls_, [](const call&) { return true; });
     if (news.removed)
-      end_membership(committed.content->voters);
-  }
-
-  /// Completes the open calls through the remaining members, as a client would. The cluster closes
-  /// the session of the node's enter entry. The calls in a later session learn of its end from
-  /// their replies.
-  void end_membership(const std::vector<member_id>& to_ask) {
-    if (calls_.window().open() && calls_.window().session() == membership_.session())
-      calls_.leave_session();
-    finder_.ask_around(to_ask);
+      finder_.ask_around(committed.content->voters);
   }
 
   /// Reconciles the commands that were accepted offline, once a leader is known.
@@ -476,7 +470,7 @@ private:
       // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
                        payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
-                       c.last_hop);
+                       c.last_hop, calls_.follows(c));
     } else {
       c.phase = call_phase::reading;
       serving_.read(id);

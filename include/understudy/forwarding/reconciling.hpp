@@ -8,11 +8,8 @@
 /// write through the log, so committed data is never overwritten and nothing is applied twice:
 ///
 /// - A write that was sent to the current leader is counted when its reply arrives.
-/// - For a write that an earlier attempt may have applied, the node first sends `settle`. That
-///   returns the stored reply or uses up the number. In the second case the node resends the
-///   command under a new number. A plain retry would be as safe, but its reply does not distinguish
-///   the two cases.
-/// - A client's command is retried under the number that the client gave it.
+/// - A write that an earlier attempt may have applied is sent again under its number, and so keeps
+///   its place among the commands of its caller. The reply has the index at which it was applied.
 /// - A write that was waiting for a leader is sent.
 
 #include <understudy/core/outbox.hpp>
@@ -45,8 +42,6 @@ public:
       ++open_;
       ++run_.taken;
       ++total_.taken;
-      if (c.own && c.doubtful)
-        settle_first(id, calls);
       calls.resume(id);
     }
   }
@@ -74,18 +69,6 @@ public:
   [[nodiscard]] const reconcile_counters& total() const { return total_; }
 
 private:
-  /// Makes further attempts send `settle`. Abandons an attempt at another node, because its reply
-  /// would look like the reply to `settle`. Skips a call that this node has proposed, because it
-  /// has its place in the log and its outcome follows soon.
-  static void settle_first(ticket id, call_tracker& calls) {
-    auto& c = *calls.find(id);
-    if (c.settling || c.phase == call_phase::proposed)
-      return;
-    if (c.phase == call_phase::sent)
-      calls.lose_attempt(id);
-    c.settling = true;
-  }
-
   using counter = std::uint64_t reconcile_counters::*;
 
   [[nodiscard]] counter end_of(const ended_call& e) const {

@@ -24,6 +24,7 @@ enum class attempt_meaning : std::uint8_t {
   elsewhere,    ///< this node could not serve the request, but another node can
   unknown,      ///< the request may have been applied
   session_gone, ///< the session is not open, so this attempt applied nothing
+  early, ///< the leader lacks an earlier command, which only the owner of the session can send
 };
 
 /// Classifies an error code.
@@ -51,6 +52,8 @@ enum class attempt_meaning : std::uint8_t {
     return attempt_meaning::unknown;
   case errc::session_unknown:
     return attempt_meaning::session_gone;
+  case errc::out_of_order:
+    return attempt_meaning::early;
   case errc::none:
   case errc::invalid_option:
   case errc::cluster_exists:
@@ -88,7 +91,7 @@ enum class next_step : std::uint8_t {
   answer,  ///< hand the result to the caller
   again,   ///< retry soon
   later,   ///< retry when there may be space
-  renew,   ///< certainly not applied: use a new number, and a new session if needed
+  renew,   ///< certainly not applied in its session, which has ended: use a new session
   settle,  ///< determine the outcome through the log
   give_up, ///< fail with `outcome_unknown`
 };
@@ -98,7 +101,7 @@ enum class next_step : std::uint8_t {
   switch (meaning_of(code)) {
   case attempt_meaning::final_word:
     if (c.settling && code == errc::not_applied)
-      return next_step::renew;
+      return c.refusal ? next_step::answer : next_step::renew;
     return c.settling && code == errc::already_answered ? next_step::give_up : next_step::answer;
   case attempt_meaning::refused:
     if (!c.doubtful)
@@ -113,6 +116,10 @@ enum class next_step : std::uint8_t {
     return next_step::again;
   case attempt_meaning::unknown:
     return next_step::again;
+  case attempt_meaning::early:
+    if (c.own)
+      return next_step::again;
+    return c.doubtful ? next_step::give_up : next_step::answer;
   case attempt_meaning::session_gone:
     if (c.settling)
       return next_step::give_up;
@@ -137,7 +144,7 @@ enum class next_step : std::uint8_t {
 [[nodiscard]] inline failure at_deadline(const call& c) {
   if (in_doubt(c))
     return {errc::outcome_unknown, "the deadline passed with the request in flight"};
-  if (c.phase != call_phase::held && c.phase != call_phase::paused)
+  if (c.phase != call_phase::held && c.phase != call_phase::paused && c.phase != call_phase::parked)
     return {errc::timed_out, "the deadline passed before a reply arrived"};
   if (c.crowded && !std::get<command>(c.body).session)
     return {errc::overloaded, "earlier commands have filled session_window until the deadline"};

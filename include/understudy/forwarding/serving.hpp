@@ -29,9 +29,11 @@ namespace understudy {
 class serving {
 public:
   /// Adds a write to the next batch. `forwarded`: it comes from another node.
-  void propose(ticket id, std::shared_ptr<const payload> what, bool forwarded = false) {
+  void propose(ticket id, std::shared_ptr<const payload> what, bool forwarded = false,
+               request_number follows = {}) {
     has_forwarded_ = has_forwarded_ || forwarded;
     collected_.push_back(id);
+    follows_.push_back(follows);
     payloads_.push_back(std::move(what));
   }
 
@@ -42,7 +44,7 @@ public:
   void flush(outbox& out) {
     if (!collected_.empty()) {
       out.tell(propose_notice{++last_batch_, std::exchange(payloads_, {}),
-                              std::exchange(has_forwarded_, false)});
+                              std::exchange(has_forwarded_, false), std::exchange(follows_, {})});
       batches_.push_back({last_batch_, std::exchange(collected_, {})});
     }
     if (!reading_.empty()) {
@@ -51,8 +53,8 @@ public:
     }
   }
 
-  /// Takes the core's reply to a batch. Calls `refused(ticket)` for each call that is not in the
-  /// log.
+  /// Takes the core's reply to a batch. Calls `refused(ticket, failure)` for each call that is not
+  /// in the log.
   template <class Refused> void on(const proposed& m, Refused refused) {
     const auto found = std::find_if(batches_.begin(), batches_.end(),
                                     [&](const auto& b) { return b.name == m.batch; });
@@ -63,10 +65,16 @@ public:
     UNDERSTUDY_ASSERT(m.count <= batch.size(), "the core proposes no more than the batch");
     UNDERSTUDY_ASSERT(m.count == 0 || in_log_.empty() || in_log_.back().index < m.first,
                       "within a term the log only grows");
+    std::size_t skipped = 0;
     for (std::size_t i = 0; i < m.count; ++i)
-      in_log_.push_back({m.first + i, batch[i]});
+      if (skipped < m.early.size() && m.early[skipped] == i)
+        ++skipped;
+      else
+        in_log_.push_back({m.first + (i - skipped), batch[i]});
+    for (const auto i : m.early)
+      refused(batch[i], failure{errc::out_of_order});
     for (std::size_t i = m.count; i < batch.size(); ++i)
-      refused(batch[i]);
+      refused(batch[i], m.why);
   }
 
   /// Takes the outcomes of applied entries. Calls `done(ticket, outcome&)` for each queued call
@@ -101,6 +109,7 @@ public:
         for (const auto id : batch.calls)
           lost(id);
     payloads_.clear();
+    follows_.clear();
     for (auto* list : {&collected_, &reading_})
       for (const auto id : std::exchange(*list, {}))
         lost(id);
@@ -120,6 +129,7 @@ private:
 
   std::vector<ticket> collected_;
   std::vector<std::shared_ptr<const payload>> payloads_; ///< of `collected_`
+  std::vector<request_number> follows_;                  ///< of `collected_`
   std::vector<ticket> reading_;
   std::deque<batch_of_calls> batches_; ///< sent to the core, which has yet to reply
   std::deque<waiting_call> in_log_;    ///< by index

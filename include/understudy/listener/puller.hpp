@@ -61,6 +61,7 @@ public:
     }
     if (!stream_->is_next(m))
       return stream_.reset();
+    const auto sent_by = std::min(now, timeout()); // this process may have been paused
     const auto asked_from = stream_->end();
     const bool is_first = stream_->is_new();
     const bool has_more = m.has_more();
@@ -69,6 +70,8 @@ public:
     ++(from == view_.leader ? counters_.from_leader : counters_.from_followers);
     source_commit_ = std::max(source_commit_, m.commit);
     follows_snapshot_ = m.chunk || (follows_snapshot_ && has_more);
+    transfer_until_
+        = follows_snapshot_ ? now + transfer_timeouts * options_.source_timeout : instant{};
     switch (m.verdict) {
     case pull_verdict::entries:
       take_entries(from, asked_from, is_first, m, now, out);
@@ -90,8 +93,8 @@ public:
       stream_.reset();
     note_leader(m.leader); // a refusing source may name the only usable source
     // Sent after the entries, because a new term makes the core forget the leader.
-    out.tell(leader_hint{m.leader, m.term, now - m.leader_silent, m.commit,
-                         in_reserve_ ? options_.idle_wait : interval{0}});
+    out.tell(leader_hint{m.leader, m.term, sent_by - m.leader_silent, m.commit,
+                         in_reserve_ ? options_.idle_wait : interval{0}, m.trails});
   }
 
   void on(core_view& v, instant, outbox&) {
@@ -122,7 +125,7 @@ public:
     if (lost.gone)
       choice_.gone(lost.who, now);
     else
-      choice_.failed(lost.who, now);
+      interrupted(lost.who, now);
     if (stream_ && stream_->source() == lost.who)
       stream_.reset();
   }
@@ -146,7 +149,7 @@ public:
     if (now >= timeout()) {
       ++counters_.silent;
       size_.missed();
-      choice_.failed(stream_->source(), now);
+      interrupted(stream_->source(), now, options_.source_timeout);
       stream_.reset();
     }
     // An open request runs until its timeout. Otherwise occasional contact with the leader would
@@ -181,6 +184,18 @@ public:
   [[nodiscard]] const puller_counters& counters() const { return counters_; }
 
 private:
+  /// Number of source timeouts for which a node waits for the source of its snapshot.
+  static constexpr int transfer_timeouts = 6;
+
+  /// Handles a timeout or a lost connection. Other sources have other snapshots, so a transfer
+  /// would begin again there.
+  void interrupted(member_id who, instant now, interval waited = {}) {
+    if (who == source_ && now < transfer_until_)
+      retry_at_ = now + options_.backoff_min;
+    else
+      choice_.failed(who, now, waited);
+  }
+
   /// Returns the time at which the source counts as silent; the maximum if no reply is awaited.
   [[nodiscard]] instant timeout() const {
     if (!stream_ || stream_->awaited() == 0)
@@ -223,6 +238,8 @@ private:
   }
 
   void ask(instant now, outbox& out) {
+    if (now < retry_at_)
+      return out.wake(retry_at_);
     note_leader(view_.leader, view_.leader_heard);
     const auto pick = choice_.pick(now, last_leader_, stored_.received > 0 || follows_snapshot_);
     if (!pick)
@@ -235,6 +252,7 @@ private:
     wait_ = idles ? std::max(options_.wait, options_.idle_wait) : options_.wait;
     if (pick->source != source_) {
       source_ = pick->source;
+      transfer_until_ = {};
       const auto& roster = newest_roster().content;
       out.tell(node_event{.what = node_event::kind::source_changed,
                           .who = source_,
@@ -277,7 +295,7 @@ private:
     // more entries. Otherwise nodes that missed a change would ask each other forever (M20).
     const bool elsewhere = !m.leader || m.leader_silent >= options_.leaderless_after
                            || view_.leader_commit > stored_.commit;
-    if (!news && elsewhere)
+    if ((!news && elsewhere) || (m.trails >= options_.leaderless_after && !m.has_more()))
       choice_.failed(from, now);
     else
       choice_.succeeded(from);
@@ -344,6 +362,8 @@ private:
   std::size_t unstored_ = 0; ///< replies that wait for a `stored_through` from the core
   std::optional<pull_stream> stream_;
   bool follows_snapshot_ = false; ///< only the source of the snapshot may have the entries after it
+  instant transfer_until_ = {};   ///< end of the wait for a silent source of a snapshot
+  instant retry_at_ = {};
   generation last_ask_;
   member_id source_ = {};
   log_index source_commit_ = {};

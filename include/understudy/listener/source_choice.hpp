@@ -11,6 +11,9 @@
 ///
 /// The nearest followers that reply take turns: those in this node's zone, or those that
 /// `puller_options::distance` selects. The leader still comes after all followers.
+///
+/// A timeout may outlast the pause of a failed source. So a source that has failed also waits for
+/// the end of the round, in which the node tries all other voters and one of the other members.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/listener/options.hpp>
@@ -84,13 +87,17 @@ public:
     if (sources_.empty())
       return std::nullopt;
     if (const auto* current = find(sources_, current_); current && current->can_help(now)) {
+      if (is_sound(current_) && now >= round_ends_)
+        end_round();
       const bool preferred = (current->votes && current_ != leader) || !next_in_turn(now, leader);
       if (stay || (now < turn_ends_ && preferred))
         return source_pick{current_, now};
     }
-    const auto* next = next_in_turn(now, leader);
-    if (const auto* leading = find(sources_, leader); !next && leading && leading->can_help(now))
-      next = leading;
+    const auto* next = next_in_round(now, leader);
+    if (!next) {
+      end_round();
+      next = next_in_round(now, leader);
+    }
     if (!next)
       next = last_resort(now);
     if (next) {
@@ -105,13 +112,17 @@ public:
     return source_pick{oldest->id, not_before};
   }
 
-  /// Records that `id` timed out, was disconnected, or had no usable data.
-  void failed(member_id id, instant now) {
+  /// Records that `id` timed out, was disconnected, or had no usable data. If the node has `waited`
+  /// for it in vain, a source that works keeps its turn for at least as long.
+  void failed(member_id id, instant now, interval waited = {}) {
     auto* s = find(sources_, id);
     if (!s)
       return;
     const auto doubled = s->pause == interval{0} ? options_.backoff_min : s->pause * 2;
     s->pause = std::min(doubled, options_.backoff_max);
+    s->tried = true;
+    had_timeout_ = had_timeout_ || (waited > interval{0} && s->votes && !s->gone);
+    round_ends_ = std::max(round_ends_, now + waited);
     s->failed = now;
     s->rests_until = now + s->pause;
   }
@@ -150,11 +161,12 @@ private:
     std::uint32_t distance = 0; ///< see `distance_of`
     bool gone = false;          ///< its process has ended, as far as this node knows
     interval pause{0};          ///< current backoff; 0: no failure since the last usable reply
+    bool tried = false;         ///< has failed in this round
     instant failed = {};
     instant rests_until = {};
 
     [[nodiscard]] bool rested(instant now) const { return now >= rests_until; }
-    [[nodiscard]] bool can_help(instant now) const { return !gone && rested(now); }
+    [[nodiscard]] bool can_help(instant now) const { return !gone && !tried && rested(now); }
   };
 
   struct ended {
@@ -172,6 +184,21 @@ private:
   [[nodiscard]] static auto find(Sources& in, member_id id) -> decltype(in.data()) {
     const auto found = std::find_if(in.begin(), in.end(), [&](auto& s) { return s.id == id; });
     return found == in.end() ? nullptr : &*found;
+  }
+
+  /// Returns the best source that has not failed in this round, or null.
+  [[nodiscard]] const source* next_in_round(instant now, member_id leader) {
+    if (const auto* follower = next_in_turn(now, leader))
+      return follower;
+    if (const auto* leading = find(sources_, leader); leading && leading->can_help(now))
+      return leading;
+    return std::exchange(had_timeout_, false) ? last_resort(now) : nullptr;
+  }
+
+  void end_round() {
+    had_timeout_ = false;
+    for (auto& s : sources_)
+      s.tried = false;
   }
 
   /// Returns the nearest available follower, or null. Among equals, picks the first after the
@@ -201,19 +228,16 @@ private:
     }
   }
 
-  /// Returns a member last known as a listener, or else as gone; null if all are in backoff. These
+  /// Returns a member last known as a listener or as gone; null if all are in backoff. These
   /// members take turns, because some may have restarted.
   [[nodiscard]] const source* last_resort(instant now) const {
-    for (const bool gone : {false, true}) {
-      const source* longest_ago = nullptr;
-      for (const auto& s : sources_)
-        if (s.gone == gone && (gone || !s.votes) && s.rested(now)
-            && (!longest_ago || s.failed < longest_ago->failed))
-          longest_ago = &s;
-      if (longest_ago)
-        return longest_ago;
-    }
-    return nullptr;
+    const source* longest_ago = nullptr;
+    for (const auto& s : sources_)
+      if ((s.gone || !s.votes) && s.rested(now)
+          && (!longest_ago
+              || std::pair{s.failed, s.gone} < std::pair{longest_ago->failed, longest_ago->gone}))
+        longest_ago = &s;
+    return longest_ago;
   }
 
   /// Returns the start of the search. This node's random id spreads listeners over the sources.
@@ -234,6 +258,8 @@ private:
   std::vector<ended> gone_ = {}; ///< the latest ended processes, even if in no roster yet
   member_id current_ = {};
   instant turn_ends_ = {};
+  instant round_ends_ = {};  ///< earliest time at which a working source ends the round
+  bool had_timeout_ = false; ///< a voter has timed out, so the round includes a `last_resort`
 };
 
 } // namespace understudy

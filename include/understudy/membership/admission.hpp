@@ -37,6 +37,8 @@ inline void describe_cluster(const core_view& view, census_reply& reply) {
   reply.leader_address = leader_address(view);
   if (!view.leads || view.term_committed) // a new leader does not know yet what is committed
     reply.committed = view.committed.index;
+  if (view.leads)
+    reply.applied = view.applied;
 }
 
 /// Requests to enter, from their arrival to the reply. Open requests end with the leadership,

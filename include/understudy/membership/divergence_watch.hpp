@@ -8,7 +8,9 @@
 /// The leader replies with its own, and both replicas compare (replica/applied_digests.hpp). Two
 /// members cannot tell which of them is wrong, so both report the difference, and both continue.
 ///
-/// Listeners that are not next in line compare with a follower, to spare the leader.
+/// Listeners that are not next in line compare with the followers in turn, to spare the leader. The
+/// first comparison is with the leader, because a follower may be the source of the listener's
+/// data.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/notices.hpp>
@@ -19,6 +21,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,7 +52,8 @@ public:
     s.out.wake(next_);
   }
 
-  static void heard(member_id from, digest_report& theirs, monitor_context s) {
+  void heard(member_id from, digest_report& theirs, monitor_context s) {
+    has_reply_ = has_reply_ || theirs.is_reply;
     if (find(s.roster(), from) && !theirs.sums.empty() && theirs.sums.size() <= sums_max)
       s.out.tell(compare_digests{from, std::move(theirs)});
   }
@@ -73,18 +77,24 @@ public:
   [[nodiscard]] const std::vector<divergence>& found() const { return found_; }
 
 private:
+  static constexpr std::uint64_t leader_tries = 3; ///< the link to the leader may be broken
+
   /// Returns the member to compare with. This node's random id spreads the listeners.
-  [[nodiscard]] static member_id partner(const monitor_context& s) {
+  [[nodiscard]] member_id partner(const monitor_context& s) {
     auto followers = s.roster().voters;
     std::erase_if(followers, [&](member_id id) {
       return id == s.view.leader || !knows_protocol(s.roster(), id, digests_since);
     });
-    if (followers.empty() || !is_in_reserve(s.roster(), s.self))
+    const auto turn = turns_++;
+    if ((!has_reply_ && turn < leader_tries) || followers.empty()
+        || !is_in_reserve(s.roster(), s.self))
       return s.view.leader;
-    return followers[s.self.value % followers.size()];
+    return followers[(s.self.value + turn) % followers.size()];
   }
 
   bool samples_;
+  bool has_reply_ = false;
+  std::uint64_t turns_ = 0;
   instant next_ = {};
   std::vector<divergence> found_ = {};
 };

@@ -9,6 +9,9 @@
 /// A node that has pulled a roster also asks the voters in it, because its seeds may be gone by
 /// then.
 ///
+/// If the leader does not reply, the node asks the members that do. A voter passes the request on,
+/// and replies itself once it has committed the admission.
+///
 /// A member without contact to a leader asks in the same way, because the members that it knows may
 /// have been replaced. It receives the current roster, or learns that it was evicted.
 
@@ -26,6 +29,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -51,6 +55,8 @@ public:
       return out.wake(in_touch_ + options_->entering_patience);
     if (is_kept_out())
       complain(now, out);
+    for (const auto via : std::exchange(detours_, {}))
+      ask(via, out);
     if (now >= next_try_)
       hops_ = 0;
     if (now >= next_try_ || follows_) {
@@ -58,6 +64,19 @@ public:
       next_try_ = now + backoff_.next(random);
     }
     out.wake(next_try_);
+  }
+
+  /// Repeats the request through the voters, if a voter has reported the admission. The leader then
+  /// knows that this node runs while it catches up.
+  void remind_through_voters(interval pause, instant now, outbox& out) {
+    if (!is_relayed_)
+      return;
+    if (now >= next_reminder_) {
+      next_reminder_ = now + pause;
+      for (const auto via : voters_)
+        ask(via, out);
+    }
+    out.wake(next_reminder_);
   }
 
   /// Updates the addresses of a seed. The node asks new addresses immediately.
@@ -79,7 +98,7 @@ public:
       return who == options_->self.id || outsiders_.contains(who);
     });
     if (is_lost)
-      cluster_ = {}, leader_ = {}, since_ = {}, asked_ = false;
+      cluster_ = {}, leader_ = {}, since_ = {}, asked_ = false, detours_ = {};
   }
 
   /// Records why a seed refuses connections from this node.
@@ -115,6 +134,8 @@ public:
 
   /// Takes a node's reply about its cluster. Returns an error that ends all attempts, if any.
   [[nodiscard]] std::optional<failure> heard(member_id from, const census_reply& reply) {
+    if (from == silent_)
+      silent_ = {};
     if (!reply.cluster)
       return std::nullopt;
     const bool is_member = is_from_member(reply);
@@ -134,6 +155,11 @@ public:
       return std::nullopt;
     }
     cluster_ = reply.cluster;
+    if (!accepted_ && reply.leader && reply.leader == silent_ && from != silent_
+        && reply.committed != log_index{}) {
+      since_ = asked_ ? since_ : std::max(since_, reply.committed);
+      detours_.insert(from);
+    }
     follow(reply.leader, learn_since(from, reply));
     return std::nullopt;
   }
@@ -143,6 +169,8 @@ public:
                                              outbox& out) {
     switch (reply.code) {
     case errc::none:
+      if (!accepted_)
+        is_relayed_ = silent_ && from != reply.leader;
       accept(reply.roster, now, out);
       return std::nullopt;
     case errc::removed:
@@ -158,7 +186,8 @@ public:
         return std::nullopt;
       return failure{reply.code, reply.detail, reply.leader};
     case errc::not_leader:
-      lost(from);
+      if (leader_ == from)
+        leader_ = {};
       follow(reply.leader, false);
       return std::nullopt;
     default:
@@ -184,7 +213,7 @@ public:
   /// again.
   void lost(member_id who) {
     if (leader_ == who)
-      leader_ = {};
+      silent_ = std::exchange(leader_, {});
   }
 
   /// Returns the cluster to enter, once a member of it has replied. The node reports no other
@@ -245,17 +274,21 @@ private:
     return true;
   }
 
+  void ask(member_id whom, outbox& out) {
+    asked_ = true;
+    out.send(whom, enter_request{.cluster = meant(), .newcomer = options_->self, .since = since_});
+  }
+
   void attempt(const configuration* known, outbox& out) {
     follows_ = false;
     if (leader_ && tries_ < tries_max) {
       ++tries_;
       if (since_ == log_index{})
         return out.send(leader_, census_request{});
-      asked_ = true;
-      return out.send(
-          leader_, enter_request{.cluster = meant(), .newcomer = options_->self, .since = since_});
+      return ask(leader_, out);
     }
-    leader_ = {};
+    if (leader_)
+      silent_ = std::exchange(leader_, {});
     auto all = seeds_.places();
     if (known)
       for (const auto& m : known->members)
@@ -297,6 +330,7 @@ private:
       return;
     arrived(*self, roster.content->cluster);
     accepted_at_ = roster.index;
+    voters_ = roster.content->voters;
     out.tell(entered_cluster{.cluster = cluster_, .entered = self->entered, .roster = roster});
   }
 
@@ -308,6 +342,11 @@ private:
   log_index since_ = {};               ///< see `enter_request`; a member uses its own entry
   bool asked_ = false;                 ///< has asked for admission, so `since_` stays
   member_id leader_ = {};
+  member_id silent_ = {};              ///< a leader that has not replied
+  std::set<member_id> detours_ = {};   ///< the members to ask in its place
+  bool is_relayed_ = false;            ///< one of them has reported the admission
+  std::vector<member_id> voters_ = {}; ///< in the roster of `accepted_at_`
+  instant next_reminder_ = {};
   int tries_ = 0;        ///< tries at this leader
   int hops_ = 0;         ///< hints followed since the last regular try
   bool follows_ = false; ///< the next try follows a hint without a pause

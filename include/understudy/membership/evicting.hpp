@@ -14,7 +14,8 @@
 /// is ready and all of them stay.
 ///
 /// A member that still sends messages through a voter is not evicted, because its callers depend on
-/// it. If it votes, its successor takes the seat, and the member stays as a listener.
+/// it. If it votes, its successor takes the seat, and the member stays as a listener. It keeps the
+/// seat if the cluster would otherwise no longer survive the loss of any zone.
 ///
 /// The monitor's view may be old. So the core checks that the configuration is unchanged, and that
 /// a required successor is ready. If one listener takes the seat, the core performs the whole
@@ -31,6 +32,7 @@
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
+#include <understudy/roster/survival.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -74,13 +76,29 @@ public:
             = m.status == standing::present ? (this->*judge)(m, s) : std::nullopt) {
           if (judge == &evictor::why_gone || !is_only_relayed(m.id, s))
             return evict(m.id, *found, giver, s);
-          if (const auto next = has_vote(s.roster(), m.id) ? ready_successor(m, s) : member_id{})
+          if (const auto next = has_vote(s.roster(), m.id) ? ready_successor(m, s) : member_id{};
+              next && keeps_survival(s.roster(), m.id, next))
             return unseat(m.id, next, s);
         }
   }
 
   /// Returns true while a mark is not in the log yet. The voters must not change until then.
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
+
+  /// Returns true while the time runs after which a silent or broken voter loses its seat. A new
+  /// leader would begin it again. It ends when a successor should have been ready for long enough.
+  [[nodiscard]] bool times_a_voter(const monitor_context& s) const {
+    const auto is_timed = [&](member_id id) {
+      const auto unfit = std::ranges::find(unfit_, id, &unfit_voter::id);
+      if (id == s.self || (unfit == unfit_.end() && detail::is_in_contact(s.view, id))
+          || (is_only_relayed(id, s) && survive_any_zone(s.roster(), s.roster().voters)))
+        return false;
+      const auto since = unfit != unfit_.end() ? unfit->since : s.signs.last(id);
+      return s.now - since < 2 * evict_after(s) + options_->catch_up_limit
+             && (is_one_too_many(s) || !successors(*find(s.roster(), id), s).empty());
+    };
+    return std::ranges::any_of(s.roster().voters, is_timed);
+  }
 
   /// Returns the members that would take the seat of a voter that has been silent for a while. They
   /// do not ask for it themselves, so the leader brings them up to date.
@@ -159,10 +177,21 @@ private:
     requested_ = {who, s.label(who) + " " + found.why};
   }
 
-  void unseat(member_id who, member_id successor, monitor_context& s) {
-    auto voters = s.roster().voters;
+  [[nodiscard]] static std::vector<member_id> swapped(std::vector<member_id> voters, member_id who,
+                                                      member_id successor) {
     std::erase(voters, who);
     voters.push_back(successor);
+    return voters;
+  }
+
+  [[nodiscard]] static bool keeps_survival(const configuration& in, member_id who,
+                                           member_id successor) {
+    return !survive_any_zone(in, in.voters)
+           || survive_any_zone(in, swapped(in.voters, who, successor));
+  }
+
+  void unseat(member_id who, member_id successor, monitor_context& s) {
+    const auto voters = swapped(s.roster().voters, who, successor);
     const auto base = s.view.newest.index;
     change_voters change{.base = base, .voters = voters, .id = slot_.begin(s.tickets, base)};
     if (const auto zone = zone_of(s.roster(), who); zone != zone_of(s.roster(), successor)) {

@@ -25,13 +25,13 @@ public:
   explicit hand_back(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// `planned` is the newest result of plan().
-  void pump(monitor_context s, const std::optional<plan_result>& planned) {
+  /// `planned` is the newest result of plan(). With `must_stay`, only an evicted leader hands over.
+  void pump(monitor_context s, const std::optional<plan_result>& planned, bool must_stay) {
     if (!s.is_firm()) {
       told_ = {};
       return;
     }
-    const auto why = reason(s, planned);
+    const auto why = reason(s, planned, must_stay);
     const auto to = why.empty() ? member_id{} : best_successor(s.view, s.self);
     if (!to) {
       told_ = {};
@@ -48,12 +48,12 @@ public:
 
 private:
   /// Returns the reason to hand back now, or an empty text.
-  [[nodiscard]] static std::string reason(const monitor_context& s,
-                                          const std::optional<plan_result>& planned) {
+  [[nodiscard]] static std::string
+  reason(const monitor_context& s, const std::optional<plan_result>& planned, bool must_stay) {
     const auto& now = *s.view.newest.content;
     if (const auto* own = find(now, s.self); own && own->status == standing::evicted)
       return "this node is evicted";
-    if (has_vote(now, s.self) || !planned || !is_at_rest(planned->reason))
+    if (must_stay || has_vote(now, s.self) || !planned || !is_at_rest(planned->reason))
       return {};
     if (detail::is_among(claimants(now), s.self))
       return {}; // this node may still get a seat

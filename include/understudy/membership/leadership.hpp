@@ -60,11 +60,16 @@ public:
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
     relocator_.pump(s);
+    must_stay_ = evictor_.times_a_voter(s);
     giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
-                    || hands_over);
-    hand_back_.pump(s, giver_.last());
+                    || hands_over,
+                must_stay_);
+    hand_back_.pump(s, giver_.last(), must_stay_);
   }
+
+  /// Returns true if a handover would delay the replacement of a voter.
+  [[nodiscard]] bool must_stay() const { return must_stay_; }
 
   /// Returns the newest plan, if there is one.
   [[nodiscard]] const std::optional<plan_result>& plan() const { return giver_.last(); }
@@ -91,6 +96,7 @@ private:
   reinstater reinstater_;
   relocator relocator_;
   hand_back hand_back_;
+  bool must_stay_ = false;
 };
 
 } // namespace understudy

@@ -95,7 +95,7 @@ public:
 
 private:
   static constexpr int tries_max = 5;
-  /// Time without a leader after which a durable node stops waiting. The other members have
+  /// Least time without a leader after which a durable node stops waiting. The other members have
   /// probably stopped too. The node keeps its place and its data for their return.
   static constexpr interval stranded_after = std::chrono::seconds{1};
   /// Replaces `stranded_after` for a node that only stops, which has to end within 2 s.
@@ -109,10 +109,15 @@ private:
                || view.leader_known > leader_lost_ + options_->suspect_after);
   }
 
+  /// Returns the time within which the voters have a leader, if they can. They may need this vote.
+  [[nodiscard]] interval election_time(const monitor_context& s) const {
+    return 2 * options_->election_timeout + std::chrono::milliseconds{s.roster().rules.lease_ms};
+  }
+
   [[nodiscard]] bool is_stranded(monitor_context& s) const {
     if (!options_->self.durable || has_leader(s.view))
       return false;
-    const auto limit = keeps_seat_ ? stops_after : stranded_after;
+    const auto limit = keeps_seat_ ? stops_after : std::max(stranded_after, election_time(s));
     s.out.wake(leader_known_ + limit);
     return s.now - leader_known_ >= limit;
   }

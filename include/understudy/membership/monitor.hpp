@@ -18,6 +18,7 @@
 #include <understudy/membership/founding.hpp>
 #include <understudy/membership/founding_together.hpp>
 #include <understudy/membership/journal.hpp>
+#include <understudy/membership/lag_watch.hpp>
 #include <understudy/membership/leader_probe.hpp>
 #include <understudy/membership/leader_zone.hpp>
 #include <understudy/membership/leadership.hpp>
@@ -30,11 +31,13 @@
 #include <understudy/membership/reinstating.hpp>
 #include <understudy/membership/relaying.hpp>
 #include <understudy/membership/reminders.hpp>
+#include <understudy/membership/replaced.hpp>
 #include <understudy/membership/restoring_together.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/settings_watch.hpp>
 #include <understudy/membership/signs.hpp>
 #include <understudy/membership/version_watch.hpp>
+#include <understudy/membership/voter_links.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -86,6 +89,8 @@ struct membership_status {
   bool cut_off = false;                 ///< the node has no proof that its requests reach a leader
   std::vector<divergence> divergences = {};
   member_id relay = {}; ///< the voter through which the node reaches the leader; none: directly
+  bool trails = false;  ///< the node applies entries more than `lag_max` after the leader
+  bool heeds_predecessor = false; ///< a `voting_predecessor` keeps the node unready
 };
 
 /// The component that runs all membership tasks of a node.
@@ -126,6 +131,7 @@ public:
 
   void on(member_id from, census_reply& what, instant now, outbox& out) {
     probe_.heard(from, what, view_, now);
+    note_lag(from, what, now);
     if (options_->returning || founded_)
       alone_.heard(from, what, view_, now, out);
     entering_.saw(from, what);
@@ -154,6 +160,8 @@ public:
                                     + std::to_string(what.newcomer.id.value)});
       return;
     }
+    if (is_member() && options_->relays)
+      pass_on(what, context_at(now, out));
     if (!is_member())
       out.send(from, enter_reply{.code = errc::not_leader, .leader = entering_.leader()});
     else if (!is_marked_voter(*view_.committed.content, from))
@@ -178,7 +186,10 @@ public:
       leadership_->asked_for_seat(from, view_);
   }
 
-  void on(member_id from, presence&, instant now, outbox&) { signs_.saw(from, now); }
+  void on(member_id from, presence& what, instant now, outbox&) {
+    signs_.saw(from, now);
+    links_.heard(from, what, now);
+  }
 
   void on(member_id from, order_request& what, instant now, outbox& out) {
     signs_.saw(from, now);
@@ -190,7 +201,7 @@ public:
   }
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
-    divergence_watch::heard(from, what, context_at(now, out));
+    divergences_.heard(from, what, context_at(now, out));
   }
 
   void on(member_id from, relayed& m, instant now, outbox& out) {
@@ -312,11 +323,17 @@ public:
         leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
       version_watch_.pump(s, requests_);
       if (!leaver_.has_begun())
-        leader_zone_.pump(s);
+        leader_zone_.pump(s, links_, options_->election_timeout,
+                          leadership_ && leadership_->must_stay());
       divergences_.pump(s);
+      links_.pump(s, presence_pause());
+      predecessor_.pump(*options_, s);
+      lag_.update(view_.leads ? view_.last.index : view_.applied, now);
+    } else if (may_ask_seeds()) {
+      entering_.remind_through_voters(presence_pause(), now, out);
     }
     if (is_member() || entering_.accepted())
-      reminders_.repeat(reminder::of_presence, presence_pause(), presence{}, s);
+      reminders_.repeat(reminder::of_presence, presence_pause(), links_.report(s.self), s);
     requests_.pump(s, admin_, probe_.relay());
     admin_.pump(s);
     requests_.collect(s, admin_);
@@ -327,6 +344,8 @@ public:
     membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
+    result.heeds_predecessor = settled_ != instant{} && !predecessor_.is_over();
+    result.trails = lag_.trails();
     result.divergences = divergences_.found();
     result.relay = probe_.relay();
     if (leadership_)
@@ -370,15 +389,37 @@ private:
 
   void on_relayed(member_id via, member_id from, census_reply& what, instant now, outbox&) {
     probe_.heard_through(via, from, what, now);
+    note_lag(from, what, now);
   }
 
   void on_relayed(member_id via, member_id from, order_request& what, instant now, outbox& out) {
     admin_.take(from, what.id, std::move(what.what), context_at(now, out));
-    reply_through(via, from, out);
+    reply_through<order_reply>(via, from, out);
   }
 
   void on_relayed(member_id, member_id from, order_reply& what, instant now, outbox& out) {
     on(from, what, now, out);
+  }
+
+  /// The voter reports the admission itself, so only a refusal has to travel back.
+  void on_relayed(member_id via, member_id from, enter_request& what, instant now, outbox& out) {
+    if (!leadership_ || !is_member() || what.newcomer.id != from
+        || !has_vote(*view_.newest.content, via))
+      return;
+    if (!has_vote(*view_.newest.content, from)) // it sends no probes before it has caught up
+      signs_.saw_relayed(from, now, 2 * options_->election_timeout);
+    if (find(*view_.committed.content, from))
+      return;
+    admission::request(what, &leadership_->newcomers(), view_, tickets_, out);
+    reply_through<enter_reply>(via, from, out);
+  }
+
+  /// A newcomer receives this reply as a plain message.
+  void on_relayed(member_id, member_id, enter_reply&, instant, outbox&) {}
+
+  void note_lag(member_id from, const census_reply& what, instant now) {
+    if (from == view_.leader && what.applied > view_.applied)
+      lag_.leader_applied(what.applied, now);
   }
 
   /// Returns true if the node was started with `found` set, and has neither founded nor given up.
@@ -426,6 +467,8 @@ private:
   [[nodiscard]] interval presence_pause() const {
     if (!view_.committed.content)
       return options_->presence_every;
+    if (is_member() && !predecessor_.is_over()) // the leader evicts it at the next contact
+      return std::min(options_->presence_every, options_->suspect_after / 4);
     const auto evict_after = view_.committed.content->rules.evict_after();
     return std::min<interval>(options_->presence_every, evict_after / 4);
   }
@@ -536,6 +579,9 @@ private:
   version_watch version_watch_;
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
+  detail::voter_links links_ = {};
+  detail::lag_watch lag_{options_->lag_max};
+  predecessor_wait predecessor_ = {};
   ticket_sequence tickets_;
   own_mark mark_;
   reentry reentry_{options_};

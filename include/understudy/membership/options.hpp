@@ -75,6 +75,8 @@ struct monitor_options {
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
   bool relays = true; ///< the node's forwarder knows `relayed_requests`
+  /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
+  interval lag_max = std::chrono::seconds{10};
 };
 
 /// Maximum number of seeds.

@@ -30,6 +30,11 @@ public:
     disk_fails_since_
         = view.disk_fails ? disk_fails_since_.value_or(now) : std::optional<instant>{};
     has_bad_disk_ = disk_fails_since_ && now - *disk_fails_since_ >= options_->suspect_after;
+    if (view.has_lasting_pin)
+      is_pinned_ = *view.has_lasting_pin;
+    if (const auto& newest = view.newest.content; newest && was_away_) // the commit index may trail
+      if (const auto* own = find(*newest, options_->self.id))
+        is_pinned_ = has_lasting_pin(*newest, *own);
     if (!was_away_ || !view.committed.content)
       return;
     const auto* own = find(*view.committed.content, options_->self.id);
@@ -60,12 +65,14 @@ public:
     if (!is_drained_ && s.now < *until_)
       return s.out.wake(*until_);
     is_wanted_ = false;
-    s.out.tell(enter_again{cluster, s.view.newest.content});
+    s.out.tell(
+        enter_again{.cluster = cluster, .roster = s.view.newest.content, .pinned = is_pinned_});
   }
 
 private:
   std::shared_ptr<const monitor_options> options_;
   bool was_away_;
+  bool is_pinned_ = options_->self.pinned;
   /// After a pause of the process, an open write looks like a hanging disk for a moment. So a
   /// failure counts only if it lasts for `suspect_after`.
   bool has_bad_disk_ = false;

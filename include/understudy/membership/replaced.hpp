@@ -9,6 +9,7 @@
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <span>
@@ -30,6 +31,37 @@ namespace understudy {
       found.push_back(newer.id);
   return found;
 }
+
+/// Returns a voter whose place `self` has taken, and whose seat has not passed yet; or null.
+[[nodiscard]] inline const member* voting_predecessor(const configuration& in, member_id self) {
+  for (const auto& m : in.members)
+    if (has_vote(in, m.id) && detail::is_among(replacements_of(in, m), self))
+      return &m;
+  return nullptr;
+}
+
+/// Limits the time for which a new member is unready beside its `voting_predecessor`. Both may be
+/// running nodes that share a name.
+class predecessor_wait {
+public:
+  /// The committed configuration must list this node.
+  void pump(const monitor_options& o, monitor_context s) {
+    if (is_over_)
+      return;
+    const auto* old = voting_predecessor(*s.view.committed.content, s.self);
+    if (since_ == instant{} && s.view.fresh_at != instant{}) // a seat needs the data
+      since_ = s.now;
+    const auto limit
+        = old && old->status == standing::evicted ? o.catch_up_limit : 8 * o.suspect_after;
+    is_over_ = !old || o.returning || (since_ != instant{} && s.now - since_ >= limit);
+  }
+
+  [[nodiscard]] bool is_over() const { return is_over_; }
+
+private:
+  instant since_ = {};
+  bool is_over_ = false;
+};
 
 /// Returns the time from which a silent member can count as replaced. A listener gets more time,
 /// because it contacts the leader only every `presence_every`.

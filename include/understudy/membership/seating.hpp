@@ -88,11 +88,12 @@ public:
 
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
-  /// stay. `delegated` lists the voters that the core will seat without a request.
+  /// stay. `delegated` lists the voters that the core will seat without a request. With
+  /// `must_stay`, the core keeps the leadership during its snapshot.
   void pump(monitor_context s, const std::vector<member_id>& substitutes,
-            const std::vector<member_id>& delegated, bool busy) {
+            const std::vector<member_id>& delegated, bool busy, bool must_stay) {
     refresh_claims(s);
-    track(substitutes, times_a_member(s), s.out);
+    track(substitutes, times_a_member(s) || must_stay, s.out);
     wake_for_bounds(s);
     if (busy || !slot_.is_free(s.view, s.now, s.out))
       return;

@@ -18,6 +18,7 @@
 #include <understudy/core/starts.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,6 +32,7 @@ struct retired_log {
   member_id node = {};
   recovered_state kept = {};
   bool is_refused = false; ///< members have refused the directory as a copy
+  bool is_usable = true;   ///< false: the node knows only its cluster and its contacts from it
 };
 
 /// The options of a node that affect its start.
@@ -58,6 +60,16 @@ struct start_plan {
 [[nodiscard]] inline bool may_have_forked(const retired_log& log) {
   const auto known = newest_configuration(log.kept).content;
   return log.is_refused || (known && !known->joint() && known->voters == std::vector{log.node});
+}
+
+/// Returns true if the last record of the node `name` in its retired log has a lasting pin. If that
+/// id was never admitted, the log has only the record of a still earlier id.
+[[nodiscard]] inline bool inherits_pin(const retired_log& log, const std::string& name) {
+  const auto all = members_named_in(log.kept);
+  auto own = std::ranges::find(all, log.node, &member::id);
+  if (own == all.end() && !name.empty())
+    own = std::ranges::find(all, name, &member::name);
+  return own != all.end() && has_lasting_pin(*newest_configuration(log.kept).content, *own);
 }
 
 /// Returns the plan for a node whose store contains `stored`. Fails with `version_unsupported` if
@@ -90,7 +102,8 @@ struct start_plan {
     return plan;
   }
   plan.cluster = known->cluster;
-  if (inherits && !may_have_forked(*retired)) {
+  plan.self.pinned = plan.self.pinned || (inherits && inherits_pin(*retired, plan.self.name));
+  if (inherits && retired->is_usable && !may_have_forked(*retired)) {
     plan.head_start = {.vote = {state_in(log).vote.term, {}},
                        .base = log.base,
                        .entries = log.entries,

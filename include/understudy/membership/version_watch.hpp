@@ -26,6 +26,7 @@ public:
     const auto& known = *s.view.committed.content;
     declare_build(known, requests, s);
     declare_own_zone(known, requests, s);
+    ask_for_pin(known, requests, s);
   }
 
 private:
@@ -51,6 +52,15 @@ private:
     repeat(zone_order_, declare_zone{own.id, own.zone}, requests, s);
   }
 
+  /// A member that resumes as a listener asks only until it is pinned. An operator may unpin it.
+  void ask_for_pin(const configuration& known, admin_sender& requests, monitor_context& s) {
+    wants_pin_ = wants_pin_ && !find(known, s.self)->pinned;
+    if (wants_pin_ && seats(known).count > 1)
+      repeat(pin_order_, pin_member{s.self}, requests, s);
+    else
+      pin_order_.withdraw(requests);
+  }
+
   void repeat(own_order& slot, order what, admin_sender& requests, monitor_context& s) const {
     static_cast<void>(slot.pump(std::move(what), s.now + options_->order_patience,
                                 options_->seat_retry, requests, s));
@@ -59,6 +69,8 @@ private:
   std::shared_ptr<const monitor_options> options_;
   own_order order_ = {};
   own_order zone_order_ = {};
+  own_order pin_order_ = {};
+  bool wants_pin_ = options_->returning && options_->self.pinned;
 };
 
 } // namespace understudy

@@ -116,8 +116,8 @@ public:
   bool send(frame what) {
     if (ended_ || version() < version_of(what.kind))
       return false;
-    if (version() < zones_since)
-      what = without_zone(std::move(what));
+    if (version() < protocol_newest)
+      what = for_version(version(), std::move(what));
     return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
   }
 
@@ -221,7 +221,12 @@ private:
     if (is_verdict(what.kind)) // the peer has detected a copy in the meantime
       if (auto good = decode_verdict(what); !good)
         return give_up(std::move(good.error()), out);
-    add(decode(what), out.messages, out);
+    auto message = decode(what);
+    if (const auto* asked = message ? message->as<enter_request>() : nullptr;
+        asked && asked->newcomer.id == introduction_.theirs().id
+        && asked->newcomer.name != introduction_.theirs().name)
+      return give_up({errc::not_trusted, "the peer asks to enter under another name"}, out);
+    add(std::move(message), out.messages, out);
   }
 
   template <class T> void add(expected<T> read, std::vector<T>& to, connection_outbox& out) {

@@ -93,8 +93,8 @@ public:
   UNDERSTUDY_HOT void on(member_id from, append_entries& m, instant now, outbox& out) {
     if (m.term < state_.term())
       return out.send(from, append_reply{.term = state_.term(), .stream = m.stream});
-    sight_.heard(m.commit, state_, now);
     roles_.follow(m.term, from, state_, now, out).on(from, m, state_, now, out);
+    sight_.heard(m.commit, state_, now);
   }
 
   UNDERSTUDY_HOT void on(member_id from, append_reply& m, instant now, outbox& out) {
@@ -212,7 +212,6 @@ public:
   void on(applied_through& m, instant, outbox&) {
     state_.applied = std::max(state_.applied, m.index);
     state_.tick_at = m.tick_at;
-    sight_.applied(state_);
   }
 
   void on(snapshot_taken& m, instant now, outbox& out) { compaction_.on(m, state_, now, out); }
@@ -271,6 +270,8 @@ public:
     take_role(now, out);
     if (leads())
       pulls_.remind_absent(state_, now, out);
+    else
+      sight_.update(state_);
     if (pulls_.waiting() > 0)
       pulls_.serve(state_, known_leader_now(now), now, out);
     hand_over(now, out);
@@ -415,11 +416,14 @@ private:
 
   [[nodiscard]] core_view full_view(const view_summary& summary, instant now) const {
     const auto* leader = roles_.as<leading>();
+    const auto listing = state_.last_listing();
+    const auto* own = listing ? find(*listing, state_.self) : nullptr;
+    const bool keeps_pin = own && has_lasting_pin(*listing, *own);
     return {.term = summary.term,
             .leader = summary.leader,
             .leader_heard = leader_sight::last_sign(roles_, now),
             .leader_known = sight_.last_news(roles_, now),
-            .fresh_at = sight_.fresh_at(roles_, now),
+            .fresh_at = leader ? now : sight_.fresh_at(),
             .leads = summary.leads,
             .campaigning = summary.campaigning,
             .term_committed = summary.term_committed,
@@ -436,9 +440,12 @@ private:
             .copies = summary.copies,
             .founding = summary.founding,
             .disk_fails = state_.durable.is_full() || state_.disk_stalls(now),
-            .evicted_by_operator = state_.is_evicted_by_operator(),
+            .evicted_by_operator
+            = own && own->status == standing::evicted && own->pinned && !keeps_pin,
             .incoming = intake_.incoming(),
-            .founded_at = leader ? leader->founded_at() : instant{}};
+            .founded_at = leader ? leader->founded_at() : instant{},
+            .fresh_before = sight_.fresh_at(),
+            .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt};
   }
 
   [[nodiscard]] instant next_wake(instant now) const {

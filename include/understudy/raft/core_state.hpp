@@ -257,17 +257,17 @@ public:
   /// node must not receive the leadership.
   [[nodiscard]] bool is_busy() const { return is_cold && is_loading(); }
 
-  /// Returns true if the last committed roster that lists this node shows an operator's eviction. A
-  /// listener may receive its mark and its removal at once.
-  [[nodiscard]] bool is_evicted_by_operator() const {
+  /// Returns the last committed roster that lists this node, or null. A listener may receive its
+  /// mark and its removal at once.
+  [[nodiscard]] configuration_ptr last_listing() const {
     for (const auto* in = &committed(); in->content;) {
-      if (const auto* own = find(*in->content, self))
-        return own->status == standing::evicted && own->pinned;
+      if (find(*in->content, self))
+        return in->content;
       if (in->index <= std::max(entered, log.base().index))
         break;
       in = &log.configuration_at(in->index.previous());
     }
-    return false;
+    return nullptr;
   }
 
   /// Returns true if this node has a vote in the newest or in the committed configuration.

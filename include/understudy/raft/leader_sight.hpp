@@ -35,7 +35,8 @@ public:
     hint_ = m;
     hint_.heard = std::max(m.heard, before);
     told_at_ = now;
-    fresh_.told(m.commit, m.heard, state.applied);
+    if (const auto at = m.heard - m.trails; now - at < known_leader::hearsay)
+      note_report({m.commit, at}, state);
     if (auto* follower = part.as<following>())
       follower->told_of(m.leader, m.heard, state, now);
   }
@@ -43,13 +44,17 @@ public:
   /// Records a commit index received directly from the leader.
   void heard(log_index commit, const core_state& state, instant now) {
     committed_ = std::max(committed_, commit);
-    fresh_.told(commit, now, state.applied);
+    note_report({commit, now}, state);
   }
 
   /// Returns the highest commit index received directly from a leader.
   [[nodiscard]] log_index committed() const { return committed_; }
 
-  void applied(const core_state& state) { fresh_.applied(state.applied); }
+  /// Compares the reports with the entries that this node has committed and applied by now.
+  void update(const core_state& state) {
+    complete_.applied(commit_in_term(state));
+    fresh_.told(state.commit(), complete_.at(), state.applied);
+  }
 
   /// Returns the leader, if known. A second-hand report expires unless sources repeat it.
   [[nodiscard]] member_id leader(const roles& part, const core_state& state, instant now) const {
@@ -75,9 +80,7 @@ public:
   }
 
   /// Returns the latest time whose committed entries, as reported to this node, are all applied.
-  [[nodiscard]] instant fresh_at(const roles& part, instant now) const {
-    return part.as<leading>() ? now : fresh_.at();
-  }
+  [[nodiscard]] instant fresh_at() const { return fresh_.at(); }
 
   /// Returns the leader to report to pullers. A second-hand report omits the time of contact,
   /// because relaying loses its age and a dead leader would seem alive forever. A report is relayed
@@ -85,12 +88,31 @@ public:
   [[nodiscard]] known_leader for_pullers(const roles& part, const core_state& state,
                                          instant now) const {
     if (const auto known = at_first_hand(part, state, now))
-      return {known, now - last_sign(part, now)};
+      return {known, now - last_sign(part, now), trails(part, now)};
     const bool fresh = now - hint_.heard < lasts(state);
     return {fresh ? leader(part, state, now) : member_id{}, known_leader::hearsay};
   }
 
 private:
+  /// Returns the commit index if it covers all earlier terms, and otherwise 0. A new leader reports
+  /// a lower index than its predecessor, until it has committed an entry of its own.
+  [[nodiscard]] static log_index commit_in_term(const core_state& state) {
+    return state.log.term_at(state.commit()) == state.term() ? state.commit() : log_index{};
+  }
+
+  void note_report(commit_report what, const core_state& state) {
+    complete_.told(std::max(what.through, log_index{1}), what.at, commit_in_term(state));
+  }
+
+  /// Returns `pull_reply::trails`. Heartbeats also reach a node that receives no entries.
+  [[nodiscard]] interval trails(const roles& part, instant now) const {
+    if (part.as<leading>())
+      return interval{0};
+    if (complete_.at() == instant{})
+      return known_leader::hearsay;
+    return std::max<interval>(interval{0}, last_sign(part, now) - complete_.at());
+  }
+
   /// Returns the leader with which this node had direct contact. The contact expires, because a
   /// listener stays a follower after the leader's death, and would report it forever. It outlasts
   /// the pause between the heartbeats to a listener that cannot pull.
@@ -111,7 +133,8 @@ private:
   leader_hint hint_;
   log_index committed_;
   instant told_at_ = {};
-  freshness fresh_;
+  freshness complete_; ///< of the committed entries
+  freshness fresh_;    ///< of the applied entries
 };
 
 } // namespace understudy

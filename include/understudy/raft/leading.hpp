@@ -6,6 +6,7 @@
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/raft/command_order.hpp>
 #include <understudy/raft/commit_timer.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/read_lease.hpp>
@@ -65,10 +66,15 @@ public:
         taken.why = {errc::overloaded, "too many uncommitted bytes: try again later", state.self};
         break;
       }
-      append(std::move(what), state, now);
+      const auto follows = m.follows.empty() ? request_number{} : m.follows[taken.count];
+      const auto* c = follows != request_number{} ? std::get_if<command>(what.get()) : nullptr;
+      if (c && !order_.admits(*c, follows, state.newest().content->rules))
+        taken.early.push_back(taken.count);
+      else
+        append(std::move(what), state, now);
       ++taken.count;
     }
-    commit_timer_.appended(state.log.last().index, taken.count, now);
+    commit_timer_.appended(state.log.last().index, taken.count - taken.early.size(), now);
     if (const auto pause = now - std::exchange(proposed_at_, now);
         m.urgent || pause >= state.options.commit_delay)
       replication_.hurry_through(state.log.last().index);
@@ -536,6 +542,7 @@ private:
   transfer transfer_;
   std::optional<replacement> replacement_;
   commit_timer commit_timer_;
+  detail::command_order order_;
   track_members tracked_;
   instant expired_at_;        ///< time of the last `expire_sessions` entry
   instant proposed_at_ = {};  ///< time of the last proposal

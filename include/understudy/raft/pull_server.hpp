@@ -32,6 +32,7 @@ struct known_leader {
 
   member_id id = {};
   interval silent{0};
+  interval trails{0}; ///< as in `pull_reply`
 };
 
 /// Holds pull requests, and tracks the position of each puller.
@@ -214,6 +215,7 @@ private:
     answer.term = state.term();
     answer.leader = leader.id;
     answer.leader_silent = leader.silent;
+    answer.trails = leader.trails;
     out.send(to, std::move(answer));
   }
 

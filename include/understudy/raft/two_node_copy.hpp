@@ -14,6 +14,7 @@
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/pull_server.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -53,15 +54,10 @@ private:
     const auto& ranks = state.committed().content;
     if (!ranks)
       return nullptr;
-    const auto seating = seats(ranks->members, ranks->rules.max_voters);
-    for (const auto& p : seating.members) {
-      if (p.claim != claim::temporary_listener)
-        continue;
-      const auto* visit = pulls.find(p.id);
-      if (visit && !visit->link_lost && now - visit->at <= state.options.suspect_after
-          && state.agrees_at(visit->stored))
-        return visit;
-    }
+    const auto* visit = pulls.find(temporary_listener_of(*ranks));
+    if (visit && !visit->link_lost && now - visit->at <= state.options.suspect_after
+        && state.agrees_at(visit->stored))
+      return visit;
     return nullptr;
   }
 

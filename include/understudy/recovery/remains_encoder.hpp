@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/recovery/entry_reader.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/remains_format.hpp>
@@ -194,5 +195,17 @@ private:
   std::uint64_t chain_ = 0; ///< the digest of the last piece
   bool has_ended_ = false;
 };
+
+/// Returns the protocol version that a release must know to read `what`.
+[[nodiscard]] inline std::uint32_t protocol_of(const remains& what) {
+  const auto roster = what.members().content;
+  return roster ? roster->protocol_version : 1;
+}
+
+/// Returns the newest version of the file that each release reads which can run this cluster. So an
+/// update can be undone with the backups that were made during it.
+[[nodiscard]] inline remains_version portable_version(const remains& what) {
+  return protocol_of(what) < dated_backups_since ? remains_version::first : remains_version::second;
+}
 
 } // namespace understudy

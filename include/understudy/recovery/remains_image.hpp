@@ -16,7 +16,8 @@
 
 namespace understudy {
 
-/// Writes `what` piece by piece to a file of version 2, and otherwise as `keep_remains` does.
+/// Writes `what` piece by piece to a file, and otherwise as `keep_remains` does. Each release that
+/// knows the protocol version in use can read the file.
 [[nodiscard]] UNDERSTUDY_SEAM expected<void>
 save_remains(const remains& what, const std::string& path, if_exists then = if_exists::refuse);
 

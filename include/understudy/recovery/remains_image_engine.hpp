@@ -45,7 +45,7 @@ UNDERSTUDY_SEAM expected<void> save_remains(const remains& what, const std::stri
                                             if_exists then) {
   remains_draft draft{path, then};
   return draft.begin()
-      .and_then([&] { return remains_encoder::of(what); })
+      .and_then([&] { return remains_encoder::of(what, portable_version(what)); })
       .and_then([&](remains_encoder parts) {
         return parts.write_all([&](const bytes& part) { return draft.append(part.view()); });
       })

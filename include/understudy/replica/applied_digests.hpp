@@ -5,8 +5,10 @@
 /// Keeps digests of the entries that a replica has applied, and compares them with a peer's.
 ///
 /// The replica adds up the digests of its entries. So any two indexes at which both replicas know
-/// their sums enclose a range that they can compare. The digests are not replicated data, but their
-/// computation is part of the protocol.
+/// their sums enclose a range that they can compare. The computation is part of the protocol.
+///
+/// From `stored_digests_since` on, all sums begin at the same entry, and snapshots carry them. So
+/// a single sum shows a difference, also in a replica that has only copied it.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/entry.hpp>
@@ -33,9 +35,16 @@ public:
   /// Maximum number of sums in a sample.
   static constexpr std::size_t sample_max = 16;
 
-  /// Begins after the entry `start`, with which a snapshot ends.
-  explicit applied_digests(log_index start = {})
-      : start_{start}, last_{start}, compared_{start}, sampled_{{start, 0}} {}
+  /// Begins after the entry `start`. `shared` is the sum that each replica should have there; none
+  /// if each begins at its own snapshot.
+  explicit applied_digests(log_index start = {}, std::optional<std::uint64_t> shared = {})
+      : start_{start}, last_{start}, compared_{shared ? log_index{} : start}, shared_{shared},
+        sum_{shared.value_or(0)}, sampled_{{start, sum_}} {}
+
+  /// Returns the sum for a snapshot; none unless all sums begin at the same entry.
+  [[nodiscard]] std::optional<std::uint64_t> shared_sum() const {
+    return shared_ ? sum_at(last_) : std::nullopt;
+  }
 
   /// Adds the digest of a result of the next entry.
   void add(std::uint64_t digest) { sum_ += mixed(mixed(last_.value) + digest); }
@@ -73,7 +82,7 @@ public:
 
   /// Returns this replica's first sum, and its sums at the indexes of a peer's sample.
   [[nodiscard]] std::vector<digest_sum> matching(const std::vector<digest_sum>& theirs) const {
-    std::vector<digest_sum> all{{start_, 0}};
+    std::vector<digest_sum> all{{start_, shared_.value_or(0)}};
     for (const auto& one : theirs)
       if (const auto own = sum_at(one.index); own && one.index > all.back().index)
         all.push_back({one.index, *own});
@@ -86,6 +95,8 @@ public:
   compare(member_id peer, const std::vector<digest_sum>& theirs, bool is_reply = true) {
     std::optional<divergence> found;
     std::optional<digest_sum> offset; // between both sums, at the last common index
+    if (shared_)
+      offset = digest_sum{};
     for (const auto& one : theirs) {
       const auto own = sum_at(one.index);
       if (!own)
@@ -110,7 +121,7 @@ private:
 
   [[nodiscard]] std::optional<std::uint64_t> sum_at(log_index index) const {
     if (index == start_)
-      return 0;
+      return shared_.value_or(0);
     if (index < start_ || index > last_)
       return std::nullopt;
     if (last_ - index < recent_max)
@@ -124,7 +135,8 @@ private:
   log_index start_;
   log_index last_;
   log_index compared_; ///< the newest index at which a peer's sum was known
-  std::uint64_t sum_ = 0;
+  std::optional<std::uint64_t> shared_;
+  std::uint64_t sum_;
   std::vector<std::uint64_t> recent_; ///< a ring buffer
   std::deque<digest_sum> sparse_;
   std::map<log_index, std::uint64_t> sampled_;

@@ -200,7 +200,7 @@ public:
     UNDERSTUDY_ASSERT(at.index > at_.index && at.term >= at_.term,
                       "the log position only increases");
     at_ = at;
-    digests_ = applied_digests{at.index};
+    digests_ = applied_digests{at.index, digests_.shared_sum()};
   }
 
   [[nodiscard]] const machine_port& machine() const { return *machine_; }
@@ -233,7 +233,8 @@ public:
   }
 
 private:
-  static constexpr std::uint32_t image_version = 1;
+  static constexpr std::uint32_t plain_image = 1;
+  static constexpr std::uint32_t image_with_sum = 2; ///< has the sum of digests after the sessions
   static constexpr std::uint64_t beside_state_bytes_max = 16 << 20;
   /// Time between the ticks before the end of a session, if the state machine has no `time_step`.
   static constexpr interval session_step = std::chrono::seconds{1};
@@ -261,6 +262,9 @@ private:
     at_ = e.position();
     stamp_ = e.stamp;
     digests_.complete(e);
+    if (const auto* c = e.as<configuration_ptr>();
+        c && (*c)->protocol_version >= stored_digests_since && !digests_.shared_sum())
+      digests_ = applied_digests{e.index, 0};
     if (answers_)
       outcomes_.push_back(
           {.index = e.index, .result = std::move(result), .applied_by = applied_by(e)});
@@ -484,16 +488,24 @@ private:
     out.tell(snapshot_taken{at_, stamp_, std::move(image), digest});
   }
 
+  void write_head(wire::output_archive& to) const {
+    const auto sum = digests_.shared_sum();
+    to(sum ? image_with_sum : plain_image, at_, stamp_, sessions_);
+    if (sum)
+      to(*sum);
+  }
+
   void write_image(wire::output_archive& to) const {
-    to(image_version, at_, stamp_, sessions_);
+    write_head(to);
     machine_->save(to);
   }
 
   /// Returns a function that writes an image of the current state, even after later entries.
   [[nodiscard]] std::function<void(wire::output_archive&)>
   image_of(std::function<void(wire::output_archive&)> state) const {
-    return [head = wire::encode(image_version, at_, stamp_, sessions_),
-            state = std::move(state)](wire::output_archive& to) {
+    wire::output_archive first;
+    write_head(first);
+    return [head = first.take(), state = std::move(state)](wire::output_archive& to) {
       to.write(head.view().data(), head.size());
       state(to);
     };
@@ -511,6 +523,7 @@ private:
     log_position at;
     log_time stamp;
     session_table sessions;
+    std::optional<std::uint64_t> sum;
     auto machine = blank_->copy();
     if (in_use > 1)
       if (auto told = tell_version(*machine, in_use); !told)
@@ -521,9 +534,11 @@ private:
     }
     auto read = storage::decode_image(image, [&](wire::input_archive& from) {
       from(version, at, stamp, sessions);
+      if (version == image_with_sum)
+        from(sum.emplace());
       machine->load(from);
     });
-    if (read && (version != image_version || at != image.at || stamp != image.stamp))
+    if (read && ((version != plain_image && !sum) || at != image.at || stamp != image.stamp))
       read = fail(errc::undecodable, "it is not the one that it is said to be");
     if (!read)
       return read;
@@ -534,7 +549,7 @@ private:
     state_ = trust::sound;
     version_ = in_use;
     feed_.history().skip(at_.index);
-    digests_ = applied_digests{at_.index};
+    digests_ = applied_digests{at_.index, sum};
     return {};
   }
 

@@ -9,6 +9,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/succession.hpp>
 
 namespace understudy {
 
@@ -22,9 +23,8 @@ namespace understudy {
     return role::follower;
   if (!core.committed.content || !find(*core.committed.content, id))
     return role::joining;
-  return seats(*core.committed.content).claim_of(id) == claim::temporary_listener
-             ? role::temporary_listener
-             : role::listener;
+  return temporary_listener_of(*core.committed.content) == id ? role::temporary_listener
+                                                              : role::listener;
 }
 
 } // namespace understudy

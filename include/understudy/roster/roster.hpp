@@ -104,6 +104,12 @@ inline void fit_to_protocol(configuration& in) {
                                          + std::to_string(version) + ": update the node first"};
 }
 
+/// Returns true if the next incarnation of `who` must be pinned too. In older protocol versions any
+/// pin may be temporary.
+[[nodiscard]] inline bool has_lasting_pin(const configuration& in, const member& who) {
+  return who.pinned && !who.pin_is_temporary && in.protocol_version >= lasting_pins_since;
+}
+
 /// Returns true if `id` votes in either half.
 [[nodiscard]] inline bool has_vote(const configuration& in, member_id id) {
   return std::ranges::find(in.voters, id) != in.voters.end()
@@ -197,10 +203,16 @@ namespace detail {
   next.members.push_back(newcomer);
   auto& entered = next.members.back();
   entered.status = standing::present;
+  entered.pin_is_temporary = false;
   if (entered.entered == log_index{})
     entered.entered = at;
   fit_to_protocol(next);
   return next;
+}
+
+inline void set_pin(const configuration& in, member& who, bool pinned, bool is_temporary) {
+  who.pinned = pinned;
+  who.pin_is_temporary = pinned && is_temporary && in.protocol_version >= lasting_pins_since;
 }
 
 /// Returns the member of `next` that a change applies to.
@@ -222,7 +234,8 @@ namespace detail {
   if (what.failed_at)
     count_zone_failure(next, **who, *what.failed_at);
   (*who)->status = what.status;
-  (*who)->pinned = (*who)->pinned || what.by_operator;
+  if (what.by_operator)
+    set_pin(next, **who, true, true);
   return next;
 }
 
@@ -242,7 +255,7 @@ namespace detail {
   if (auto good = knows_enough(next, what.who, found->machine_version); !good)
     return tl::unexpected{good.error()};
   found->status = standing::present;
-  found->pinned = false;
+  set_pin(next, *found, false, false);
   std::rotate(found, found + 1, next.members.end());
   return next;
 }
@@ -252,7 +265,8 @@ namespace detail {
   auto who = subject(next, what.who);
   if (!who)
     return tl::unexpected{who.error()};
-  (*who)->pinned = what.pinned;
+  if (!what.is_temporary || !has_lasting_pin(next, **who)) // an operator's pin outlasts a leave
+    set_pin(next, **who, what.pinned, what.is_temporary);
   return next;
 }
 

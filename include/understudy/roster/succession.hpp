@@ -147,6 +147,16 @@ template <class PassedOver, class Ready>
   return next.empty() ? member_id{} : next.front();
 }
 
+/// Returns the member that stores the second copy for the only voter, or that waits for the group
+/// to become odd; none if there is none. After a pin, the later of two members may hold the seat.
+[[nodiscard]] inline member_id temporary_listener_of(const configuration& in) {
+  const auto seating = seats(in);
+  for (const auto& p : seating.members)
+    if (p.claim == claim::temporary_listener)
+      return seating.seats == 1 && has_vote(in, p.id) ? seating.order().front() : p.id;
+  return {};
+}
+
 /// Returns true if `id` is a member without a vote that stays so if any one voter is lost. The
 /// temporary listener is never in reserve, because writes may wait for its copy.
 [[nodiscard]] inline bool is_in_reserve(const configuration& in, member_id id) {

@@ -23,15 +23,29 @@ namespace understudy {
 
 namespace detail {
 
-/// Returns the number of `voters` that remain without their largest zone.
+/// Returns the `voters` that name a zone. Each of the others may be in any zone.
+[[nodiscard]] inline std::vector<member_id> with_a_zone(const configuration& in,
+                                                        std::vector<member_id> voters) {
+  std::erase_if(voters, [&](member_id id) { return zone_of(in, id).empty(); });
+  return voters;
+}
+
+/// Returns the number of `voters` that certainly remain after the loss of a zone.
 [[nodiscard]] inline std::size_t left_without_a_zone(const configuration& in,
                                                      const std::vector<member_id>& voters) {
-  const zone_tally tally{in, voters};
-  return voters.size() - tally.in(tally.largest());
+  const auto placed = with_a_zone(in, voters);
+  const zone_tally tally{in, placed};
+  return placed.size() - tally.in(tally.largest());
 }
 
 /// Returns the remedy for voters of which one zone has at least half.
 [[nodiscard]] inline std::string remedy_for_spread(const configuration& in) {
+  std::string unplaced;
+  for (const auto id : in.voters)
+    if (zone_of(in, id).empty())
+      unplaced += (unplaced.empty() ? "" : ", ") + name_among(in.members, id);
+  if (!unplaced.empty())
+    return "name the zone of " + unplaced;
   const auto seating = seats(in);
   const zone_tally members{in, seating.order()};
   if (members.size() < 3)
@@ -47,6 +61,12 @@ namespace detail {
 }
 
 } // namespace detail
+
+/// Returns true if a majority of `voters` remains after the loss of any zone.
+[[nodiscard]] inline bool survive_any_zone(const configuration& in,
+                                           const std::vector<member_id>& voters) {
+  return 2 * detail::left_without_a_zone(in, voters) > voters.size();
+}
 
 /// Returns the effect of the loss of a zone; none if no member names a zone. A voter counts only if
 /// `replies(id)` is true.
@@ -64,11 +84,12 @@ template <class Predicate>
   const auto left = detail::left_without_a_zone(in, replying);
   if (2 * left > in.voters.size())
     return zone_survival{true, "the loss of any zone leaves a majority"};
-  const bool is_spread = 2 * detail::left_without_a_zone(in, in.voters) > in.voters.size();
+  const bool is_spread = survive_any_zone(in, in.voters);
   return zone_survival{false,
-                       "the loss of " + zone_label(zone_tally{in, replying}.largest()) + " leaves "
-                           + std::to_string(left) + " of " + std::to_string(in.voters.size())
-                           + " voters",
+                       "the loss of "
+                           + zone_label(zone_tally{in, detail::with_a_zone(in, replying)}.largest())
+                           + " leaves " + std::to_string(left) + " of "
+                           + std::to_string(in.voters.size()) + " voters",
                        is_spread ? "restart or replace " + silent : detail::remedy_for_spread(in)};
 }
 

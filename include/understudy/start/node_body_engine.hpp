@@ -113,9 +113,8 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
       = deadline > interval{0} ? end_of_wait(system.clock().now(), deadline) : instant{};
   for (auto& one : calls)
     one.deadline = until;
-  const auto how = shared->calls.add(calls);
-  if (how == call_intake::result::first)
-    post_from_outside(engine->forwarder, forwarder_control{calls_wait{}});
+  const auto how = shared->calls.add(
+      calls, [this] { post_from_outside(engine->forwarder, forwarder_control{calls_wait{}}); });
   if (how == call_intake::result::full)
     detail::refuse(*this, calls, errc::overloaded, "too many open calls: calls_max is reached");
 }
@@ -198,7 +197,8 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
               = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 2) : limit;
           post_from_outside(to, monitor_control{leave_from_outside{rest, keep_seat, slot}});
         };
-  lives->hooks().run(system, has_limit ? limit / 2 : interval::max(), std::move(begin));
+  lives->hooks().run(system, has_limit ? limit / 2 : interval::max(), std::move(begin),
+                     shared->detaches);
   return result;
 }
 

@@ -83,6 +83,8 @@ namespace understudy::detail {
     add("", {"directory and store are both set: use only one of them"});
   if (o.recover && (o.found || o.expect > 0 || !o.seeds.empty()))
     add("", {"recover founds a new cluster: use it without found, expect and seeds"});
+  if (o.listener && (o.found || o.expect > 0 || o.recover))
+    add("", {"a listener cannot found a cluster: use it without found, expect and recover"});
   if (!o.restore.empty() && o.expect == 0)
     add("", {"restore needs expect: a single founder uses recover"});
   if (all.empty())
@@ -99,6 +101,7 @@ struct node_start {
   std::optional<own_record> returning = {}; ///< its entry in the roster, if it resumes
   start_list starts = {};                   ///< all starts in its directory, including this
   opened_network network = {};
+  std::string old_log = {}; ///< the path of a log to drop after the admission
 
   [[nodiscard]] node_identity identity() const { return {self.id, self.start}; }
 };
@@ -109,6 +112,7 @@ struct node_start {
   return {.id = {draw_nonzero(random)},
           .name = o.name,
           .start = random.next(),
+          .pinned = o.listener,
           .durable = o.store || !o.directory.empty(),
           .machine_version = machine_version,
           .zone = o.zone};
@@ -153,13 +157,18 @@ struct node_start {
 }
 
 /// Plans the start of a node whose store is open, and stores the head start if there is one.
-[[nodiscard]] inline expected<start_plan> plan_from_store(const node_options& o,
-                                                          node_start& start) {
+[[nodiscard]] inline expected<start_plan> plan_from_store(const node_options& o, node_start& start,
+                                                          bool lacks_space) {
   const bool is_empty = !o.directory.empty() && !newest_configuration(start.found).content;
   const auto old = is_empty ? find_head_start(o.directory) : std::nullopt;
   std::optional<retired_log> retired;
-  if (old)
+  if (old) {
     retired = {old->from.node, old->from.kept, old->is_refused};
+    const bool is_in_the_way = lacks_space || old->is_dropped || !fits_twice(*old);
+    retired->is_usable = !is_in_the_way && !has_diverged(*old);
+    if (is_in_the_way && !may_have_forked(*retired))
+      start.old_log = old->path;
+  }
   auto plan = plan_start({start.self, o.found, o.expect, !o.restore.empty()}, start.found, retired);
   if (!plan || !old)
     return plan;
@@ -174,8 +183,10 @@ struct node_start {
     o.log(log_prefix(display_name(start.self.id, o.name)) + "member "
           + display_name(old->from.node, o.name, true)
           + " has lost its place in the roster. This node "
-          + (plan->head_start ? "reuses its log from " : "leaves its doubtful log in ") + old->path
-          + " and enters cluster " + std::to_string(plan->cluster.value));
+          + (plan->head_start        ? "reuses its log from "
+             : start.old_log.empty() ? "leaves its doubtful log in "
+                                     : "has no space for its log in ")
+          + old->path + " and enters cluster " + std::to_string(plan->cluster.value));
   return plan;
 }
 
@@ -197,27 +208,28 @@ inline void follow(const start_plan& plan, node_options& o) {
 
 [[nodiscard]] expected<node_start> begin_node(node_options& o, random_source& random,
                                               caf::actor_system& system,
-                                              std::uint32_t machine_version, std::string service);
+                                              std::uint32_t machine_version, std::string service,
+                                              bool lacks_space = false);
 
-/// The node's certificate does not contain the name in the roster. So the node enters the cluster
-/// again under its new name and a new id.
-[[nodiscard]] inline expected<node_start> begin_renamed(node_options& o, random_source& random,
-                                                        caf::actor_system& system,
-                                                        std::uint32_t machine_version,
-                                                        node_start& old) {
+/// Retires the store of `old`, and starts under a new id. With `lacks_space`, it takes no head
+/// start.
+[[nodiscard]] inline expected<node_start> begin_anew(node_options& o, random_source& random,
+                                                     caf::actor_system& system,
+                                                     std::uint32_t machine_version, node_start& old,
+                                                     bool lacks_space = false) {
   auto done = old.store->retire();
   if (done)
     done = old.store->close();
   if (!done)
     return tl::unexpected<failure>{std::move(done.error())};
-  return begin_node(o, random, system, machine_version, std::move(old.service));
+  return begin_node(o, random, system, machine_version, std::move(old.service), lacks_space);
 }
 
 /// Determines the node's identity, and adds the members in its log to the options. Checks the
 /// options before it reads from a disk.
 inline expected<node_start> begin_node(node_options& o, random_source& random,
                                        caf::actor_system& system, std::uint32_t machine_version,
-                                       std::string service) {
+                                       std::string service, bool lacks_space) {
   node_start start{.self = draw_member(o, random, machine_version), .service = std::move(service)};
   const bool may_return = start.self.durable && !o.found && o.seeds.empty();
   const auto supposed = may_return ? std::optional{own_record{.self = start.self}} : std::nullopt;
@@ -238,7 +250,9 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   start.self.start = before->self.start;
   start.store = std::move(before->store);
   start.found = std::move(before->found);
-  const auto plan = plan_from_store(o, start);
+  const auto plan = plan_from_store(o, start, lacks_space);
+  if (!plan && plan.error().code == errc::storage_full && !lacks_space) // such as by a quota
+    return begin_anew(o, random, system, machine_version, start, true);
   if (!plan)
     return tl::unexpected<failure>{plan.error()};
   start.self = plan->self;
@@ -247,10 +261,11 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   auto good = validate(o, start.self, start.returning);
   if (good)
     good = connect(o, random, system, start, plan->voters);
+  // If its certificate lacks the name in the roster, the node enters again under its new name.
   if (!good && good.error().code == errc::not_trusted && start.returning
       && start.self.name != o.name)
     return check_rename(*plan, o.name).and_then([&] {
-      return begin_renamed(o, random, system, machine_version, start);
+      return begin_anew(o, random, system, machine_version, start);
     });
   if (good)
     good = store_start(o.directory, start.identity(), start.starts);

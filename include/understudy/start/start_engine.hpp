@@ -23,6 +23,7 @@
 #include <understudy/membership/monitor.hpp>
 #include <understudy/parts/part_checks.hpp>
 #include <understudy/raft/core.hpp>
+#include <understudy/recovery/directory_keeper.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/start/node_start.hpp>
 #include <understudy/start/start_backup.hpp>
@@ -105,29 +106,29 @@ start_member_actors(caf::actor_system& system, node_actors& all,
                                              const std::shared_ptr<node_context>& shared,
                                              const node_options& options, node_start& start,
                                              const workplaces& threads, hosted_machine what) {
-  const bool detached = threads.detaches_writers();
-  const bool writes = start.store || what.machine->kind().can_freeze;
+  const bool detached = threads.detaches();
   const auto drafts = start.store ? start.store->drafts() : draft_maker{};
   const view_publisher views{shared->views, options.view_lag};
   replica state{
       std::move(what.machine),    options.on_applied, {}, options.watch_bytes, drafts, views,
       options.watch_reserve_bytes};
   auto keeper = join<replica>(
-      all,
-      what.spawn_keeper(system,
-                        std::make_shared<keeper_task>(keeper_task{
-                            shared, std::move(state),
-                            threads.detaches_replica() ? start.network.poll_limit : interval{0}}),
-                        threads.detaches_replica()));
+      all, what.spawn_keeper(system,
+                             std::make_shared<keeper_task>(keeper_task{
+                                 shared, std::move(state),
+                                 threads.has_loop() ? start.network.poll_limit : interval{0}}),
+                             detached));
   join<snapshot_writer>(all,
                         spawn_actor<shell<snapshot_writer>>(
-                            system, threads.detaches_snapshot_writer(writes), shared,
+                            system, detached, shared,
                             snapshot_writer{start.store ? start.store->stager() : snapshot_stager{},
                                             drafts, options.core.snapshot_bytes_max}));
   if (!start.store)
     return keeper;
-  join<store_reader>(all,
-                     spawn_actor<shell<store_reader>>(system, detached, shared, store_reader{}));
+  join<store_reader, directory_keeper>(
+      all, spawn_actor<shell<store_reader, directory_keeper>>(
+               system, detached, shared, store_reader{},
+               directory_keeper{start.self.id, options.directory, start.old_log}));
   join<log_writer<any_store>, log_writer_actor::farewells>(
       all, spawn_actor<log_writer_actor>(system, detached, shared,
                                          log_writer<any_store>{std::move(*start.store)}));
@@ -160,6 +161,8 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
     options.forwarder.check = kind.check;
   auto shared = std::make_shared<node_context>(
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
+  const workplaces threads{options.placement, start->network.loop};
+  shared->detaches = threads.detaches();
   shared->views = lives->views();
   shared->board.begin(self.id, {.begun = system.clock().now(),
                                 .name = self.name,
@@ -171,7 +174,6 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
     post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 
   shared->calls.allow(options.forwarder.calls.calls_max);
-  const workplaces threads{options.placement, start->network.loop};
   const auto actors = start_member_actors(system, all, shared, options, *start, threads, random,
                                           {&kind, what.handlers});
   const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what));
@@ -192,6 +194,7 @@ options_to_enter(node_options o, const enter_again& what, member_id id) {
     o.random_seed = id.value;
   if (what.restore)
     return options_to_restore(std::move(o), what.restore);
+  o.listener = o.listener || what.pinned;
   start_plan plan{.cluster = what.cluster};
   if (what.roster)
     std::ranges::copy_if(what.roster->members, std::back_inserter(plan.contacts),
@@ -245,6 +248,16 @@ inline void update_incarnation(const node_body& next, std::vector<caf::actor> su
     next.stop(false);
 }
 
+/// Returns the placement of a client. It shares CAF's threads only if one of its nodes does.
+[[nodiscard]] inline placement placement_beside(caf::actor_system& system,
+                                                const std::vector<contact>& nodes) {
+  const auto is_scheduled = [&](const contact& node) {
+    const auto actors = local_links{system}.reach(node.address);
+    return actors && !actors->front()->get()->getf(caf::abstract_actor::is_detached_flag);
+  };
+  return std::ranges::any_of(nodes, is_scheduled) ? placement::scheduled : placement::event_loop;
+}
+
 /// Returns a sink that passes one line at a time to `log`, from any thread.
 [[nodiscard]] inline log_sink one_at_a_time(log_sink log) {
   if (!log)
@@ -288,12 +301,13 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   if (!opened)
     return tl::unexpected<failure>{std::move(opened.error())};
   auto shared = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
+  const workplaces threads{detail::placement_beside(system, nodes), opened->loop};
+  shared->detaches = threads.detaches();
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)
     ids.push_back(n.id);
   shared->calls.allow(options.calls.calls_max);
-  const workplaces threads{placement::event_loop, opened->loop};
   member_handles actors;
   actors.forwarder = detail::join<client>(
       all, spawn_typed<forwarder_actor<client>>(

@@ -6,6 +6,7 @@
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
+#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/watch_cursor.hpp>
 #include <understudy/wire/members.hpp>
 #include <understudy/wire/watch.hpp>
@@ -25,16 +26,18 @@ namespace detail {
 
 /// Answers `slot` with a passing failure, after a pause. A node refuses all calls at once while it
 /// enters again, so a watcher would spin without the pause.
-inline void report_reentry(caf::actor_system& system, call_slot&& slot) {
+inline void report_reentry(caf::actor_system& system, bool detached, call_slot&& slot) {
   constexpr std::chrono::milliseconds pause{50};
-  system.spawn([waiting = std::make_shared<call_slot>(std::move(slot)),
-                until = system.clock().now() + pause](caf::event_based_actor* self) {
-    post_to_self_at(*self, until, shell_control{timer_due{}});
-    return caf::behavior{[self, waiting](shell_control&) {
-      waiting->answer(fail(errc::no_leader, "the node was evicted, and enters the cluster again"));
-      self->quit();
-    }};
-  });
+  spawn_function(system, detached,
+                 [waiting = std::make_shared<call_slot>(std::move(slot)),
+                  until = system.clock().now() + pause](caf::event_based_actor* self) {
+                   post_to_self_at(*self, until, shell_control{timer_due{}});
+                   return caf::behavior{[self, waiting](shell_control&) {
+                     waiting->answer(fail(errc::no_leader,
+                                          "the node was evicted, and enters the cluster again"));
+                     self->quit();
+                   }};
+                 });
 }
 
 } // namespace detail
@@ -60,15 +63,18 @@ UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader) {
   constexpr std::chrono::seconds grace{2};
   const auto body = body_.lock();
+  const bool detached = to.sets_future && shared_->detaches;
   auto then = [self = shared_from_this(), until, at_leader,
                to = std::move(to)](expected<reply>&& result) mutable {
     self->take(std::move(result), until, std::move(to), at_leader);
   };
-  call_slot slot{false, [this, at = body ? body->newest()->shared : shared_,
+  call_slot slot{false, [this, detached, at = body ? body->newest()->shared : shared_,
                          then = std::move(then)](expected<reply>&& result) mutable {
                    const auto code = result ? errc::none : result.error().code;
                    if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
-                     detail::report_reentry(system_, {false, std::move(then)});
+                     detail::report_reentry(system_, detached, {false, std::move(then)});
+                   else if (code != errc::stopped && detached)
+                     at->replies.answer(system_, {false, std::move(then)}, std::move(result));
                    else if (code != errc::stopped)
                      answer_async(system_, {false, std::move(then)}, std::move(result));
                    else // the actor system may be shutting down

@@ -68,6 +68,8 @@ inline void report(const monitor& from, status_board& board) {
     notes.leaving = own.leaving;
     notes.relay = own.relay;
     notes.cut_off = own.cut_off;
+    notes.trails = own.trails;
+    notes.heeds_predecessor = own.heeds_predecessor;
   });
 }
 

@@ -148,6 +148,10 @@ struct node_status {
   /// voters that do not reply.
   std::optional<zone_survival> zones = {};
   member_id relay = {}; ///< the voter through which this node reaches the leader; none: directly
+  bool trails = false;  ///< the node applies entries more than `monitor.lag_max` after the leader
+  member_id predecessor = {}; ///< a replaced voter whose seat must pass before this node is ready
+  std::vector<std::string> unmet_wishes = {}; ///< the pins and the `leader_zone` without an effect
+  std::vector<std::string> update_steps = {}; ///< the steps that remain of an update, in order
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)
@@ -178,6 +182,10 @@ struct cluster_survey {
   const auto& now = s.catch_up;
   if (s.stopped || s.trouble.code != errc::none)
     return {};
+  if (s.predecessor)
+    return "the member that it replaces still has its seat";
+  if (s.trails && !now.is_active())
+    return "it trails the leader by more than lag_max";
   if (now.incoming > 0)
     return mb(now.received) + " of " + mb(now.incoming) + " MB of a snapshot received ("
            + std::to_string(now.received * 100 / now.incoming) + " %)";

@@ -17,11 +17,13 @@
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
 #include <understudy/membership/plan_result.hpp>
+#include <understudy/membership/replaced.hpp>
 #include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
 #include <understudy/roster/survival.hpp>
+#include <understudy/status/open_steps.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
@@ -77,6 +79,8 @@ struct status_notes {
   /// A function, because the application reloads certificates without notifying the node.
   std::function<std::vector<certificate_dates>()> certificates = {};
   std::string zone = {};
+  bool trails = false;            ///< as in `membership_status`
+  bool heeds_predecessor = false; ///< as in `membership_status`
 };
 
 namespace detail {
@@ -128,6 +132,26 @@ inline void note_leadership(status_notes& notes) {
   const auto& core = notes.core;
   return core.leads ? notes.led == core.term && notes.applied >= notes.led_through
                     : core.fresh_at > notes.begun;
+}
+
+/// Adds the values that follow from the committed configuration.
+inline void add_roster(node_status& s, const status_notes& notes) {
+  const auto& core = notes.core;
+  const auto& roster = *core.committed.content;
+  s.cluster = roster.cluster;
+  s.rules = roster.rules;
+  s.machine_version = roster.machine_version;
+  s.protocol_version = roster.protocol_version;
+  s.rank = seats(roster).rank_of(s.id);
+  if (!has_vote(core.newest.content ? *core.newest.content : roster, s.id))
+    s.why_not_voter = why_not_voter(roster, s.id);
+  add_members(s, core);
+  add_zones(s, core);
+  s.unmet_wishes = unmet_wishes(s);
+  s.update_steps = update_steps(roster);
+  s.trails = notes.trails && !core.leads;
+  if (const auto* old = notes.heeds_predecessor ? voting_predecessor(roster, s.id) : nullptr)
+    s.predecessor = old->id;
 }
 
 /// Builds a status from the notes. Values that follow from the roster are computed on each call.
@@ -183,19 +207,12 @@ inline void note_leadership(status_notes& notes) {
   const auto& roster = *core.committed.content;
   if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
     s.obstacle = notes.obstacle;
-  s.cluster = roster.cluster;
-  s.rules = roster.rules;
-  s.machine_version = roster.machine_version;
-  s.protocol_version = roster.protocol_version;
-  s.rank = seats(roster).rank_of(self);
-  if (!has_vote(core.newest.content ? *core.newest.content : roster, self))
-    s.why_not_voter = why_not_voter(roster, self);
-  add_members(s, core);
-  add_zones(s, core);
+  add_roster(s, notes);
   const auto* own = find(roster, self);
-  s.ready = own && own->status == standing::present && s.leader && !s.cut_off
-            && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
-            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none;
+  s.ready = !s.trails && !s.predecessor && own && own->status == standing::present && s.leader
+            && !s.cut_off && s.applied >= own->entered && has_caught_up(notes)
+            && s.obstacle.code != errc::removed && s.leaving == leave_step{} && !s.stopped
+            && s.trouble.code == errc::none;
   return s;
 }
 

@@ -25,6 +25,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ", not a voter: " << s.why_not_voter;
   if (s.zones && !s.zones->survives)
     out << ", " << s.zones->text();
+  for (const auto& wish : s.unmet_wishes)
+    out << ", " << wish;
   for (const auto& d : s.divergences)
     out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
   if (s.stopped)

@@ -34,6 +34,7 @@ struct configured {
     option("found", node.found, "found a cluster, unless a seed belongs to one");
     option("expect", node.expect, "number of nodes that found a cluster together");
     option("seeds", seeds, "HOST:PORT of other nodes");
+    option("listener", node.listener, "start pinned, and so without a vote");
     option("rejoin", node.rejoin, "enter the cluster again after an eviction");
     option("directory", node.directory, "directory for this node's data");
     option("listen", tcp.listen, "HOST:PORT to listen on");
@@ -50,6 +51,7 @@ struct configured {
            "time after which a silent leader is replaced");
     option("election-timeout-min", node.core.election_timeout_min, "shortest election timeout");
     option("election-timeout-max", node.core.election_timeout_max, "longest election timeout");
+    option("lag-max", node.monitor.lag_max, "lag behind the leader that ends readiness");
     option("deadline", node.forwarder.calls.deadline_default, "deadline of calls without one");
     option("waiting-max", node.forwarder.calls.waiting_max,
            "requests of actors that wait for space");

@@ -4,6 +4,7 @@
 /// \file
 /// Delays the leave of a node until actors of the application have finished their work.
 
+#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/time.hpp>
@@ -34,8 +35,9 @@ public:
   }
 
   /// Calls `then` when each actor has replied, has ended, or has used its time. `limit` shortens
-  /// the times, if this is the first call.
-  void run(caf::actor_system& system, interval limit, std::function<void()> then) {
+  /// the times, if this is the first call. With `detached`, each wait has its own thread.
+  void run(caf::actor_system& system, interval limit, std::function<void()> then,
+           bool detached = false) {
     std::unique_lock lock{mutex_};
     has_begun_ = true;
     auto asked = std::exchange(hooks_, {});
@@ -47,7 +49,7 @@ public:
     waiting_.push_back(std::move(then));
     lock.unlock();
     for (const auto& one : asked)
-      notify(system, one.who.lock(), std::min(one.limit, limit));
+      notify(system, detached, one.who.lock(), std::min(one.limit, limit));
   }
 
 private:
@@ -59,14 +61,16 @@ private:
     interval limit;
   };
 
-  void notify(caf::actor_system& system, any_actor who, interval limit) {
+  void notify(caf::actor_system& system, bool detached, any_actor who, interval limit) {
     if (!who)
       return count_reply();
-    system.spawn([all = shared_from_this(), to = caf::actor_cast<caf::actor>(std::move(who)),
-                  limit](caf::event_based_actor* self) {
-      ask(self, to, std::clamp(limit, limit_min, limit_max), node_leaves{})
-          .then([all] { all->count_reply(); }, [all](const caf::error&) { all->count_reply(); });
-    });
+    spawn_function(system, detached,
+                   [all = shared_from_this(), to = caf::actor_cast<caf::actor>(std::move(who)),
+                    limit](caf::event_based_actor* self) {
+                     ask(self, to, std::clamp(limit, limit_min, limit_max), node_leaves{})
+                         .then([all] { all->count_reply(); },
+                               [all](const caf::error&) { all->count_reply(); });
+                   });
   }
 
   void count_reply() {

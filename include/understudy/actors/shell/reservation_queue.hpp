@@ -62,6 +62,8 @@ public:
   /// Ends all waiting requests with `stopped`.
   void abandon_all() { waiting_.clear(); }
 
+  [[nodiscard]] bool any_granted() const { return reserved_ > 0; }
+
 private:
   std::deque<reserve_calls> waiting_;
   std::size_t reserved_ = 0;

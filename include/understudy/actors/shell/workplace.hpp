@@ -12,15 +12,16 @@
 /// | --- | --- | --- |
 /// | raft core, puller, monitor, forwarder, links, connections | event loop | pass commands on |
 /// | replica | its own | calls `apply`, `query` and `on_applied` |
-/// | supervisor | CAF's | calls `on_event` and `log` |
+/// | supervisor | its own | calls `on_event` and `log` |
 /// | log writer, snapshot writer, store reader | one each | wait for the disk |
 /// | parts, each with its built-in component | one each | may block |
 ///
 /// Some options make the puller, the monitor or the forwarder call a function of the application.
-/// Then this actor runs in CAF's threads.
+/// Then this actor has its own thread. The application's actors may block all of CAF's threads, so
+/// only `placement::scheduled` uses these.
 ///
 /// The nodes of one actor system share an event loop, which runs none of the application's brokers.
-/// A node without a network has none, and its raft core has a thread of its own instead.
+/// A node without a network has none, and each of its actors has a thread instead.
 ///
 /// The event loop and the replica's own thread poll before they sleep: see core/polling_rule.hpp.
 
@@ -38,6 +39,14 @@ template <class Actor, class... Args>
   if (detached)
     return forget_type(system.spawn<Actor, caf::detached>(std::forward<Args>(args)...));
   return forget_type(system.spawn<Actor>(std::forward<Args>(args)...));
+}
+
+/// Starts a function as an actor in CAF's threads, or in a thread of its own if `detached`.
+template <class Body> void spawn_function(caf::actor_system& system, bool detached, Body body) {
+  if (detached)
+    system.spawn<caf::detached>(std::move(body));
+  else
+    system.spawn(std::move(body));
 }
 
 /// The thread of an actor that may run on an event loop.
@@ -75,21 +84,13 @@ public:
   /// For the puller, the monitor and the forwarder. `calls_application`: the actor calls a function
   /// of the application.
   [[nodiscard]] workplace replaceable(bool calls_application) const {
-    return {calls_application ? nullptr : loop_, false};
+    return {calls_application ? nullptr : loop_, detaches_};
   }
 
-  /// Returns true if each actor that waits for the disk has a thread of its own.
-  [[nodiscard]] bool detaches_writers() const { return detaches_; }
+  /// Returns true if each actor outside of the event loop has a thread of its own.
+  [[nodiscard]] bool detaches() const { return detaches_; }
 
-  /// Returns true if the snapshot writer has a thread of its own. Even without `writes` it frees
-  /// memory after each snapshot, and each message makes one of CAF's threads poll for 50 ms.
-  [[nodiscard]] bool detaches_snapshot_writer(bool writes) const {
-    return writes ? detaches_ : loop_ != nullptr;
-  }
-
-  /// Returns true if the replica has a thread of its own. A message to CAF's shared threads would
-  /// wake all of them.
-  [[nodiscard]] bool detaches_replica() const { return loop_ != nullptr; }
+  [[nodiscard]] bool has_loop() const { return loop_ != nullptr; }
 
 private:
   actor_runner* loop_;

@@ -35,6 +35,7 @@ struct start_order {
   std::vector<member_id> contacts = {};
   std::vector<member> members = {};      ///< the contacts from the node's log
   std::vector<member_place> voters = {}; ///< as in `start_plan`
+  bool pinned = false;                   ///< the node enters with a pin
 };
 
 /// Returns an address that does not change with the process of a node.
@@ -62,9 +63,10 @@ struct incarnation {
   std::uint64_t starts = 0; ///< number of its processes
   instant entered = {};     ///< the time of its newest event `entered`
 
-  bool retired = false;  ///< the id is no longer used
-  bool refused = false;  ///< members have refused the disk as a copy
-  bool on_files = false; ///< it keeps its log in a durable store
+  bool retired = false;         ///< the id is no longer used
+  bool refused = false;         ///< members have refused the disk as a copy
+  bool reenters_pinned = false; ///< as in `enter_again`
+  bool on_files = false;        ///< it keeps its log in a durable store
 
   /// Gives a durable node a durable store with this segment size, which mostly streams. Call it
   /// before the first start.
@@ -89,7 +91,8 @@ struct incarnation {
                      .restore = order.restore,
                      .returning = std::exchange(returns_as, std::nullopt),
                      .cluster = reenters,
-                     .contacts = order.contacts};
+                     .contacts = order.contacts,
+                     .pinned = reenters_pinned};
     if (order.expect == 0)
       next.contacts = std::move(nodes);
     else if (has_cluster)
@@ -131,7 +134,8 @@ struct incarnation {
             .cluster = made->cluster ? made->cluster : how.cluster,
             .contacts = std::move(how.contacts),
             .members = std::move(made->contacts),
-            .voters = std::move(made->voters)};
+            .voters = std::move(made->voters),
+            .pinned = how.pinned || made->self.pinned};
   }
 
   /// Erases the disk, so that no process can resume under this id.

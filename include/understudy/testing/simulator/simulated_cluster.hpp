@@ -316,6 +316,11 @@ public:
     return party_of(node).as<node_host>()->get<C>();
   }
 
+  /// Returns the session that a client uses now, if any.
+  [[nodiscard]] session_id session_of(member_id caller) {
+    return party_of(caller).as<client_host>()->get<client>().session();
+  }
+
   /// Compares the logs, states and configurations of all nodes. Call it when the nodes have
   /// settled.
   void check_all() {
@@ -409,15 +414,16 @@ private:
     else if (auto* ended = what.as<leave_ended>())
       base::schedule(interval{0}, [this, &p, how = ended->how] { see_off(p, how); });
     else if (auto* again = what.as<enter_again>())
-      base::schedule(interval{0}, [this, &p, cluster = again->cluster] { renew(p, cluster); });
+      base::schedule(interval{0}, [this, &p, how = *again] { renew(p, how); });
   }
 
-  /// Replaces a node that asks to enter `cluster` again with a new incarnation.
-  void renew(party& p, cluster_id cluster) {
+  /// Replaces a node that asks to enter again with a new incarnation.
+  void renew(party& p, const enter_again& how) {
     if (!p.alive)
       return;
     lives_.at(p.id).retired = true;
-    lives_.at(p.id).reenters = cluster;
+    lives_.at(p.id).reenters = how.cluster;
+    lives_.at(p.id).reenters_pinned = how.pinned;
     replace ? replace(p.id) : static_cast<void>(restart(p.id));
   }
 

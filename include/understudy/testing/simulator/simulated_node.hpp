@@ -55,6 +55,7 @@ using node_host
     options.forwarder.check = machine->kind().check;
   auto& membership = options.membership;
   membership.self = own.self;
+  membership.self.pinned = how.pinned;
   membership.rules = options.rules;
   membership.relays = !has_stand_in(options.parts, part_place::forwarder);
   membership.found = how.found;

@@ -20,6 +20,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <string>
@@ -145,6 +146,7 @@ private:
     bool looked = false;       ///< a query of this caller succeeded
     std::string refusal = {};  ///< error of the last failed call
     std::map<member_id, local_view> seen = {};
+    std::map<member_id, std::map<std::uint64_t, std::uint64_t>> counts = {}; ///< for `check_order`
   };
 
   /// The counter that all callers of a cluster share.
@@ -179,11 +181,20 @@ private:
     if (stopped_ || c.is_lost)
       return;
     const auto at = target_for(c);
+    if (c.client && random_.chance(0.01))
+      shorten_session(c.client);
     if (at && random_.chance(0.3))
       share(c, at);
     else if (at && c.ledger.open() < open_max)
       random_.chance(0.2) ? count(c, at, some_consistency()) : bump(c, at);
     think(c);
+  }
+
+  /// Gives the session of a client a short expiry, so that it may end between open commands.
+  void shorten_session(member_id client) {
+    const auto expiry = plan_.options.core.election_timeout_max * random_.between(1, 4);
+    if (const auto session = run_.session_of(client))
+      run_.call(client, keep_session{session, expiry}, [](const expected<reply>&) {});
   }
 
   /// Increments or reads the shared counter.
@@ -228,10 +239,12 @@ private:
     tally::bump what{c.who, std::string(random_.below(plan_.ballast_max + 1), 'b')};
     if (what.ballast.size() % 4 == 3)
       what.ballast.back() = 'r';
-    run_.submit(at, what, [this, &c, floor, at](const expected<reply>& r) {
+    run_.submit(at, what, [this, &c, floor, at, turn = c.ledger.asked()](const expected<reply>& r) {
       auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
       if (const auto wrong = c.ledger.bumped(floor, count); wrong && !c.is_lost)
         throw invariant_violated{"I8", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
+      if (count && !c.is_lost)
+        check_order(c, at, turn, *count);
       if (!r && c.persists
           && (r.error().code == errc::overloaded || r.error().code == errc::rejected))
         run_.schedule(std::chrono::milliseconds{50}, [this, &c, at] { bump(c, at); });
@@ -242,6 +255,18 @@ private:
         c.counted = *count;
       }
     });
+  }
+
+  /// Checks that the commands through one node or client are applied in their order (I25). The
+  /// caller's command number `turn` has returned `count`.
+  static void check_order(caller& c, member_id at, std::uint64_t turn, std::uint64_t count) {
+    auto& counts = c.counts[at];
+    const auto own = counts.emplace(turn, count).first;
+    if ((own != counts.begin() && std::prev(own)->second > count)
+        || (std::next(own) != counts.end() && std::next(own)->second < count))
+      throw invariant_violated{"I25", at,
+                               "command " + std::to_string(turn) + " of caller "
+                                   + std::to_string(c.who) + " was applied out of order"};
   }
 
   void refused(caller& c, const failure& why) {

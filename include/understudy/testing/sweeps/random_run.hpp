@@ -22,6 +22,7 @@
 #include <understudy/testing/sweeps/random_zones.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 #include <understudy/testing/sweeps/run_summary.hpp>
+#include <understudy/testing/sweeps/source_trial.hpp>
 #include <understudy/testing/wired/troubles.hpp>
 
 #include <algorithm>
@@ -257,6 +258,9 @@ private:
   void stand_trials() {
     if (!ended() && faults_.zones().is_used())
       lose_zones();
+    if (!ended() && plan_.starves
+        && source_trial{run_, random_stream{plan_.seed}.fork("sources")}.execute())
+      converge();
     if (!ended() && plan_.thins_out)
       thin_out();
     if (!ended() && plan_.replaces)

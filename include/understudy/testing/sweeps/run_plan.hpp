@@ -13,6 +13,7 @@
 #include <understudy/testing/simulator/simulation_options.hpp>
 #include <understudy/testing/sweeps/fault_kinds.hpp>
 #include <understudy/testing/sweeps/run_guest.hpp>
+#include <understudy/timing/profiles.hpp>
 
 #include <algorithm>
 #include <array>
@@ -50,6 +51,7 @@ struct run_plan {
   double straggle = 0;
   guest_maker guest = {}; ///< if set, provides the state machine and further callers
   std::size_t zones = 0;  ///< number of zones in which nodes start; 0: no node names one
+  bool starves = false;   ///< keeps entries from a source, or sources from the listeners
 
   /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {
@@ -83,6 +85,12 @@ struct run_plan {
 
 namespace detail {
 
+/// Gives the raft core and the puller the times of a profile. They must have no other options yet.
+inline void use_profile(simulation_options& o, timing profile) {
+  understudy::detail::adapt(o.core = {}, profile);
+  understudy::detail::adapt(o.puller = {}, profile);
+}
+
 inline void draw_times(run_plan& plan, random_stream random) {
   using namespace std::chrono_literals;
   auto& o = plan.options;
@@ -99,6 +107,8 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.puller.source_timeout = o.puller.wait + random.between(100ms, 500ms);
   o.puller.turn = random.chance(0.5) ? random.between(50ms, 1'000ms) : interval{5s};
   o.puller.leaderless_after = o.core.suspect_after;
+  if (auto dice = random.fork("profile"); dice.chance(0.06))
+    use_profile(o, dice.chance(0.5) ? timing::fast : timing::slow);
   o.membership.retry = random.between(10ms, 100ms);
   o.membership.retry_max = o.membership.retry + random.between(0ms, 500ms);
   o.membership.founding_patience = random.between(50ms, 500ms);
@@ -126,6 +136,8 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.links.straggle_max = o.core.election_timeout_max * (random.chance(0.1) ? 100 : 10);
   o.links.in_order = random.chance(0.5);
   o.membership.rejoin = random.chance(0.5) ? rejoin_rule::always : rejoin_rule::if_away;
+  if (random.chance(0.3)) // as in the slow profile, a timeout outlasts the pause of another source
+    o.puller.backoff_max = o.puller.source_timeout * 2 / 3;
 }
 
 inline void draw_limits(run_plan& plan, random_stream random) {
@@ -181,7 +193,7 @@ inline void draw_transfers(run_plan& plan, random_stream random) {
   o.core.snapshot_turn_limit = random.between(100ms, 1'000ms);
   plan.calm = 0;
   plan.thins_out = plan.replaces = plan.holds = plan.refounds = false;
-  plan.meets_strangers = plan.obeys = false;
+  plan.meets_strangers = plan.obeys = plan.starves = false;
 }
 
 inline void draw_pace(run_plan& plan, random_stream random) {
@@ -245,6 +257,7 @@ inline void draw_rest(run_plan& plan, random_stream random) {
   plan.refounds = random.chance(0.2);
   plan.meets_strangers = random.chance(0.2);
   plan.obeys = random.chance(0.4);
+  plan.starves = random.chance(0.3);
 }
 
 /// Most runs have no locks, because their ticks keep a cluster from being idle. Only the builds of

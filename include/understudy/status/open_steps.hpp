@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Describes the work that a cluster leaves to its operator: wishes without an effect, and updates.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/protocol_version.hpp>
+#include <understudy/status/status.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// Returns the reason why no leader can be in `zone`; empty if one can, or if `zone` is empty.
+[[nodiscard]] inline std::string why_no_leader_in(const std::string& zone, const node_status& s) {
+  const auto can_lead = [&](const member_status& m) {
+    return m.zone == zone && !m.pinned && std::ranges::count(s.voters, m.id) > 0;
+  };
+  if (zone.empty() || std::ranges::any_of(s.members, can_lead))
+    return {};
+  return "the leader cannot be in zone " + zone + ", because it has no "
+         + (std::ranges::count(s.members, zone, &member_status::zone) > 0 ? "voter" : "member");
+}
+
+/// Returns a sentence for each wish of an operator that is not met now.
+[[nodiscard]] inline std::vector<std::string> unmet_wishes(const node_status& s) {
+  std::vector<std::string> all;
+  const auto* leader = s.member(s.leader);
+  if (auto why = why_no_leader_in(s.leader_zone, s); !why.empty())
+    all.push_back(std::move(why));
+  else if (!s.leader_zone.empty() && leader && leader->zone != s.leader_zone)
+    all.push_back("the leader is outside zone " + s.leader_zone
+                  + ", until a voter there is up to date and reaches all voters");
+  for (const auto& m : s.members)
+    if (m.pinned && m.status == standing::present && std::ranges::count(s.voters, m.id) > 0)
+      all.push_back(name_among(s.members, m.id)
+                    + " is pinned, but the cluster still needs its vote");
+  return all;
+}
+
+/// Returns the steps after which the cluster uses the newest versions that any member knows.
+[[nodiscard]] inline std::vector<std::string> update_steps(const configuration& in) {
+  auto protocol = in.protocol_version;
+  auto machine = in.machine_version;
+  for (const auto& m : in.members) {
+    protocol = std::max(protocol, protocol_to_use(m.protocol_version));
+    machine = std::max(machine, m.machine_version);
+  }
+  std::vector<std::string> all;
+  for (const auto& m : in.members)
+    if (m.protocol_version < protocol || m.machine_version < machine)
+      all.push_back("update " + name_among(in.members, m.id));
+  if (protocol > in.protocol_version)
+    all.push_back("use-protocol " + std::to_string(protocol));
+  if (machine > in.machine_version)
+    all.push_back("use-version " + std::to_string(machine));
+  return all;
+}
+
+} // namespace understudy::detail

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/status/open_steps.hpp>
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace open_steps_test {
+
+using namespace understudy;
+
+using texts = std::vector<std::string>;
+
+TEST_CASE("an update lists the old members, and then each version to raise") {
+  configuration in{.cluster = {1},
+                   .members
+                   = {{.id = {1}, .name = "a", .protocol_version = 7, .machine_version = 2},
+                      {.id = {2}, .name = "b", .protocol_version = 6}},
+                   .protocol_version = 6};
+  CHECK(detail::update_steps(in) == texts{"update b", "use-protocol 7", "use-version 2"});
+  in.members.pop_back();
+  in.protocol_version = 7;
+  CHECK(detail::update_steps(in) == texts{"use-version 2"});
+  in.machine_version = 2;
+  CHECK(detail::update_steps(in).empty());
+}
+
+TEST_CASE("a zone without a voter, and the pin of a voter, are unmet wishes") {
+  node_status s;
+  s.members = {{.id = {1}, .name = "a", .zone = "west"}, {.id = {2}, .zone = "east"}};
+  s.voters = {{1}};
+  s.leader = {1};
+  s.leader_zone = "west";
+  CHECK(detail::unmet_wishes(s).empty());
+  s.leader_zone = "east";
+  CHECK(detail::unmet_wishes(s).at(0).ends_with("has no voter"));
+  s.leader_zone = "wets";
+  s.members[0].pinned = true;
+  CHECK(detail::unmet_wishes(s).at(0).ends_with("has no member"));
+  CHECK(detail::unmet_wishes(s).at(1).starts_with("a is pinned"));
+}
+
+} // namespace open_steps_test
