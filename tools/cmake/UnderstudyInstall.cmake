@@ -38,8 +38,12 @@ if(UNDERSTUDY_CAF)
   configure_file("${CMAKE_CURRENT_LIST_DIR}/understudyCAF.cmake.in" understudyCAF.cmake @ONLY)
   install(FILES "${PROJECT_BINARY_DIR}/understudyCAF.cmake" DESTINATION "${_package_dir}")
 
-  find_library(_caf_library caf_core HINTS "${_caf_prefix}" PATH_SUFFIXES lib lib64 NO_CACHE)
-  cmake_path(GET _caf_library PARENT_PATH _caf_libraries)
+  if(NOT _caf_prefix STREQUAL "/usr")
+    find_library(_caf_library caf_core HINTS "${_caf_prefix}" PATH_SUFFIXES lib lib64 NO_CACHE)
+    cmake_path(GET _caf_library PARENT_PATH _caf_libraries)
+    set(_caf_cflags " -I\"${_caf_headers}\"")
+    set(_caf_libs " -L\"${_caf_libraries}\"")
+  endif()
   file(RELATIVE_PATH _pc_to_prefix
     "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
   configure_file("${CMAKE_CURRENT_LIST_DIR}/understudy.pc.in" "${PROJECT_BINARY_DIR}/understudy.pc"
