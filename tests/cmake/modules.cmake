@@ -47,10 +47,12 @@ if(TARGET test_transport)
     PROCESSORS 2 COST 100)
 endif()
 
-# In these long tests, ASan's copies of stack frames would take half of the time or more. The other
+# In these long tests, ASan's copies of stack frames would take up to half of the time. The other
 # tests of their modules still detect a use after return.
 set_tests_properties(forwarding.exactly_once membership.evicting storage.bit_flip
   storage.crash_matrix storage.disk_fault testing.seeds testing.sweep wire.codec
+  testing.listener_scenarios testing.many_listeners testing.network_scenarios
+  testing.restore_scenarios testing.time_and_watch
   PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
 
 # tests/examples/ has the parts of the programs that need no running node, and the code on which the

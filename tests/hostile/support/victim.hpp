@@ -9,6 +9,7 @@
 
 #include "hostile/support/stranger.hpp"
 #include "support/child_process.hpp"
+#include "support/environment.hpp"
 #include "support/free_port.hpp"
 #include <signal.h>
 #include <unistd.h>
@@ -97,8 +98,11 @@ public:
     return resident * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
   }
 
-  /// Returns the growth of resident memory since before the attack.
+  /// Returns the growth of resident memory since before the attack. It is 0 if
+  /// UNDERSTUDY_MEASURES_MEMORY is 0, because a node under ASan keeps the memory that it frees.
   [[nodiscard]] std::size_t grown_bytes() const {
+    if (test_support::number_from("UNDERSTUDY_MEASURES_MEMORY", 1) == 0)
+      return 0;
     return std::max(resident_bytes(), at_rest_) - at_rest_;
   }
 
