@@ -89,6 +89,7 @@ TEST_CASE("a call that has waited too long expires, and takes no space") {
 
 TEST_CASE_FIXTURE(fixture, "the futures and the messages of one sender keep their order") {
   start(1'000);
+  int applied = 0;
   for (int round = 0, sent = 0; round < 20; ++round) {
     std::vector<std::pair<int, std::future<expected<int>>>> futures;
     for (int i = 0; i < 10; ++i) {
@@ -99,8 +100,10 @@ TEST_CASE_FIXTURE(fixture, "the futures and the messages of one sender keep thei
     for (auto& [before, future] : futures) {
       const auto stock = future.get();
       CHECK((stock ? *stock == before : stock.error().code == errc::overloaded));
+      applied += stock ? 1 : 0;
     }
   }
+  CHECK(applied > 0);
 }
 
 TEST_CASE_FIXTURE(fixture, "a future behind waiting requests ends at its own deadline") {

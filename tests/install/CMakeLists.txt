@@ -7,17 +7,12 @@
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
 
-# Copies the library from the working tree, including uncommitted changes.
-function(copy_library to)
-  file(REMOVE_RECURSE "${to}")
-  foreach(part IN ITEMS CMakeLists.txt include tools)
-    file(COPY "${UNDERSTUDY_SOURCE}/${part}" DESTINATION "${to}")
-  endforeach()
-endfunction()
-
 if(CONSUME STREQUAL "subdirectory")
   set(vendored "${CMAKE_BINARY_DIR}/service [2]/third_party/understudy")
-  copy_library("${vendored}")
+  file(REMOVE_RECURSE "${vendored}")
+  foreach(part IN ITEMS CMakeLists.txt include tools)
+    file(COPY "${UNDERSTUDY_SOURCE}/${part}" DESTINATION "${vendored}")
+  endforeach()
   add_subdirectory("${vendored}" understudy)
 elseif(CONSUME STREQUAL "pure")
   find_package(understudy ${UNDERSTUDY_VERSION} REQUIRED COMPONENTS pure)

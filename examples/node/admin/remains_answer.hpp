@@ -19,8 +19,8 @@
 
 namespace node_program {
 
-/// Returns the newest protocol version whose data the caller can read. Other callers than `nodectl`
-/// only store the file. Its older releases name no version, but only they send these headers.
+/// Returns the newest protocol version whose data the caller can read. An older `nodectl` names no
+/// version, so its usual headers identify it. Any other caller counts as up to date.
 [[nodiscard]] inline std::uint32_t protocol_of_caller(const http_request& asked) {
   auto known = understudy::protocol_newest;
   if (const auto text = asked.header(protocol_header))

@@ -158,12 +158,15 @@ private:
     begin_waiting();
   }
 
-  /// Begins the arrived calls, but lets no command overtake a waiting request. Such requests may
-  /// have taken reserved space, for which the commands of its owner then wait too.
+  /// Returns true if waiting requests may have taken space that is reserved for the arrived calls.
+  [[nodiscard]] bool lacks_reserved_space() const {
+    return limits().waiting_max > 0 && !closed_ && reservations_.any_granted()
+           && this->template part<Component>().space().free < arrived_.size();
+  }
+
+  /// Begins the arrived calls. Commands queue behind the waiting requests, to keep their order.
   void begin_in_order() {
-    if (waiting_.size() > 0
-        || (limits().waiting_max > 0 && !closed_ && reservations_.any_granted()
-            && this->template part<Component>().space().free < arrived_.size()))
+    if (waiting_.size() > 0 || lacks_reserved_space())
       for (auto& one : std::exchange(arrived_, {})) {
         const auto* written = std::get_if<command>(&one.body);
         if (written && !written->session)
@@ -301,8 +304,8 @@ private:
   std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
   reservation_queue reservations_;
   detail::waiting_calls waiting_;
-  instant alarm_
-      = {}; ///< the next look at `waiting_`; soon, because a timer keeps this actor's memory
+  /// Time of the timer for `waiting_`. It is within a second, because it keeps this actor's memory.
+  instant alarm_ = {};
   bool closed_ = false;
 };
 

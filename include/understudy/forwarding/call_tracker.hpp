@@ -110,7 +110,8 @@ public:
 
   // -- attempts ----------------------------------------------------------------------------------
 
-  /// Continues with the own commands after a failed attempt, as soon as all of them are parked.
+  /// Queues the parked commands in the order of their numbers. Waits while any numbered command of
+  /// this component is in flight or paused.
   void regroup() {
     if (!regroups_)
       return;
@@ -325,7 +326,7 @@ public:
       else
         hold(id);
     }
-    if (own_is_lost) // otherwise it would wait for the timeouts of its successors too
+    if (own_is_lost) // a retry would otherwise wait for the timeout of each later command
       for (const auto id :
            calls_.select([](const call& c) { return c.own && c.phase == call_phase::sent; }))
         lose_attempt(id, errc::timed_out);
@@ -432,7 +433,7 @@ private:
       stop_own();
   }
 
-  /// Sends no own command until `regroup` continues.
+  /// Parks this component's unsent commands until `regroup` queues them.
   void stop_own() {
     if (std::exchange(regroups_, true))
       return;

@@ -343,8 +343,8 @@ private:
   bool asked_ = false;                 ///< has asked for admission, so `since_` stays
   member_id leader_ = {};
   member_id silent_ = {};              ///< a leader that has not replied
-  std::set<member_id> detours_ = {};   ///< the members to ask in its place
-  bool is_relayed_ = false;            ///< one of them has reported the admission
+  std::set<member_id> detours_ = {};   ///< the members to ask instead of `silent_`
+  bool is_relayed_ = false;            ///< a voter has reported the admission
   std::vector<member_id> voters_ = {}; ///< in the roster of `accepted_at_`
   instant next_reminder_ = {};
   int tries_ = 0;        ///< tries at this leader

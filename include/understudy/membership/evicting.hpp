@@ -85,8 +85,8 @@ public:
   /// Returns true while a mark is not in the log yet. The voters must not change until then.
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
-  /// Returns true while the time runs after which a silent or broken voter loses its seat. A new
-  /// leader would begin it again. It ends when a successor should have been ready for long enough.
+  /// Returns true if the eviction timeout of a silent or broken voter is running. A new leader
+  /// would restart that timeout. Returns false once the voter's successor is overdue.
   [[nodiscard]] bool times_a_voter(const monitor_context& s) const {
     const auto is_timed = [&](member_id id) {
       const auto unfit = std::ranges::find(unfit_, id, &unfit_voter::id);

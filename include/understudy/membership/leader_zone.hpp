@@ -9,8 +9,8 @@
 /// stop or to write a snapshot. The voter may reach only the leader, and lose its election. So each
 /// attempt doubles this node's wait, until the zone has kept the leadership.
 ///
-/// A broken link comes before that zone. A leader that reaches a voter only through a relay depends
-/// on all other zones. It hands over to a voter that has all its links.
+/// A leader that reaches a voter only through a relay hands over too, even out of the named zone.
+/// Its successor is a voter with links to all other voters.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>

@@ -109,7 +109,7 @@ private:
                || view.leader_known > leader_lost_ + options_->suspect_after);
   }
 
-  /// Returns the time within which the voters have a leader, if they can. They may need this vote.
+  /// Returns the time to allow for an election, which may need this node's vote.
   [[nodiscard]] interval election_time(const monitor_context& s) const {
     return 2 * options_->election_timeout + std::chrono::milliseconds{s.roster().rules.lease_ms};
   }

@@ -406,7 +406,7 @@ private:
     if (!leadership_ || !is_member() || what.newcomer.id != from
         || !has_vote(*view_.newest.content, via))
       return;
-    if (!has_vote(*view_.newest.content, from)) // it sends no probes before it has caught up
+    if (!has_vote(*view_.newest.content, from)) // a newcomer sends no probes yet
       signs_.saw_relayed(from, now, 2 * options_->election_timeout);
     if (find(*view_.committed.content, from))
       return;
@@ -467,7 +467,7 @@ private:
   [[nodiscard]] interval presence_pause() const {
     if (!view_.committed.content)
       return options_->presence_every;
-    if (is_member() && !predecessor_.is_over()) // the leader evicts it at the next contact
+    if (is_member() && !predecessor_.is_over()) // the predecessor's eviction needs this contact
       return std::min(options_->presence_every, options_->suspect_after / 4);
     const auto evict_after = view_.committed.content->rules.evict_after();
     return std::min<interval>(options_->presence_every, evict_after / 4);

@@ -62,7 +62,7 @@ template <class T>
   return in && storage::make_file(**in, name, fill);
 }
 
-/// Fails for a missing or damaged file.
+/// Reads a file of `store_note`. Fails if the file is missing or cannot be decoded.
 template <class T> [[nodiscard]] expected<T> read_note(const std::filesystem::path& path) {
   std::ostringstream content;
   content << std::ifstream{path, std::ios::binary}.rdbuf();

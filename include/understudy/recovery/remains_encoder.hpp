@@ -202,8 +202,8 @@ private:
   return roster ? roster->protocol_version : 1;
 }
 
-/// Returns the newest version of the file that each release reads which can run this cluster. So an
-/// update can be undone with the backups that were made during it.
+/// Returns the newest file version that all releases with the protocol version in use can read. So
+/// the previous release can restore a backup that was made during an update.
 [[nodiscard]] inline remains_version portable_version(const remains& what) {
   return protocol_of(what) < dated_backups_since ? remains_version::first : remains_version::second;
 }
