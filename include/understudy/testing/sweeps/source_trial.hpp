@@ -44,11 +44,14 @@ private:
   /// Lets only heartbeats reach `victim`, and makes it the only source of the listeners.
   void starve(member_id victim) {
     const auto rule
-        = run_.net().drop([victim](member_id from, member_id to, const peer_message& what) {
+        = run_.net().drop([this, victim](member_id from, member_id to, const peer_message& what) {
             const auto* append = what.as<append_entries>();
             if (what.is<pull_reply>())
               return from != victim;
-            return append ? to == victim && !append->entries.empty() : what.is<install_snapshot>();
+            if (!append)
+              return what.is<install_snapshot>();
+            // A heartbeat from the leader would tell a listener the true commit index.
+            return to == victim ? !append->entries.empty() : detail::contains(listeners_, to);
           });
     const auto written = write();
     const auto least = 2 * run_.options().core.election_timeout_max;
