@@ -10,12 +10,14 @@
 //   counter   add to a random key                  INCRBY
 //   lock      acquire and release, in turn         SET NX PX, and a script that deletes
 //   queue     push, claim and acknowledge          LPUSH, LMOVE, LPOP
+//   batch     16 pushes, one claim of 16 jobs,     16 LPUSH, a script with RPOP and LPUSH,
+//             and one acknowledgment               and DEL
 //   views     one thread reads a map from a view   GET, by 64 callers
 //
 // Rounds of both sides alternate. The counters are medians over the rounds, and latencies of all
 // requests:
 //
-//   per_s  p99_us              requests, of which a job takes three
+//   per_s  p99_us              requests, of which a job takes three, and a batch 18
 //   redis_per_s  redis_p99_us
 //   of_redis                   the ratio of the rates
 
@@ -59,10 +61,10 @@ const std::string value(100, 'v');
 
 using text_map = map<std::string, std::string>;
 
-struct texts : understudy::as_member<1, text_map> {};
-struct numbers : understudy::as_member<2, counters<>> {};
-struct leases : understudy::as_member<3, locks<>> {};
-struct jobs : understudy::as_member<4, queue<>> {};
+struct texts : understudy::as_member<1, text_map, 2> {};
+struct numbers : understudy::as_member<2, counters<>, 2> {};
+struct leases : understudy::as_member<3, locks<>, 2> {};
+struct jobs : understudy::as_member<4, queue<>, 2> {};
 struct service : understudy::combined<service, texts, numbers, leases, jobs> {};
 
 using service_node = understudy::node<service>;
@@ -82,6 +84,7 @@ struct caller {
   understudy::random_source random;
   std::uint64_t step = 0; ///< number of completed requests
   fencing_token claim = {};
+  std::vector<fencing_token> batch = {};
 };
 
 [[nodiscard]] std::vector<caller> make_callers() {
@@ -146,6 +149,38 @@ struct queue_load {
       return redis_command({"LPUSH", "jobs", value});
     return c.step % 3 == 1 ? redis_command({"LMOVE", "jobs", c.name, "RIGHT", "LEFT"})
                            : redis_command({"LPOP", c.name});
+  }
+};
+
+/// As `queue_load`, with one claim and one acknowledgment for `size` jobs.
+struct batch_load {
+  static constexpr std::uint32_t size = 16;
+
+  template <class Send> static void ours(caller& c, Send send) {
+    const auto keep_claims = [&c](const queue<>::claims& reply) {
+      for (const auto& job : reply.jobs)
+        c.batch.push_back(job.what.token);
+      return c.batch.size() == size;
+    };
+    if (const auto step = c.step % (size + 2); step < size)
+      send(understudy::to_member<jobs>(queue<>::push{"jobs", value}),
+           [](const pushed&) { return true; });
+    else if (step == size)
+      send(understudy::to_member<jobs>(queue<>::claim_many{{"jobs"}, c.id, 30s, {}, size}),
+           keep_claims);
+    else
+      send(understudy::to_member<jobs>(
+               queue<>::acknowledge_many{"jobs", std::exchange(c.batch, {})}),
+           [](const jobs_changed& reply) { return reply.count == size; });
+  }
+  static std::string theirs(caller& c) {
+    const auto* claim = "local jobs = redis.call('RPOP', KEYS[1], ARGV[1]) "
+                        "redis.call('LPUSH', KEYS[2], unpack(jobs)) return table.concat(jobs)";
+    const auto step = c.step % (size + 2);
+    if (step < size)
+      return redis_command({"LPUSH", "jobs", value});
+    return step == size ? redis_command({"EVAL", claim, "2", "jobs", c.name, std::to_string(size)})
+                        : redis_command({"DEL", c.name});
   }
 };
 
@@ -359,6 +394,7 @@ BENCHMARK_CAPTURE(writes, map, map_load{})->Apply(at_both_roles);
 BENCHMARK_CAPTURE(writes, counter, counter_load{})->Apply(at_both_roles);
 BENCHMARK_CAPTURE(writes, lock, lock_load{})->Apply(at_both_roles);
 BENCHMARK_CAPTURE(writes, queue, queue_load{})->Apply(at_both_roles);
+BENCHMARK_CAPTURE(writes, batch, batch_load{})->Apply(at_both_roles);
 BENCHMARK(views)->Apply(in_rounds);
 
 } // namespace structures_bench

@@ -27,10 +27,10 @@ namespace ready = understudy::structures;
 using session_map = ready::map<std::string, std::string>; // from a cookie to its user
 using job_queue = ready::queue<std::string>;
 
-struct sessions : understudy::as_member<1, session_map> {};
-struct limits : understudy::as_member<2, ready::limiter<>> {};
-struct jobs : understudy::as_member<3, job_queue> {};
-struct leases : understudy::as_member<4, ready::locks<>> {};
+struct sessions : understudy::as_member<1, session_map, 2> {};
+struct limits : understudy::as_member<2, ready::limiter<>, 2> {};
+struct jobs : understudy::as_member<3, job_queue, 2> {};
+struct leases : understudy::as_member<4, ready::locks<>, 2> {};
 
 struct shop : understudy::combined<shop, sessions, limits, jobs, leases> {
   struct order {
@@ -67,17 +67,11 @@ struct tick {
 UNDERSTUDY_MESSAGES(shop_messages, tick, shop::order, shop::plan_report, ready::job_id,
                     ready::job_request<>, job_queue::job)
 
-// Only CAF 1.x needs these lists: all requests and replies of the members whose actors are in use.
+// Only CAF 1.x needs this list: all requests and replies of the member whose actor is in use.
 UNDERSTUDY_MESSAGES(session_messages, session_map::put, session_map::erase, session_map::touch,
                     session_map::transact, session_map::transacted, session_map::get,
                     session_map::get::reply, session_map::list, session_map::page, ready::written,
                     ready::set_key_limits, ready::get_key_usage, ready::key_usage)
-UNDERSTUDY_MESSAGES(job_messages, job_queue::push, job_queue::claim, job_queue::claim_reply,
-                    job_queue::acknowledge, job_queue::extend, job_queue::retry,
-                    job_queue::withdraw, job_queue::revive, job_queue::erase, job_queue::set_limits,
-                    job_queue::count, job_queue::list, job_queue::page, job_queue::get_usage,
-                    ready::pushed, ready::granted, ready::job_reply, ready::queue_usage,
-                    ready::queue_counts)
 
 void say(const auto&... parts) {
   std::ostringstream line;
@@ -111,16 +105,14 @@ caf::behavior visitor(caf::event_based_actor* self, const understudy::node<shop>
   }};
 }
 
-/// Waits for a job without polling. Another worker gets a job that is not acknowledged in time.
-void worker(caf::event_based_actor* self, const ready::queue_client<>::actor_type& claims,
-            const understudy::machine_actor<job_queue>& queue) {
-  const auto run = [=](const job_queue::job& job) {
-    say("runs job ", job.id.value, ": ", job.payload);
-    self->request(queue, 30s, job_queue::acknowledge{"work", job.token})
-        .then([](const ready::job_reply&) {}, complain);
-    worker(self, claims, queue);
+/// Waits for a job without polling. If this process dies, another worker gets its job.
+void worker(caf::event_based_actor* self, const ready::queue_client<>::gateway_type& claims) {
+  const auto run = [=](const ready::held_job<>& job) {
+    say("runs job ", job.id().value, ": ", job.payload());
+    job.acknowledge();
+    worker(self, claims);
   };
-  const ready::job_request<> next{.key = "work", .timeout = 3s, .lease = 3s};
+  const ready::work_request<> next{.keys = {"work"}, .lease = 3s};
   self->request(claims, caf::infinite, next).then(run, complain);
 }
 
@@ -173,7 +165,7 @@ void caf_main(caf::actor_system& system, const shop_config& config) {
         return system.spawn(scheduler, node.actor(), lease);
       }));
   const ready::queue_client<> claims{system, node.member<jobs>()};
-  const auto works = system.spawn(worker, claims.spawn_actor(), node.member<jobs>().actor());
+  const auto works = system.spawn(worker, claims.spawn_actor());
   const auto visits = system.spawn(visitor, node, reader);
 
   int received = 0;

@@ -112,3 +112,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} has {{ $value }} days left. Renew and reload it."
+
+      - alert: UnderstudyFailedJobs
+        expr: max by (job, member) (understudy_structure_used{resource="failed_jobs"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} failed jobs. List them, and revive or purge them."
+
+      - alert: UnderstudyLimitNear
+        expr: max by (job, member, structure, resource) (understudy_structure_used / understudy_structure_limit) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.structure }} of {{ $labels.job }} uses {{ humanizePercentage $value }} of its {{ $labels.resource }}. Remove data, or raise the limit."

@@ -25,6 +25,7 @@
 #include <ostream>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace nodectl {
 
@@ -43,11 +44,14 @@ public:
       return put();
     if (c == "delete")
       return erase();
+    if (c == "queues")
+      return list_queues();
     return c == "list" ? list() : watch();
   }
 
 private:
   using index_or_exit = tl::expected<std::uint64_t, exit_code>;
+  using item_taker = std::function<void(std::uint64_t, const nlohmann::json&)>;
 
   exit_code get() {
     auto what = read_request("/kv/" + told_.keys.key);
@@ -85,6 +89,25 @@ private:
     return done ? check_output() : done.error();
   }
 
+  exit_code list_queues() {
+    std::vector<std::vector<std::string>> rows{
+        {"QUEUE", "READY", "DELAYED", "CLAIMED", "FAILED", "WAITERS", "OLDEST READY"}};
+    const auto add_row = [&](std::uint64_t, const nlohmann::json& item) {
+      if (told_.keys.as_json) {
+        out_ << item.dump() << '\n';
+        return;
+      }
+      auto& row = rows.emplace_back(1, escaped(bytes_in(item, "queue").value_or("")));
+      for (const auto* name : {"ready", "delayed", "claimed", "failed", "waiters"})
+        row.push_back(std::to_string(detail::number_in(item, name)));
+      row.push_back(detail::number_in(item, "ready") > 0 ? text_in(item, "ready_age") + " s" : "-");
+    };
+    if (const auto done = each_item(read_request("/queues"), "queues", "queue", add_row); !done)
+      return done.error();
+    out_ << (told_.keys.as_json ? "" : table(rows));
+    return check_output();
+  }
+
   exit_code watch() {
     key_watch changes{told_, nodes_, out_, err_};
     auto first = told_.keys.from;
@@ -101,28 +124,33 @@ private:
     return end == exit_code::done ? check_output() : end;
   }
 
-  /// Calls `use(index, item)` for each key with the prefix, page by page. The index is that of the
-  /// first page, which is also the result. Any node can continue the list.
-  index_or_exit each_key(bool with_values,
-                         const std::function<void(std::uint64_t, const nlohmann::json&)>& use) {
+  index_or_exit each_key(bool with_values, const item_taker& use) {
+    auto what = read_request("/kv");
+    what.query.emplace_back("prefix", told_.keys.key);
+    what.query.emplace_back("values", with_values ? "true" : "false");
+    return each_item(what, "keys", "key", use);
+  }
+
+  /// Calls `use(index, item)` for each item in the field `list`, page by page. The index is that of
+  /// the first page, which is also the result. Any node can continue after an item's `name`.
+  index_or_exit each_item(const request& first_page, const char* list, const char* name,
+                          const item_taker& use) {
     std::optional<std::uint64_t> first;
     std::optional<std::string> after;
     do {
-      auto what = read_request("/kv");
-      what.query.emplace_back("prefix", told_.keys.key);
-      what.query.emplace_back("values", with_values ? "true" : "false");
+      auto what = first_page;
       if (after)
         what.query.emplace_back("after", *after);
       const auto page = asker_.ask(told_.addresses, what);
       if (!page)
         return tl::unexpected{page.error()};
       first = first.value_or(detail::number_in(page->body, "index"));
-      const auto items = items_in(page->body, "keys");
+      const auto items = items_in(page->body, list);
       for (const auto& item : items)
         if (item.is_object())
           use(*first, item);
       const bool has_more = detail::is_true(page->body, "more") && !items.empty();
-      after = has_more ? bytes_in(items.back(), "key") : std::nullopt;
+      after = has_more ? bytes_in(items.back(), name) : std::nullopt;
     } while (after && out_);
     return *first;
   }

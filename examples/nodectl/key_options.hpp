@@ -40,7 +40,7 @@ struct key_options {
 
 /// Returns true if a command uses the HTTP ports of nodes, instead of their admin ports.
 [[nodiscard]] inline bool is_key_command(std::string_view name) {
-  constexpr std::array<std::string_view, 5> all{"get", "put", "delete", "list", "watch"};
+  constexpr std::array<std::string_view, 6> all{"get", "put", "delete", "list", "watch", "queues"};
   return std::ranges::count(all, name) > 0;
 }
 
@@ -66,15 +66,16 @@ inline void add_key_commands(CLI::App& app, key_options& o, std::uint32_t& count
   auto* erase = app.add_subcommand("delete", "delete a key, or all keys with a prefix");
   auto* list = app.add_subcommand("list", "print the keys with a prefix, in order");
   auto* watch = app.add_subcommand("watch", "print the changes of keys until Ctrl-C");
+  auto* queues = app.add_subcommand("queues", "print the job queues, with their counts");
   for (auto* command : {get, put, erase})
     command->add_option("KEY", o.key, "the key")->required();
-  for (auto* command : {list, watch}) {
+  for (auto* command : {list, watch})
     command->add_option("PREFIX", o.key, "the beginning of the keys; default: all keys");
+  for (auto* command : {list, watch, queues})
     command->add_flag("--json", o.as_json, "print a JSON object on each line");
-  }
   for (auto* command : {get, put, erase, list, watch})
     command->add_flag("--escaped", o.is_escaped, R"(read \xNN in the arguments as a byte)");
-  for (auto* command : {get, list})
+  for (auto* command : {get, list, queues})
     command->add_flag("--local", o.is_local, "read the node's own data, even without a leader");
   for (auto* command : {put, erase})
     add_number(*command, "--if-revision", o.if_revision,
@@ -114,7 +115,7 @@ inline void read_key_arguments(std::string_view command, key_options& o,
   if (o.is_escaped && o.value)
     unescape(*o.value);
   // An unset variable in a script must not delete all keys.
-  if (o.key.empty() && command != "list" && command != "watch")
+  if (o.key.empty() && command != "list" && command != "watch" && command != "queues")
     found.emplace_back("KEY must not be empty");
   if (o.is_prefix && !is_utf8(o.key))
     found.emplace_back("--prefix needs a KEY in UTF-8");

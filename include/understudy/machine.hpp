@@ -54,6 +54,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/service_name.hpp>
@@ -167,13 +168,16 @@ template <class... Rs> struct listed {
   static constexpr bool sendable = ((asked_and_answered<Rs> && count<Rs> == 1) && ...);
   template <class M> static constexpr bool applied_by = (applies_command<M, Rs> && ...);
   template <class M> static constexpr bool answered_by = (answers_query<M, Rs> && ...);
-  template <class M> static constexpr bool timed_by = (answers_with_time<M, Rs> || ...);
+  template <class M>
+  static constexpr bool timed_by = ((answers_with_time<M, Rs> && ticks_when_idle<Rs>) || ...);
   template <class M> static constexpr bool checked_by = (checks_command<M, Rs> && ...);
 
   /// Returns true if the versions that added the items are from 1 to `newest`, and never decrease.
+  /// The items that a structure has added count that structure's versions.
   static constexpr bool grows_up_to(std::uint32_t newest) {
     std::uint32_t last = 1;
-    return ((since_of<Rs> >= std::exchange(last, since_of<Rs>)) && ...) && last <= newest;
+    return ((added_to_structure<Rs> || since_of<Rs> >= std::exchange(last, since_of<Rs>)) && ...)
+           && last <= newest;
   }
 
   static constexpr std::array<std::uint32_t, size> versions() { return {since_of<Rs>...}; }

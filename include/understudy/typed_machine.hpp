@@ -10,6 +10,7 @@
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/service_name.hpp>
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/archive.hpp>
 
@@ -20,6 +21,8 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -90,7 +93,7 @@ template <class More, class Step>
   return wire::encode_layered(all, versions);
 }
 
-// The next five functions implement those of `machine_port`, for a whole state machine or a member.
+// The next functions implement those of `machine_port`, for a whole state machine or a member.
 
 template <class M> [[nodiscard]] std::optional<log_time> due_in([[maybe_unused]] const M& machine) {
   static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
@@ -128,9 +131,22 @@ end_sessions_in([[maybe_unused]] M& machine, [[maybe_unused]] std::span<const se
     return std::nullopt;
 }
 
+template <class M> [[nodiscard]] bool needs_ticks_in([[maybe_unused]] const M& machine) {
+  if constexpr (requires { requires noexcept(machine.needs_ticks()); })
+    return machine.needs_ticks();
+  else
+    return false;
+}
+
+template <class M>
+void measure_in([[maybe_unused]] const M& machine, [[maybe_unused]] usage_meter to) {
+  if constexpr (requires { static_cast<void (M::*)(usage_meter&) const noexcept>(&M::measure); })
+    machine.measure(to);
+}
+
 template <class M>
 void use_version_in([[maybe_unused]] M& machine, [[maybe_unused]] std::uint32_t version) {
-  if constexpr (requires { machine.use_version(version); })
+  if constexpr (!hides_structure_version<M> && requires { machine.use_version(version); })
     machine.use_version(version);
 }
 
@@ -152,6 +168,23 @@ freeze_in([[maybe_unused]] const M& machine, [[maybe_unused]] wire::field_versio
   }
 }
 
+/// Returns the line for a structure that runs in the version `used`, with the step that raises it.
+[[nodiscard]] inline std::string outdated_line(const std::string& name, std::uint32_t used,
+                                               std::uint32_t known, const std::string& step) {
+  return name + " runs in version " + std::to_string(used) + ", and lacks the fixes of version "
+         + std::to_string(known) + ": " + step;
+}
+
+[[nodiscard]] inline std::string step_to_use(std::uint32_t version) {
+  return "call use_machine_version(" + std::to_string(version) + ") once all nodes support it";
+}
+
+template <class M> [[nodiscard]] std::vector<std::string> outdated_in(std::uint32_t version) {
+  if (!is_structure<M> || version >= version_of<M>)
+    return {};
+  return {outdated_line("the structure", version, version_of<M>, step_to_use(version_of<M>))};
+}
+
 template <class M> [[nodiscard]] machine_kind describe_kind() {
   if constexpr (combined_machine<M>)
     return combination<M>::describe_kind();
@@ -167,7 +200,8 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .since_in = since_in<M>,
             .check = check_command<M>,
             .name_of = command_name<M>,
-            .sessions_since = sessions_since_of<M>(typename M::commands{})};
+            .sessions_since = sessions_since_of<M>(typename M::commands{}),
+            .outdated_in = outdated_in<M>};
 }
 
 } // namespace detail
@@ -210,6 +244,12 @@ public:
   [[nodiscard]] std::optional<bytes> end_sessions(std::span<const session_id> ended,
                                                   const applied_at& at) override {
     return detail::end_sessions_in(machine_, ended, at, versions_);
+  }
+
+  [[nodiscard]] bool needs_ticks() const override { return detail::needs_ticks_in(machine_); }
+
+  void measure(std::vector<resource_usage>& to) const override {
+    detail::measure_in(machine_, {to, {}});
   }
 
   void use_version(std::uint32_t version) override {

@@ -7,6 +7,7 @@
 #include "support/lease_messages.hpp"
 #include <support/nodes.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -159,6 +160,9 @@ TEST_CASE_FIXTURE(fixture, "a leave keeps the lease of an actor that stays in a 
   auto begun = has_begun.get_future();
   post_from_outside(forget_type(first.actor), actor_task{stay});
   begun.wait();
+  std::atomic<int> handled = 0;
+  for (int i = 0; i < 1'000; ++i)
+    post_from_outside(forget_type(first.actor), actor_task{[&] { ++handled; }});
   CHECK(b.leave().get());
   CHECK(at_b.ended().get().error().code == errc::timed_out);
   CHECK_FALSE(first.lease.is_held());
@@ -168,6 +172,7 @@ TEST_CASE_FIXTURE(fixture, "a leave keeps the lease of an actor that stays in a 
            "lease passes on at its deadline");
   may_return.set_value();
   await_end(first);
+  CHECK(handled == 0); // the kill overtakes the backlog
 }
 
 TEST_CASE_FIXTURE(fixture, "the actor ends with its node") {

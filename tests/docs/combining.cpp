@@ -14,9 +14,9 @@ namespace combining {
 
 using texts = understudy::structures::map<std::string, std::string>;
 
-struct logins : understudy::as_member<1, texts> {};
-struct settings : understudy::as_member<2, texts> {};
-struct editors : understudy::as_member<3, understudy::structures::locks<>> {};
+struct logins : understudy::as_member<1, texts, 2> {};
+struct settings : understudy::as_member<2, texts, 2> {};
+struct editors : understudy::as_member<3, understudy::structures::locks<>, 2> {};
 
 namespace first {
 

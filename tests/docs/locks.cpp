@@ -24,16 +24,16 @@ void report(caf::actor_system& system, const understudy::caller<locks<>>& node) 
 }
 
 void produce(const understudy::caller<queue<>>& node) {
-  node.submit(queue<>::push{.key = "mail", .payload = "Hello", .delay = 5s}).wait();
+  node.submit(queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {10s}}).wait();
 }
 
 void work(caf::actor_system& system, const understudy::caller<queue<>>& node) {
   const queue_client worker{system, node};
-  while (const auto job = worker.claim({.key = "mail", .timeout = 1min}).get()) {
-    if (send_mail(job->payload))
-      node.submit(queue<>::acknowledge{"mail", job->token}).wait();
+  while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}).get()) {
+    if (send_mail(job->payload()))
+      job->acknowledge();
     else
-      node.submit(queue<>::retry{"mail", job->token, job->attempts * 10s}).wait();
+      job->retry();
   }
 }
 

@@ -18,8 +18,8 @@ using namespace std::chrono_literals;
 
 using login_map = structures::map<std::string, std::string>;
 using limiter = structures::limiter<>;
-struct logins : as_member<1, login_map> {};
-struct attempts : as_member<2, limiter> {};
+struct logins : as_member<1, login_map, 2> {};
+struct attempts : as_member<2, limiter, 2> {};
 struct shop : combined<shop, logins, attempts> {}; // each process calls spawn_node<shop>
 
 bool log_in(const node<shop>& here, const std::string& user, const std::string& token) {

@@ -30,7 +30,11 @@ namespace {
 /// A store without a cluster. It replies at once, or fails as the test specifies.
 class lone_table final : public service {
 public:
-  lone_table() { table.use_version(4); }
+  lone_table() {
+    table.use_version(5);
+    jobs.use_version(2);
+    rates.use_version(2);
+  }
 
   /// A read that may wait completes in `publish`.
   change_reader reader() override {
@@ -76,9 +80,10 @@ public:
   }
   understudy::node_status status() const override { return now; }
 
-  key_value table;
-  job_queue jobs;
-  rate_table rates;
+  store_machine whole;
+  key_value& table = whole.member<table_member>();
+  job_queue& jobs = whole.member<queue_member>();
+  rate_table& rates = whole.member<rate_member>();
   std::vector<understudy::change<key_value>> changes;
   changes_taker feed;
   std::function<void(understudy::expected<turns>)> room;
@@ -108,6 +113,17 @@ private:
       return table;
   }
 
+  template <class C> typename C::reply carry_out(const C& what, const understudy::applied_at& at) {
+    return understudy::detail::apply_to(member_for<C>(), what, at);
+  }
+
+  transacted_and_pushed carry_out(const transact_and_push& what, const understudy::applied_at& at) {
+    understudy::typed_machine<store_machine> port{whole, table_version};
+    const auto reply = port.apply(understudy::encode_command<store_machine>(what), at, nullptr);
+    whole = port.get();
+    return reply.and_then(understudy::decode_reply<transact_and_push>).value();
+  }
+
   void submit_any(store_command what, const write_name& name, interval limit,
                   taker<store_reply> then) override {
     asked_limit = limit;
@@ -118,7 +134,7 @@ private:
                                     .stamp = stamp,
                                     .session = name ? name->session : understudy::session_id{}};
     const auto apply = [&]<class C>(const C& c) -> store_reply {
-      const auto reply = understudy::detail::apply_to(member_for<C>(), c, at);
+      const auto reply = this->carry_out(c, at);
       if constexpr (understudy::command_of<C, key_value>)
         changes.push_back({.index = at.index, .what = understudy::applied<C>{c, reply}});
       return reply;
@@ -814,6 +830,7 @@ TEST_CASE_FIXTURE(fixture, "/cas and /add set a ttl, and a read has the remainin
   ask("POST", "/cas", R"({"key": "n", "expected": "4", "value": "y"})", {{"ttl", "9"}});
   CHECK(left() == "0.25");
   store.stamp = {11s};
+  store.table.use_version(4); // serves a key until its tick
   CHECK(left() == "0");
 }
 
@@ -907,6 +924,66 @@ TEST_CASE_FIXTURE(fixture, "a job is claimed, fails, is revived and acknowledged
   CHECK(says(detail_of(ask("POST", "/acknowledge/mail")), "'token' is missing"));
   CHECK(ask("GET", "/jobs/mail", "", {{"state", "done"}}).status == 400);
   CHECK(ask("POST", "/queues/mail", std::string(job_bytes_max + 1, 'x')).status == 413);
+}
+
+TEST_CASE_FIXTURE(fixture, "jobs are added once, claimed together, and handled by an operator") {
+  store.now.machine_version = 5;
+  const std::vector<name_value> once{{"unique_id", "7"}, {"backoff", "2"}};
+  CHECK(ask("POST", "/queues/mail", "m", once).status == 201);
+  CHECK(json_of(ask("POST", "/queues/mail", "m", once)).at("result") == "job_exists");
+  ask("POST", "/queues/urgent", "u");
+  ask("POST", "/queues/urgent", "v");
+  const auto jobs
+      = json_of(ask("POST", "/claim", R"({"queues":["urgent","mail"],"count":9})")).at("jobs");
+  CHECK(jobs.at(0).at("value") == "u");
+  const auto token = [&](std::size_t i) { return name_value{"token", jobs.at(i).at("token")}; };
+  const nlohmann::json done{{"queue", "urgent"}, {"tokens", {token(0).second, 1, 2}}};
+  CHECK(json_of(ask("POST", "/acknowledge", done.dump())).at("jobs") == 1);
+  CHECK(ask("POST", "/put-back/urgent", "", {token(1)}).status == 200);
+  CHECK(ask("POST", "/fail/mail", "bounced", {token(2)}).status == 200);
+  CHECK(json_of(ask("GET", "/jobs/mail")).at("jobs").at(0).at("reason") == "bounced");
+  store.stamp = {2'500ms};
+  CHECK(ask("GET", "/queues", "", {{"after", "mail"}}).body
+        == R"({"queues":[{"queue":"urgent","ready_age":2.5,"delayed":0,"ready":1,"claimed":0,)"
+           R"("failed":0,"waiters":0}],"more":false})"
+           "\n");
+  CHECK(json_of(ask("POST", "/revive-all/mail")).at("jobs") == 1);
+  CHECK(json_of(ask("DELETE", "/queues/mail", "", {{"state", "failed"}})).at("jobs") == 0);
+  CHECK(json_of(ask("DELETE", "/queues/mail")).at("jobs") == 1);
+  CHECK(ask("POST", "/claim", R"({"queues":["mail"],"count":2})").status == 204);
+  CHECK(says(detail_of(ask("POST", "/claim", R"({"queues":["a",1]})")), "'queues[1]' must be"));
+  CHECK(ask("POST", "/claim", R"({"queues":[]})").status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a transaction pushes its jobs only with its other changes") {
+  const auto* order = R"({"if":[{"key":"closed","exists":false}],
+    "then":[{"op":"push","queue":"q","value":"x","delay":0},{"op":"add","key":"n","by":1}]})";
+  const auto results = json_of(ask("POST", "/transact", order)).at("results");
+  CHECK(results.at(0).contains("job"));
+  CHECK(results.at(1).at("value") == 1);
+  ask("PUT", "/kv/n", "text");
+  CHECK(json_of(ask("POST", "/transact", order)).at("step") == "then[1]");
+  ask("PUT", "/kv/closed");
+  CHECK(json_of(ask("POST", "/transact", order)).at("succeeded") == false);
+  CHECK(json_of(ask("GET", "/queues/q")).at("ready") == 1);
+}
+
+TEST_CASE_FIXTURE(fixture, "a key keeps its deadline on request, and is missing from then on") {
+  const std::vector<name_value> keep{{"ttl", "9"}, {"keep_ttl", "true"}};
+  ask("PUT", "/kv/a", "1", keep);
+  ask("PUT", "/kv/b", "1");
+  store.stamp = {4s};
+  CHECK(ask("PUT", "/kv/a", "2", keep).status == 200);
+  CHECK(ask("GET", "/kv/a").header("Understudy-TTL") == "5");
+  store.stamp = {9s}; // without a tick
+  CHECK(ask("GET", "/kv/a").status == 404);
+  CHECK(ask("DELETE", "/kv/a").status == 404);
+  CHECK(ask("POST", "/touch", R"({"key":"a"})").status == 404);
+  CHECK(ask("POST", "/cas", R"({"key":"a","expected":"2","value":"3"})").status == 404);
+  CHECK(json_of(ask("GET", "/kv", "", {{"limit", "1"}})).at("keys").at(0).at("key") == "b");
+  CHECK(json_of(ask("POST", "/clear", R"({"prefix":"a"})")).at("erased") == 0);
+  CHECK(json_of(ask("POST", "/add", R"({"key":"a","by":1})")).at("value") == 1);
+  CHECK_FALSE(store.table.due());
 }
 
 TEST_CASE_FIXTURE(fixture, "an empty bucket refuses with the time until its next permit") {

@@ -159,4 +159,16 @@ TEST_CASE_FIXTURE(fixture, "a watch ends if one node stays away and the other la
   CHECK(nodes.asked.size() == 22);
 }
 
+TEST_CASE_FIXTURE(fixture, "queues prints all pages as one table") {
+  CHECK(
+      run({"queues"}, {with(R"({"queues":[{"queue":"a","ready":2,"ready_age":1.5}],"more":true})"),
+                       with(R"({"queues":[{"queue":"b","failed":3}],"more":false})")})
+      == exit_code::done);
+  CHECK(nodes.asked.back() == "a:1 GET /queues after=a");
+  CHECK(out.str()
+        == "QUEUE  READY  DELAYED  CLAIMED  FAILED  WAITERS  OLDEST READY\n"
+           "a      2      0        0        0       0        1.5 s\n"
+           "b      0      0        0        3       0        -\n");
+}
+
 } // namespace key_commands_test

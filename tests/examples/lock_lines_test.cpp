@@ -181,4 +181,18 @@ TEST_CASE_FIXTURE(fixture, "clearing a prefix removes the lines and the grants o
   CHECK(holder() == "data");
 }
 
+TEST_CASE_FIXTURE(fixture, "from version 5 on, an expired lock belongs to its first waiter") {
+  apply(key_value::put_for{"cached", "x", 1s});
+  apply(key_value::lock{"job", "1", 2s}, 1);
+  const auto place = enter(2);
+  at.stamp = log_time{3s};
+  CHECK(table.query(key_value::get{"job"}, {at.index, at.stamp}).value == "1");
+  table.use_version(5);
+  CHECK_FALSE(table.query(key_value::get{"job"}, {at.index, at.stamp}).value);
+  CHECK(apply(key_value::lock{"job"}, 1).what == verdict::locked);
+  CHECK(apply(key_value::lock{"job"}, 3).what == verdict::locked);
+  CHECK(table.expire(next()).key == "job");
+  CHECK(attend(place) == verdict::created);
+}
+
 } // namespace lock_lines_test

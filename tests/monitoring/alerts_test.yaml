@@ -312,3 +312,26 @@ tests:
             exp_annotations:
               summary: The node certificate of a has -2 days left. Renew and reload it.
       - {alertname: UnderstudyCertificateExpiring, eval_time: 3m, exp_alerts: []}
+
+  - name: failed jobs and a near limit each fire once for all nodes
+    interval: 1m
+    input_series:
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="queue",resource="failed_jobs"}', values: 0 3x20}
+      - {series: 'understudy_structure_used{job="understudy",instance="b",structure="queue",resource="failed_jobs"}', values: 0 3x20}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="map",resource="keys"}', values: 80 90x20}
+      - {series: 'understudy_structure_limit{job="understudy",instance="a",structure="map",resource="keys"}', values: 100x20}
+    alert_rule_test:
+      - {alertname: UnderstudyFailedJobs, eval_time: 15m, exp_alerts: []}
+      - alertname: UnderstudyFailedJobs
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy has 3 failed jobs. List them, and revive or purge them.
+      - {alertname: UnderstudyLimitNear, eval_time: 5m, exp_alerts: []}
+      - alertname: UnderstudyLimitNear
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, structure: map, resource: keys}
+            exp_annotations:
+              summary: The map of understudy uses 90% of its keys. Remove data, or raise the limit.

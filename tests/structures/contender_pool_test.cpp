@@ -16,8 +16,7 @@ namespace contender_pool_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
-using namespace structures::detail;
-using structures::holder_id;
+using namespace structures;
 
 /// Has the contenders 1 and 2, whose first calls are open. Records all later calls of the pool.
 struct two final : contender_driver {
@@ -28,6 +27,7 @@ struct two final : contender_driver {
   }
 
   void send(holder_id who, const lease_call& call) override {
+    newest_id = call.holder;
     note(std::array{"ask ", "renew ", "release "}[static_cast<std::size_t>(call.what)], who.value);
   }
   void read_changes(std::optional<log_index> from) override {
@@ -58,8 +58,9 @@ struct two final : contender_driver {
     return calls();
   }
 
-  contender_pool pool{*this};
+  contender_pool pool{*this, 2};
   std::string noted;
+  holder_id newest_id = {};
   holder_id dropped = {};
 };
 
@@ -103,6 +104,28 @@ TEST_CASE("the pool drops a contender that has ended, or that its driver gives u
   CHECK(of.calls() == "releasing 1, release 1, ended 1");
   CHECK(of.pool.size() == 0);
   CHECK_FALSE(of.pool.wake_time());
+}
+
+TEST_CASE("waiters take turns for their calls, and a renewal waits for none of them") {
+  two of;
+  for (const std::uint64_t who : {5U, 4U, 3U})
+    of.pool.add({who}, {.lease = 30s}, {});
+  CHECK(of.calls() == "");
+  CHECK(of.holds(1) == "holding 1, ask 5");
+  of.pool.on_time(instant{10s});
+  CHECK(of.calls() == "renew 1");
+  of.pool.drop({2}, instant{10s});
+  CHECK(of.calls() == "ask 4");
+}
+
+TEST_CASE("the watcher wakes a waiter under its new id") {
+  two of;
+  const instant late{30s};
+  of.pool.on_result({1}, lease_reply{.token = {1}}, late);
+  of.pool.on_result({1}, {}, late);
+  of.pool.on_result({1}, lease_reply{.waits = true}, late);
+  CHECK(of.calls() == "release 1, ask 1, read 1");
+  CHECK(of.changes({of.newest_id}) == "ask 1, read 0");
 }
 
 } // namespace contender_pool_test

@@ -10,17 +10,17 @@ namespace contender_test {
 
 using namespace understudy;
 using namespace std::chrono_literals;
-using structures::detail::contender;
-using structures::detail::lease_reply;
+using structures::contender;
+using structures::lease_reply;
 using phase = contender::phase;
-using kind = structures::detail::lease_call::kind;
+using kind = structures::lease_call::kind;
 
 constexpr lease_reply holds{.token = {7}};
 constexpr lease_reply waits{.waits = true};
 
 /// A contender with a lease of 30 s, whose first call is open since the instant 0.
 struct asking {
-  explicit asking(interval wait = interval::max()) : one{{.lease = 30s, .wait = wait}, {}} {
+  explicit asking(interval wait = interval::max()) : one{{1}, {.lease = 30s, .wait = wait}, {}} {
     REQUIRE(call_at(0s) == kind::ask);
   }
 
@@ -118,6 +118,8 @@ TEST_CASE_FIXTURE(asking, "a wait ends once its node has been out of the cluster
 
 TEST_CASE("a wait ends on time, and then releases what its open command may get") {
   asking in{5s};
+  in.one.remind(instant{1s});
+  CHECK(in.result_at(1s, waits) == kind::ask);
   CHECK(in.one.wake_time() == instant{5s});
   CHECK_FALSE(in.call_at(5s));
   CHECK(in.one.why().code == errc::timed_out);
@@ -146,6 +148,60 @@ TEST_CASE_FIXTURE(asking, "a release is repeated until the lease has ended anywa
   CHECK(call_at(3s) == kind::release);
   CHECK_FALSE(result_at(31s, fail(errc::no_leader)));
   CHECK(one.state() == phase::ended);
+}
+
+TEST_CASE("a short wait lasts until the first reply, and for at most a lease") {
+  asking in{1us};
+  CHECK(in.one.wake_time() == instant{30s});
+  SUBCASE("the lease is free") {
+    in.result_at(2s, holds);
+    CHECK(in.one.state() == phase::holding);
+  }
+  SUBCASE("the lease is taken") {
+    CHECK(in.result_at(2s, waits) == kind::release);
+  }
+  CHECK(contender{{1}, {30s, 1min, 2s}, {}}.wake_time(false) == instant{2s});
+}
+
+TEST_CASE_FIXTURE(asking, "a caller whose replies come too late gives way after one lease") {
+  CHECK(result_at(15s, holds) == kind::ask);
+  result_at(30s, fail(errc::outcome_unknown));
+  CHECK(call_at(31s) == kind::release);
+  result_at(32s, fail(errc::no_leader));
+  CHECK(call_at(33s) == kind::release);
+  CHECK(one.holder().value == 1);
+  CHECK(result_at(48s, fail(errc::outcome_unknown)) == kind::ask);
+  CHECK(one.holder().value != 1);
+  result_at(49s, holds);
+  CHECK(one.state() == phase::holding);
+}
+
+TEST_CASE_FIXTURE(asking, "a waiter keeps its place through a long election") {
+  result_at(15s, fail(errc::outcome_unknown));
+  for (auto now = 16s; now < 5min; now += 16s) {
+    CHECK(call_at(now) == kind::ask);
+    result_at(now + 15s, fail(errc::no_leader));
+  }
+  CHECK(one.holder().value == 1);
+}
+
+TEST_CASE("no renewal reaches beyond the limit of a grant") {
+  contender one{{.holder = {1}, .token = holds.token, .lease = 30s, .limit = 45s}};
+  CHECK(one.next_call(instant{10s}).value().lease == 30s);
+  one.on_result(holds, instant{10s});
+  CHECK(one.next_call(instant{20s}).value().lease == 25s);
+  one.on_result(holds, instant{20s});
+  CHECK(one.wake_time() == instant{42'500ms});
+  CHECK_FALSE(one.next_call(instant{43s}));
+  CHECK(one.why().detail == "the lease has reached its limit");
+}
+
+TEST_CASE_FIXTURE(asking, "the pauses between futile calls count towards giving way") {
+  for (auto now = 0s; now <= 30s; now += 1s) {
+    result_at(now + 1ms, fail(errc::reply_too_large));
+    one.remind({});
+    CHECK(call_at(now + 1s) == (now < 30s ? kind::ask : kind::release));
+  }
 }
 
 } // namespace contender_test

@@ -36,6 +36,8 @@ void check_recorded(const std::string& name, const Samples&... samples) {
 // These constants decide whether a stored command is refused.
 static_assert(l::permits_max == 10'000 && l::label_bytes_max == 256);
 static_assert(l::lease_min == 1ms && q::timeout_min == 1ms);
+static_assert(q::batch_jobs_max == 1'000 && q::claim_queues_max == 64);
+static_assert(q::unique_id_bytes_max == 256 && q::reason_bytes_max == 4'096);
 
 TEST_CASE("the commands of locks have their recorded bytes, replies and effects") {
   check_recorded<l>("locks", l::acquire{"a", {1}, 1min, false, 1, "one"},
@@ -59,7 +61,15 @@ TEST_CASE("the commands of a queue have their recorded bytes, replies and effect
       q::claim{"a", {4}, 1min}, q::withdraw{"a", {4}}, q::claim{"a", {5}, 1min},
       q::acknowledge{"a", {13}}, q::acknowledge{"a", {15}}, q::push{"b", "three", 5s},
       q::count{"a"}, q::set_limits{{2, 99, 9, 9, 1}}, q::push{"a", "four"}, q::erase{"a", {6}},
-      q::claim{"a", {6}, 1s, 1s}, q::claim{"b", {6}, 1s, 1s}, q::get_usage{});
+      q::claim{"a", {6}, 1s, 1s}, q::claim{"b", {6}, 1s, 1s}, q::get_usage{},
+      // version 2
+      q::set_limits{}, q::enqueue{"c", "five", 0s, 3, {2s, 3s}, "id", 1h},
+      q::enqueue{.key = "c", .unique_id = "id"}, q::push{"d", "six"},
+      q::claim_many{{"d", "c"}, {7}, 1min, 0s, 5}, q::claimed_by{{"c"}, {7}},
+      q::fail{"d", {30}, "why"}, q::list_details{"d"}, q::claim_many{{"c", "d"}, {8}, 1min, 1min},
+      q::put_back{"c", {31}}, q::revive_all{"d"}, q::withdraw_many{{"d"}, {8}},
+      q::claim_many{{"c"}, {8}, 1min}, q::acknowledge_many{"c", {{38}, {1}}}, q::list_queues{"a"},
+      q::purge{"d"});
 }
 
 /// Returns the results of one tick after three seconds, and the snapshot after it.

@@ -31,13 +31,21 @@ rate rate_of(const std::string& key) {
   return {.permits = 3 + 2 * place, .per = 1s + 1ns, .burst = 2 + place % 3};
 }
 
+/// The other rate of a rollout. It is lower in all respects, so `rate_of` stays the bound.
+rate lower_rate() {
+  return {.permits = 2, .per = 1'300ms + 1ns, .burst = 2};
+}
+
 struct bucket_row {
   std::int64_t tokens = 0; ///< a permit is as many tokens as its period has nanoseconds
   log_time since = {};
+  rate of = {};
   std::optional<log_time> deadline = {};
 
   [[nodiscard]] static std::size_t size() { return 8; }
-  template <class Archive> void serialize(Archive& archive) { archive(tokens, since, deadline); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(tokens, since, of, deadline);
+  }
 };
 
 /// The token bucket of the textbooks, which adds the tokens since its last use.
@@ -72,9 +80,12 @@ struct limiter_model : key_model<bucket_row> {
 
   template <class Request> [[nodiscard]] bucket_row filled(const Request& c, log_time now) const {
     const auto full = tokens_for(c.rate, c.rate.burst);
-    const auto old = all.contains(c.key) ? all.at(c.key) : bucket_row{full, now};
-    const auto gained = (now - old.since).count() * static_cast<std::int64_t>(c.rate.permits);
-    return {std::min(full, old.tokens + gained), now};
+    const auto old = all.contains(c.key) ? all.at(c.key) : bucket_row{full, now, c.rate};
+    const auto gained = (now - old.since).count() * static_cast<std::int64_t>(old.of.permits);
+    const auto used
+        = std::max<std::int64_t>(tokens_for(old.of, old.of.burst) - old.tokens - gained, 0);
+    return {full - (used * c.rate.per.count() + old.of.per.count() - 1) / old.of.per.count(), now,
+            c.rate};
   }
 
   template <class Request>
@@ -84,8 +95,9 @@ struct limiter_model : key_model<bucket_row> {
       const auto pace = static_cast<std::int64_t>(c.rate.permits);
       return interval{lacking / pace + (lacking % pace == 0 ? 0 : 1)};
     };
-    return {granted, static_cast<std::uint64_t>(row.tokens / c.rate.per.count()), until(c.permits),
-            until(c.rate.burst)};
+    return {granted,
+            static_cast<std::uint64_t>(std::max<std::int64_t>(row.tokens, 0) / c.rate.per.count()),
+            until(c.permits), until(c.rate.burst)};
   }
 };
 
@@ -133,7 +145,7 @@ private:
     const auto permits = random().between(1u, 2u);
     const auto dice = random().below(20);
     if (dice < 15)
-      take(at, {key, rate_of(key), permits});
+      take(at, {key, key != busy && dice < 6 ? lower_rate() : rate_of(key), permits});
     else if (dice < 17)
       send(at, buckets::peek{key, rate_of(key), permits});
     else if (dice < 18 && key != busy)

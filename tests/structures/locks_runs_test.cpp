@@ -206,7 +206,7 @@ private:
   /// The first command of a process gets a token above all earlier ones, also those of lost data.
   void follow(const change<doors>& what) override {
     contended_run::follow(what);
-    seen_.handed_over += structures::detail::granted_in(std::vector{what}).size();
+    seen_.handed_over += structures::granted_in(std::vector{what}).size();
     if (const auto* asked = what.as<doors::acquire>()) {
       const bool is_first = askers_.insert(asked->command.holder).second;
       require(!is_first || !asked->reply.holds() || asked->reply.token > highest_, "I23",

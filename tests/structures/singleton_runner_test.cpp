@@ -26,7 +26,7 @@ namespace {
 constexpr interval lease = 2s;
 constexpr interval tick = 4ms;
 constexpr structures::detail::singleton_times times{
-    .lease = lease, .stop_limit = 500ms, .pause_min = 100ms, .pause_max = 800ms};
+    .stop_limit = 500ms, .pause_min = 100ms, .pause_max = 800ms};
 
 /// Durable nodes with one singleton. Each clock is `drift` permille fast or slow.
 struct cluster {
@@ -50,7 +50,8 @@ struct cluster {
 
   void add(member_id node) {
     const auto permille = 1'000 + (random.below(2) == 0 ? drift : -drift);
-    started.push_back(&processes.emplace_back(run, node, permille, times, random.next(), starts));
+    started.push_back(
+        &processes.emplace_back(run, node, permille, lease, times, random.next(), starts));
   }
 
   void restart(process& old) {

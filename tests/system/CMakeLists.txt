@@ -51,6 +51,8 @@ target_link_libraries(node_1 PRIVATE node_admin_table node_http_server CLI11::CL
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
 understudy_system_test(example.node.update 120
   "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})
+understudy_system_test(example.node.update_with_work 120
+  "${tests}/node_program/update_with_work" ${node} ${nodectl})
 
 # The first command of the README, with fewer nodes.
 understudy_system_test(example.cluster_demo 300

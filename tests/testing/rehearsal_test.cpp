@@ -187,4 +187,30 @@ TEST_CASE("the caller of a command that stops every machine hears so at once, an
   }
 }
 
+/// Its frozen copy shares the sum with it.
+struct thawing {
+  struct add {
+    using reply = int;
+    template <class Archive> void serialize(Archive&) {}
+  };
+  struct frozen {
+    int* sum = nullptr;
+    template <class Archive> void serialize(Archive& archive) { archive(*sum); }
+  };
+  using commands = understudy::commands<add>;
+
+  int apply(const add&) { return ++sum; }
+  [[nodiscard]] frozen freeze() const { return {&sum}; }
+
+  mutable int sum = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(sum); }
+};
+
+TEST_CASE("I4: a frozen copy that a later command changes is found") {
+  simulation<thawing> run{{}, 7};
+  run.submit(run.found("a"), thawing::add{});
+  run.run_for(1s);
+  CHECK_THROWS_WITH(run.check_all(), doctest::Contains("`freeze()` has changed"));
+}
+
 } // namespace rehearsal_test

@@ -51,7 +51,8 @@ template <class Predicate>
   const auto is_in = [&](std::initializer_list<std::string_view> names) {
     return std::ranges::count(names, parameter) > 0;
   };
-  if (is_in({"timeout", "ttl", "max_age", "wait", "delay", "per"}))
+  if (is_in({"timeout", "ttl", "max_age", "wait", "delay", "per", "backoff", "backoff_max",
+             "unique_for"}))
     return {{"type", "number"}, {"description", "seconds"}};
   if (is_in({"at_least", "from", "limit", "version", "attempts", "burst", "permits"}))
     return {{"type", "integer"}, {"format", "int64"}};

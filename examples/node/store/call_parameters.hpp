@@ -57,9 +57,10 @@ public:
     return take(detail::seconds_of(asked_, name, static_cast<double>(most.count()), otherwise));
   }
 
-  /// Returns a time from 0 up to `most`. The default is 0.
-  [[nodiscard]] interval pause(const std::string& name, std::chrono::seconds most) {
-    return text(name) == "0" ? interval{0} : seconds(name, most);
+  /// Returns a time from 0 up to `most`.
+  [[nodiscard]] interval pause(const std::string& name, std::chrono::seconds most,
+                               interval otherwise = {}) {
+    return text(name) == "0" ? interval{0} : seconds(name, most, otherwise);
   }
 
   /// Returns a number from 1 to `most`. Without `otherwise`, the parameter is required.

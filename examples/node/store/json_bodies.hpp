@@ -153,23 +153,52 @@ public:
     return {};
   }
 
+  /// Returns a time from 0 up to `most`.
+  [[nodiscard]] understudy::interval pause(const std::string& name, std::chrono::seconds most,
+                                           understudy::interval otherwise) {
+    if (!has(name))
+      return otherwise;
+    return object_.at(name) == 0 ? understudy::interval{0} : seconds(name, most);
+  }
+
   /// Moves up to `most` objects out of an array. A missing array is empty.
   [[nodiscard]] std::vector<json_fields> objects(const std::string& name, std::size_t most) {
-    auto* found = has(name) ? find(name, "an array", &nlohmann::json::is_array) : nullptr;
     std::vector<json_fields> all;
-    if (found && found->size() > most)
-      failure_->note(
-          {understudy::errc::too_large, "'" + name + "' has " + std::to_string(found->size())
-                                            + " items; the maximum is " + std::to_string(most)});
-    else if (found)
-      for (auto& item : *found) {
-        all.push_back(json_fields{*failure_, name + '[' + std::to_string(all.size()) + "]: "});
-        all.back().adopt(std::move(item), "");
-      }
+    for (auto& item : take_array(name, most)) {
+      all.push_back(json_fields{*failure_, name + '[' + std::to_string(all.size()) + "]: "});
+      all.back().adopt(std::move(item), "");
+    }
+    return all;
+  }
+
+  /// Returns up to `most` items of an array, each read by a function such as `text`.
+  template <class Item, class Name>
+  [[nodiscard]] std::vector<Item> items(const std::string& name, std::size_t most,
+                                        Item (json_fields::*read_item)(Name)) {
+    std::vector<Item> all;
+    if (!has(name))
+      refuse("'" + name + "' is missing");
+    for (auto& item : take_array(name, most)) {
+      const auto place = name + '[' + std::to_string(all.size()) + ']';
+      json_fields one{*failure_, place_};
+      one.object_[place] = std::move(item);
+      all.push_back((one.*read_item)(place));
+    }
     return all;
   }
 
 private:
+  [[nodiscard]] nlohmann::json take_array(const std::string& name, std::size_t most) {
+    auto* found = has(name) ? find(name, "an array", &nlohmann::json::is_array) : nullptr;
+    if (found && found->size() <= most)
+      return std::move(*found);
+    if (found)
+      failure_->note(
+          {understudy::errc::too_large, "'" + name + "' has " + std::to_string(found->size())
+                                            + " items; the maximum is " + std::to_string(most)});
+    return nlohmann::json::array();
+  }
+
   explicit json_fields(first_failure& failure, std::string place = {})
       : failure_{&failure}, place_{std::move(place)} {}
 

@@ -136,7 +136,7 @@ template <class Command, class Make> void write_value(http_call& c, Command what
   return with_tag(error_answer("precondition_failed"), only.found->revision);
 }
 
-/// A write with preconditions is a transaction of one step.
+/// A write with preconditions or `keep_ttl` is a transaction of one step.
 inline void write_if(http_call& c, std::vector<key_test> tests, key_step step) {
   const bool is_put = step.what == key_step::kind::put;
   key_value::transact what{std::move(tests), {}, {{key_step::kind::describe, step.key}}};
@@ -158,11 +158,13 @@ inline void write_if(http_call& c, std::vector<key_test> tests, key_step step) {
 inline void put(http_call& c) {
   auto key = c.key();
   const auto ttl = c.ttl();
+  const bool keeps = c.parameters.flag("keep_ttl", false);
   const auto make = [](const key_value::written& done, const receipt& at) {
     return with_tag(write_answer(done.what, at), {static_cast<std::uint64_t>(done.number)});
   };
-  if (auto tests = write_conditions(c, key); !tests.empty())
-    write_if(c, std::move(tests), {key_step::kind::put, std::move(key), c.asked.body, ttl});
+  if (auto tests = write_conditions(c, key); keeps || !tests.empty())
+    write_if(c, std::move(tests),
+             {key_step::kind::put, std::move(key), c.asked.body, ttl, 0, keeps});
   else if (ttl > understudy::interval{0})
     write_value(c, key_value::put_for{std::move(key), c.asked.body, ttl}, make);
   else
@@ -216,12 +218,16 @@ inline void touch(http_call& c) {
 }
 
 inline void transact(http_call& c) {
-  auto what = read_transaction(c.asked.body, c.parameters);
-  c.refuse_if(key_value::check(what), errc::rejected);
-  const auto make = [outline = outline_of(what)](const transacted& done, const receipt& at) {
-    return transaction_answer(outline, done, at);
-  };
-  c.write(std::move(what), make);
+  transact_and_push what;
+  const auto outline = read_transaction(c.asked.body, c.parameters, what);
+  c.refuse_if(key_value::check(what.keys), errc::rejected);
+  if (what.then.empty() && what.otherwise.empty())
+    return c.write(std::move(what.keys), [outline](const transacted& done, const receipt& at) {
+      return transaction_answer(outline, done, {}, at);
+    });
+  c.write(std::move(what), [outline](const transacted_and_pushed& done, const receipt& at) {
+    return transaction_answer(outline, done.keys, done.jobs, at);
+  });
 }
 
 // -- limits ---------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@
 /// are applied, for example because a comparison fails, a counter overflows or the table is full.
 /// They change nothing, and the reply has the reason.
 
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 
 #include "lock_lines.hpp"
@@ -50,7 +51,7 @@ struct key_value : table_checks {
 
   freed apply(const erase& c, const applied_at& at = {}) {
     freed reply;
-    reply.what = remove(c.key, at, reply.moves);
+    reply.what = remove_live(c.key, at, reply.moves);
     return reply;
   }
 
@@ -63,13 +64,13 @@ struct key_value : table_checks {
   written apply(const add& c, const applied_at& at = {}) { return increase(c, {}, at); }
 
   written apply(const add_for& c, const applied_at& at) {
-    const bool keeps = c.keep_ttl && rows_.leases().of(c.key).expires();
+    const bool keeps = c.keep_ttl && rows_.lease_of(c.key, at.stamp).expires();
     return increase(c, keeps ? std::nullopt : std::optional{lease{c.ttl, at.stamp}}, at);
   }
 
   written apply(const touch& c, const applied_at& at) {
-    auto terms = rows_.leases().of(c.key);
-    if (!rows_.find(c.key))
+    auto terms = rows_.lease_of(c.key, at.stamp);
+    if (!rows_.find(c.key, at.stamp))
       return {.what = verdict::key_missing};
     if (terms.holder)
       return {.what = verdict::locked};
@@ -80,9 +81,9 @@ struct key_value : table_checks {
     return {};
   }
 
-  written apply(const clear& c) {
+  written apply(const clear& c, const applied_at& at = {}) {
     lines_.clear(c.prefix);
-    return {.number = rows_.clear(c.prefix)};
+    return {.number = rows_.clear(c.prefix, at.stamp)};
   }
 
   written apply(const limit& c) {
@@ -92,7 +93,8 @@ struct key_value : table_checks {
 
   /// Runs the steps on a copy without limits, and keeps the copy if its size fits.
   transacted apply(const transact& c, const applied_at& at) {
-    const bool succeeded = std::ranges::all_of(c.tests, [&](const auto& t) { return holds(t); });
+    const bool succeeded
+        = std::ranges::all_of(c.tests, [&](const auto& t) { return holds(t, at); });
     const auto limits = rows_.totals();
     auto draft = *this;
     draft.rows_.set_limits(UINT64_MAX, UINT64_MAX);
@@ -110,8 +112,8 @@ struct key_value : table_checks {
   // -- locks --------------------------------------------------------------------------------------
 
   written apply(const lock& c, const applied_at& at) {
-    const auto before = rows_.leases().of(c.key);
-    if (!before.holder && rows_.find(c.key))
+    const auto before = rows_.lease_of(c.key, at.stamp);
+    if (!before.holder && rows_.find(c.key, at.stamp))
       return {.what = verdict::key_exists};
     const auto token = before.holder ? before.token : at.index;
     const auto how = store(c.key, c.value, lease{c.ttl, at.stamp, at.session, token}, at);
@@ -121,7 +123,7 @@ struct key_value : table_checks {
   }
 
   freed apply(const unlock& c, const applied_at& at) {
-    const auto holder = rows_.leases().of(c.key).holder;
+    const auto holder = rows_.lease_of(c.key, at.stamp).holder;
     if (holder != at.session)
       return {{.what = holder ? verdict::locked : verdict::key_missing}};
     return apply(erase{c.key}, at);
@@ -137,7 +139,7 @@ struct key_value : table_checks {
   }
 
   written apply(const attend& c, const applied_at& at) {
-    const auto held = rows_.leases().of(c.place.key);
+    const auto held = rows_.lease_of(c.place.key, at.stamp);
     if (held.holder != c.place.session || lines_.awaits_other(c.place))
       return {.what = lines_.renew(c.place, at.stamp) ? verdict::waiting : verdict::locked};
     if (const auto ttl = lines_.confirm(c.place))
@@ -150,7 +152,7 @@ struct key_value : table_checks {
     if (lines_.can_return(c.place))
       return apply(erase{c.place.key}, at);
     lines_.leave(c.place);
-    const bool holds = rows_.leases().of(c.place.key).holder == c.place.session;
+    const bool holds = rows_.lease_of(c.place.key, at.stamp).holder == c.place.session;
     return {{.what = holds ? verdict::key_exists : verdict::key_missing}};
   }
 
@@ -162,10 +164,14 @@ struct key_value : table_checks {
     return key && waiter ? std::min(key, waiter) : key ? key : waiter;
   }
 
+  /// Locks come first, so that their waiters are not behind a backlog of other keys.
   deadline_passed expire(const applied_at& at) {
-    if (lines_.due() == due())
+    const auto urgent = rows_.version() >= row_table::exact_deadlines_since
+                            ? rows_.leases().expired_lock(at.stamp)
+                            : std::nullopt;
+    if (!urgent && lines_.due() == due())
       return {.moves = {.dismissed = {lines_.expire()}}};
-    deadline_passed result{rows_.leases().earliest()};
+    deadline_passed result{urgent ? *urgent : rows_.leases().earliest()};
     remove(result.key, at, result.moves);
     return result;
   }
@@ -179,8 +185,8 @@ struct key_value : table_checks {
 
   // -- queries ------------------------------------------------------------------------------------
 
-  [[nodiscard]] lookup query(const get& q) const {
-    const auto* stored = rows_.find(q.key);
+  [[nodiscard]] lookup query(const get& q, understudy::read_at at = {}) const {
+    const auto* stored = rows_.find(q.key, at.stamp);
     return stored ? lookup{stored->value} : lookup{};
   }
 
@@ -192,6 +198,13 @@ struct key_value : table_checks {
 
   [[nodiscard]] page query(const list& q, understudy::read_at at) const {
     return rows_.page(q, at);
+  }
+
+  void measure(understudy::usage_meter& to) const noexcept {
+    const auto now = rows_.totals();
+    to.add("table", "keys", now.keys, now.keys_max);
+    to.add("table", "bytes", now.bytes, now.bytes_max);
+    to.add("table", "waiters", lines_.size(), waiters_max);
   }
 
   // -- snapshots ----------------------------------------------------------------------------------
@@ -229,15 +242,27 @@ private:
   /// Stores a value unless a limit is reached. Without `terms` the key keeps its lease.
   verdict store(const std::string& key, const std::string& value, const std::optional<lease>& terms,
                 const applied_at& at) {
-    const auto holder = rows_.leases().of(key).holder;
+    const auto holder = rows_.lease_of(key, at.stamp).holder;
     if (holder && (!terms || terms->holder != holder))
       return verdict::locked;
+    const bool has_expired = rows_.has_expired(key, at.stamp);
+    if (has_expired && lines_.size_of(key) > 0)
+      return verdict::locked; // the next tick passes the lock to its first waiter
     if (const auto space = rows_.check_space(key, value); !is_done(space))
       return space;
+    if (has_expired) {
+      rows_.erase(key);
+      lines_.settle(key);
+    }
     const bool is_new = rows_.put(key, value, at.index);
     if (terms)
       rows_.set_lease(key, *terms);
     return is_new ? verdict::created : verdict::done;
+  }
+
+  /// An expired key stays for its tick, which reports it to watchers.
+  verdict remove_live(const std::string& key, const applied_at& at, line_moves& moves) {
+    return rows_.has_expired(key, at.stamp) ? verdict::key_missing : remove(key, at, moves);
   }
 
   /// Deletes a key. A lock passes to its first waiter, even if the table is full.
@@ -254,7 +279,7 @@ private:
 
   template <class Command>
   written swap(const Command& c, const std::optional<lease>& terms, const applied_at& at) {
-    const auto* stored = rows_.find(c.key);
+    const auto* stored = rows_.find(c.key, at.stamp);
     if (!c.expected && stored)
       return {.what = verdict::key_exists};
     if (c.expected && !stored)
@@ -267,7 +292,7 @@ private:
   template <class Command>
   written increase(const Command& c, const std::optional<lease>& terms, const applied_at& at) {
     std::int64_t sum = 0;
-    if (const auto* stored = rows_.find(c.key)) {
+    if (const auto* stored = rows_.find(c.key, at.stamp)) {
       const auto number = as_number(stored->value);
       if (!number)
         return {.what = verdict::not_a_number};
@@ -281,13 +306,13 @@ private:
 
   // -- transactions -------------------------------------------------------------------------------
 
-  [[nodiscard]] bool holds(const key_test& test) const {
-    const auto* stored = rows_.find(test.key);
+  [[nodiscard]] bool holds(const key_test& test, const applied_at& at) const {
+    const auto* stored = rows_.find(test.key, at.stamp);
     if (test.what == key_test::kind::value_is)
       return stored && stored->value == test.value;
     if (test.what != key_test::kind::token_is)
       return test.accepts(stored ? stored->revision : understudy::log_index{});
-    const auto terms = rows_.leases().of(test.key);
+    const auto terms = rows_.lease_of(test.key, at.stamp);
     return terms.holder && terms.token == test.token;
   }
 
@@ -308,13 +333,14 @@ private:
   }
 
   step_result run(const key_step& step, const applied_at& at, line_moves& moves) {
-    const lease terms{step.ttl, at.stamp};
+    const bool keeps = step.keep_ttl && rows_.lease_of(step.key, at.stamp).expires();
+    const auto terms = keeps ? std::nullopt : std::optional{lease{step.ttl, at.stamp}};
     if (step.what == key_step::kind::put)
       return {store(step.key, step.value, terms, at)};
     if (step.what == key_step::kind::erase)
-      return {remove(step.key, at, moves)};
+      return {remove_live(step.key, at, moves)};
     if (step.what == key_step::kind::add) {
-      const auto added = increase(step, terms.expires() ? std::optional{terms} : std::nullopt, at);
+      const auto added = increase(step, step.ttl.count() > 0 ? terms : std::nullopt, at);
       return {added.what, added.number};
     }
     auto entry = rows_.read(step.key, step.what == key_step::kind::get, at.stamp);

@@ -44,6 +44,8 @@ public:
   void set(const std::string& key, const lease& next) {
     const auto* old = by_key_.find_value(key);
     by_deadline_.move(key, old ? old->deadline() : std::nullopt, next.deadline());
+    locks_by_deadline_.move(key, old && old->holder ? old->deadline() : std::nullopt,
+                            next.holder ? next.deadline() : std::nullopt);
     if (old) {
       by_holder_.erase({old->holder, key});
       by_key_.erase(key);
@@ -58,6 +60,12 @@ public:
 
   /// Returns the key with the deadline `due()`.
   [[nodiscard]] std::string earliest() const { return by_deadline_.earliest(); }
+
+  /// Returns the lock with the earliest deadline, if that has passed.
+  [[nodiscard]] std::optional<std::string> expired_lock(understudy::log_time now) const {
+    const auto first = locks_by_deadline_.due();
+    return first && *first <= now ? std::optional{locks_by_deadline_.earliest()} : std::nullopt;
+  }
 
   [[nodiscard]] std::vector<std::string> held_by(understudy::session_id holder) const {
     std::vector<std::string> keys;
@@ -80,6 +88,7 @@ public:
 private:
   understudy::cow_map<std::string, lease> by_key_;
   understudy::structures::detail::deadline_index<std::string> by_deadline_;
+  understudy::structures::detail::deadline_index<std::string> locks_by_deadline_;
   understudy::cow_set<std::pair<understudy::session_id, std::string>> by_holder_;
 };
 

@@ -26,7 +26,7 @@ class lock_wait final : public awaited, public std::enable_shared_from_this<lock
 public:
   lock_wait(service& store, line_place place) : store_{store}, place_{std::move(place)} {}
 
-  void send(holder_id, const lease_call& call, reply_taker then) override {
+  void send(const lease_call& call, reply_taker then) override {
     const auto take = [self = shared_from_this(), then](const auto& got) {
       then(got.map([&](const auto& done) { return self->note(done.value, done.receipt); }));
     };
@@ -89,7 +89,12 @@ inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
     if (*who.has_hung_up) // attending would take the place from a retry at another node
       return api.store.submit(key_value::leave_line{place}, {}, lock_lines::place_lease,
                               [to](const auto&) { to(error_answer("outcome_unknown")); });
-    api.waits->add(who, what.wait, std::make_shared<lock_wait>(api.store, place), to);
+    api.waits->add(who,
+                   {.lease = lock_lines::place_lease,
+                    .wait = what.wait,
+                    .timeout = what.wait,
+                    .gives_way = false},
+                   std::make_shared<lock_wait>(api.store, place), to);
   };
   c.api.store.submit(what, terms->name, terms->limit, finish);
 }

@@ -23,6 +23,9 @@
 #include <variant>
 #include <vector>
 
+UNDERSTUDY_MESSAGES(node_program_store, node_program::transact_and_push,
+                    node_program::transacted_and_pushed)
+
 namespace node_program {
 
 /// Only tasks of `loop` may call it, and all results arrive there.
@@ -121,10 +124,20 @@ private:
                          std::conditional_t<belongs_to<R, rate_table>, rate_member, table_member>>,
       R>;
 
+  /// A command as the whole state machine takes it.
+  template <class C>
+  using for_machine = std::conditional_t<std::same_as<C, transact_and_push>, C, for_member<C>>;
+
   /// Returns an upper bound for the size of the reply, or 0 if that is small.
   [[nodiscard]] static std::size_t reply_bytes_of(const store_command& what) {
     if (const auto* transaction = std::get_if<key_value::transact>(&what))
       return key_value::reply_bytes_max(*transaction);
+    constexpr std::size_t per_job = 32; // a job without its key and its payload
+    if (const auto* both = std::get_if<transact_and_push>(&what))
+      return key_value::reply_bytes_max(both->keys)
+             + per_job * (both->then.size() + both->otherwise.size());
+    if (const auto* batch = std::get_if<job_queue::claim_many>(&what))
+      return job_bytes_max + 2 * small_reply_bytes + per_job * (batch->count + batch->keys.size());
     return std::holds_alternative<job_queue::claim>(what) ? job_bytes_max + small_reply_bytes : 0;
   }
 
@@ -138,9 +151,9 @@ private:
 
   void submit_now(store_command&& what, const write_name& name, interval limit, widened then) {
     const auto send = [&]<class C>(C& command) {
-      if constexpr (!understudy::command_of<for_member<C>, store_machine>)
+      if constexpr (!understudy::command_of<for_machine<C>, store_machine>)
         then.then(unsupported());
-      else if (const for_member<C> asked{std::move(command)}; name)
+      else if (const for_machine<C> asked{std::move(command)}; name)
         calls_.submit_as(*name, asked, limit).then(std::move(then));
       else
         calls_.submit_with_receipt(asked, limit).then(std::move(then));
@@ -151,6 +164,7 @@ private:
   void submit_within_budget(store_command what, std::size_t bytes, interval limit,
                             taker<store_reply> then) {
     const auto lane = std::holds_alternative<job_queue::claim>(what)
+                              || std::holds_alternative<job_queue::claim_many>(what)
                           ? reply_budget::lane::claims
                           : reply_budget::lane::transactions;
     const auto alarm = std::make_shared<io_loop::timer>();
@@ -217,7 +231,7 @@ private:
         add_attendants(one, all);
       if constexpr (understudy::member_tag_of<queue_member, Machine>)
         for (const auto worker :
-             understudy::structures::detail::granted_in(change.template of<queue_member>()))
+             understudy::structures::granted_in(change.template of<queue_member>()))
           all.push_back(worker);
     }
     return all;

@@ -5,19 +5,16 @@
 /// Handles the requests for job queues. Ids and tokens may be too large for a double, so they are
 /// strings in JSON.
 
-#include <understudy/structures/lease_request.hpp>
-
+#include "claim_handlers.hpp"
 #include "http_call.hpp"
+#include "job_options.hpp"
 #include "json_bodies.hpp"
 #include "json_bytes.hpp"
-#include "waiting_room.hpp"
 
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <concepts>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,90 +22,36 @@
 namespace node_program::queue_handlers {
 
 using understudy::receipt;
-using understudy::structures::job_request;
-
-/// Returns the parameter `ttl`: the time after which a claim ends.
-[[nodiscard]] inline understudy::interval claim_time(http_call& c) {
-  const auto time = c.parameters.seconds("ttl", key_value::ttl_max, job_request<>{}.timeout);
-  return std::max(time, job_queue::timeout_min);
-}
+using understudy::structures::jobs_changed;
 
 [[nodiscard]] inline understudy::interval delay_of(http_call& c) {
   return c.parameters.pause("delay", key_value::ttl_max);
 }
 
+[[nodiscard]] inline http_answer push_answer(const understudy::structures::enqueued& done,
+                                             const receipt& at) {
+  return write_answer(done.is_new ? verdict::created : verdict::done, at,
+                      {{"result", result_of(done)}, {"job", std::to_string(done.id.value)}});
+}
+
+/// Uses the command of table version 4 if that suffices.
 inline void push(http_call& c) {
   c.refuse_if(key_value::check_value("the job", c.asked.body, job_bytes_max),
               understudy::errc::too_large);
   const auto attempts = c.parameters.number("attempts", job_queue::push{}.attempts_max, UINT32_MAX);
-  c.write(job_queue::push{c.key(), c.asked.body, delay_of(c), static_cast<std::uint32_t>(attempts)},
-          [](const understudy::structures::pushed& done, const receipt& at) {
-            return write_answer(verdict::created, at, {{"job", std::to_string(done.id.value)}});
-          });
+  job_queue::enqueue job{.key = c.key(),
+                         .payload = c.asked.body,
+                         .attempts_max = static_cast<std::uint32_t>(attempts),
+                         .unique_id = c.parameters.text("unique_id").value_or("")};
+  read_job_times(job, c.parameters);
+  c.refuse_if(job_queue::check(job), understudy::errc::too_large);
+  if (job.backoff.first.count() > 0 || !job.unique_id.empty())
+    return c.write(std::move(job), push_answer);
+  c.write(job_queue::push{std::move(job.key), std::move(job.payload), job.delay, job.attempts_max},
+          [](const auto& done, const receipt& at) { return push_answer({done.id, true}, at); });
 }
 
 // -- claims ---------------------------------------------------------------------------------------
-
-/// The wait of one request for a job.
-class job_wait final : public awaited, public std::enable_shared_from_this<job_wait> {
-public:
-  job_wait(service& store, job_request<> request, understudy::interval limit)
-      : store_{store}, request_{std::move(request)}, limit_{limit} {}
-
-  void send(holder_id who, const lease_call& call, reply_taker then) override {
-    const auto take = [self = shared_from_this(), then](auto got) {
-      self->is_in_doubt_
-          = !got && (self->is_in_doubt_ || got.error().code == understudy::errc::outcome_unknown);
-      then(got.map([&](auto& done) { return self->note(done.value, done.receipt.index); }));
-    };
-    understudy::structures::detail::send_command<job_queue>(request_, who, call, [&](auto command) {
-      store_.submit(std::move(command), {}, std::min(call.deadline, limit_), take);
-    });
-  }
-
-  http_answer granted() override {
-    return with_index({.type = "application/octet-stream",
-                       .body = std::move(job_.payload),
-                       .headers = {{"Understudy-Job", std::to_string(job_.id.value)},
-                                   {"Understudy-Token", std::to_string(job_.token.value)},
-                                   {"Understudy-Attempts", std::to_string(job_.attempts)}}},
-                      index_);
-  }
-
-  http_answer missed() const override { return {.status = 204, .type = {}}; }
-  http_answer failed(const understudy::failure& why) const override {
-    return error_answer(why, is_in_doubt_);
-  }
-  bool can_move() const override { return false; }
-
-private:
-  template <class Reply> lease_reply note(Reply& reply, understudy::log_index index) {
-    const auto result = understudy::structures::detail::as_lease_reply(reply, index);
-    if constexpr (std::same_as<Reply, job_queue::claim_reply>)
-      job_ = std::move(reply.claimed).value_or(job_queue::job{});
-    index_ = index;
-    return result;
-  }
-
-  service& store_;
-  job_request<> request_;
-  understudy::interval limit_; ///< of each command
-  job_queue::job job_;         ///< of the newest reply
-  understudy::log_index index_;
-  bool is_in_doubt_ = false; ///< a command without a reply may have taken a job
-};
-
-inline void claim(http_call& c) {
-  if (may_be_retry(c.asked))
-    c.parameters.refuse("a claim takes no session; a job whose response is lost returns after ttl");
-  const job_request<> request{c.key(), claim_time(c),
-                              c.parameters.pause("wait", key_value::wait_max),
-                              lock_lines::place_lease};
-  if (const auto terms = c.begin_write())
-    c.api.waits->add(c.api.waits->admit(c.asked),
-                     request.wait.count() > 0 ? request.wait : terms->limit,
-                     std::make_shared<job_wait>(c.api.store, request, terms->limit), c.reply);
-}
 
 /// Submits a command for one job. It fails with the error `otherwise` unless it is done.
 template <class Command> void change_job(http_call& c, Command what, std::string_view otherwise) {
@@ -122,13 +65,34 @@ inline void acknowledge(http_call& c) {
 }
 
 inline void extend(http_call& c) {
-  change_job(c, job_queue::extend{c.key(), {c.parameters.number("token")}, claim_time(c)},
-             "claim_ended");
+  change_job(
+      c, job_queue::extend{c.key(), {c.parameters.number("token")}, claim_handlers::claim_time(c)},
+      "claim_ended");
 }
 
 inline void retry(http_call& c) {
   change_job(c, job_queue::retry{c.key(), {c.parameters.number("token")}, delay_of(c)},
              "claim_ended");
+}
+
+inline void put_back(http_call& c) {
+  change_job(c, job_queue::put_back{c.key(), {c.parameters.number("token")}, delay_of(c)},
+             "claim_ended");
+}
+
+inline void fail(http_call& c) {
+  const auto reason = c.asked.body.substr(0, job_queue::reason_bytes_max);
+  change_job(c, job_queue::fail{c.key(), {c.parameters.number("token")}, reason}, "claim_ended");
+}
+
+inline void acknowledge_many(http_call& c) {
+  auto body = json_fields::read(c.asked.body, c.parameters, {"queue", "tokens"});
+  job_queue::acknowledge_many what{c.key(body.text("queue"))};
+  for (const auto token : body.items("tokens", job_queue::batch_jobs_max, &json_fields::decimal))
+    what.tokens.push_back({token});
+  c.write(std::move(what), [](const jobs_changed& done, const receipt& at) {
+    return write_answer(verdict::done, at, {{"jobs", done.count}});
+  });
 }
 
 // -- for operators --------------------------------------------------------------------------------
@@ -141,13 +105,39 @@ inline void erase(http_call& c) {
   change_job(c, job_queue::erase{c.key(), {c.parameters.number("job")}}, "job_missing");
 }
 
+[[nodiscard]] inline nlohmann::ordered_json
+fields_of(const understudy::structures::queue_counts& now) {
+  return {{"delayed", now.delayed},
+          {"ready", now.ready},
+          {"claimed", now.claimed},
+          {"failed", now.failed},
+          {"waiters", now.waiters}};
+}
+
 inline void count(http_call& c) {
-  c.read(job_queue::count{c.key()}, [](const understudy::structures::queue_counts& now) {
-    return http_answer{.body = dump({{"delayed", now.delayed},
-                                     {"ready", now.ready},
-                                     {"claimed", now.claimed},
-                                     {"failed", now.failed},
-                                     {"waiters", now.waiters}})};
+  c.read(job_queue::count{c.key()},
+         [](const auto& now) { return http_answer{.body = dump(fields_of(now))}; });
+}
+
+[[nodiscard]] inline std::uint32_t page_limit(http_call& c) {
+  return static_cast<std::uint32_t>(
+      c.parameters.number("limit", job_queue::list{}.limit, job_queue::page_jobs_max));
+}
+
+[[nodiscard]] inline http_answer page_answer(const std::string& name, const std::string& items,
+                                             bool more) {
+  return {.body
+          = "{\"" + name + "\":[" + items + R"(],"more":)" + (more ? "true" : "false") + "}\n"};
+}
+
+inline void list_queues(http_call& c) {
+  c.read(job_queue::list_queues{c.parameters.text("after"), page_limit(c)}, [](const auto& page) {
+    std::string items;
+    for (const auto& one : page.queues)
+      add_to_list(items, '{' + bytes_field("queue", one.key) + R"(,"ready_age":)"
+                             + seconds_text(one.ready_age) + ','
+                             + fields_of(one.counts).dump().substr(1));
+    return page_answer("queues", items, page.more);
   });
 }
 
@@ -161,22 +151,46 @@ inline void count(http_call& c) {
   return static_cast<understudy::structures::job_state>(found - names.begin());
 }
 
-inline void list(http_call& c) {
-  const auto limit
-      = c.parameters.number("limit", job_queue::list{}.limit, job_queue::page_jobs_max);
-  const job_queue::list asked{c.key(),
-                              state_of(c.parameters),
-                              {c.parameters.number("after", 0)},
-                              static_cast<std::uint32_t>(limit)};
-  c.read(asked, [](const job_queue::page& page) {
-    std::string jobs;
-    for (const auto& job : page.jobs)
-      add_to_list(jobs, R"({"job":")" + std::to_string(job.id.value) + R"(","attempts":)"
-                            + std::to_string(job.attempts) + ',' + bytes_field("value", job.payload)
-                            + '}');
-    return http_answer{.body = R"({"jobs":[)" + jobs + R"(],"more":)"
-                               + (page.more ? "true" : "false") + "}\n"};
+template <class List> void list_with(http_call& c) {
+  const List asked{
+      c.key(), state_of(c.parameters), {c.parameters.number("after", 0)}, page_limit(c)};
+  c.read(asked, [](const typename List::reply& page) {
+    std::string items;
+    for (const auto& job : page.jobs) {
+      auto fields = claim_handlers::job_fields(job);
+      if constexpr (requires { job.reason; }) {
+        fields += job.unique_id.empty() ? "" : ',' + bytes_field("unique_id", job.unique_id);
+        fields += job.reason.empty() ? "" : ',' + bytes_field("reason", job.reason);
+      }
+      add_to_list(items, '{' + fields + '}');
+    }
+    return page_answer("jobs", items, page.more);
   });
+}
+
+/// Before table version 5, the leader may run a build without `list_details`.
+inline void list(http_call& c) {
+  c.api.store.status().machine_version >= 5 ? list_with<job_queue::list_details>(c)
+                                            : list_with<job_queue::list>(c);
+}
+
+/// Returns the response to one step of a purge or of a revival.
+[[nodiscard]] inline http_answer step_answer(const jobs_changed& done, const receipt& at) {
+  nlohmann::ordered_json fields{{"jobs", done.count}, {"more", done.cursor.value != 0}};
+  if (done.cursor.value != 0)
+    fields["cursor"] = std::to_string(done.cursor.value);
+  return write_answer(verdict::done, at, fields);
+}
+
+inline void purge(http_call& c) {
+  job_queue::purge what{.key = c.key(), .cursor = {c.parameters.number("cursor", 0)}};
+  if (c.parameters.text("state"))
+    what.state = state_of(c.parameters);
+  c.write(std::move(what), step_answer);
+}
+
+inline void revive_all(http_call& c) {
+  c.write(job_queue::revive_all{c.key(), {c.parameters.number("cursor", 0)}}, step_answer);
 }
 
 inline void get_limits(http_call& c) {

@@ -27,6 +27,8 @@ class row_table {
 public:
   /// The first version whose writes set revisions.
   static constexpr std::uint32_t revisions_since = 4;
+  /// The first version in which a key is missing from its deadline on, and not from its deletion.
+  static constexpr std::uint32_t exact_deadlines_since = 5;
   /// A page ends with the key at which its keys and values reach this size. The thread that serves
   /// all callers converts it to JSON.
   static constexpr std::size_t page_bytes = 256 << 10;
@@ -43,15 +45,30 @@ public:
   [[nodiscard]] std::uint32_t version() const { return version_; }
   [[nodiscard]] const lease_table& leases() const { return leases_; }
 
+  /// Returns true if the key is missing at `now`, although it is not deleted yet.
+  [[nodiscard]] bool has_expired(const std::string& key, understudy::log_time now) const {
+    const auto has_passed = [&](const auto& deadline) { return deadline && *deadline <= now; };
+    return version_ >= exact_deadlines_since && has_passed(leases_.due())
+           && has_passed(leases_.of(key).deadline());
+  }
+
   /// Returns null for a missing key. A change of the table invalidates the pointer.
-  [[nodiscard]] const row* find(const std::string& key) const { return rows_.find_value(key); }
+  [[nodiscard]] const row* find(const std::string& key, understudy::log_time now) const {
+    return has_expired(key, now) ? nullptr : rows_.find_value(key);
+  }
+
+  /// Returns an empty lease for a missing key.
+  [[nodiscard]] lease lease_of(const std::string& key, understudy::log_time now) const {
+    return has_expired(key, now) ? lease{} : leases_.of(key);
+  }
 
   [[nodiscard]] std::optional<key_entry> read(const std::string& key, bool with_value,
                                               understudy::log_time now) const {
-    const auto* found = find(key);
+    const auto* found = find(key, now);
     return found ? std::optional{entry_of(key, *found, with_value, now)} : std::nullopt;
   }
 
+  /// Skips any number of expired keys, because clients take an empty page for the end.
   [[nodiscard]] table_requests::page page(const table_requests::list& asked,
                                           understudy::read_at at) const {
     table_requests::page made{.index = at.index};
@@ -61,6 +78,8 @@ public:
     std::size_t size = 0;
     for (auto i = rows_.lower_bound(from.value_or("")); i != rows_.end() && (!to || i->first < *to);
          ++i) {
+      if (has_expired(i->first, at.stamp))
+        continue;
       if (made.items.size() == most || size >= page_bytes) {
         made.next = i->first;
         break;
@@ -91,7 +110,7 @@ public:
 
   /// Returns `done` if the table has space for this value.
   [[nodiscard]] verdict check_space(const std::string& key, const std::string& value) const {
-    const auto* old = find(key);
+    const auto* old = rows_.find_value(key);
     return old ? check_space(rows_.size(), bytes_ - old->value.size() + value.size())
                : check_space(rows_.size() + 1, bytes_ + key.size() + value.size());
   }
@@ -104,7 +123,7 @@ public:
   /// Before version 4 the revision stays 1, which is also what an older snapshot loads. So a node
   /// that replays the log and a node that loads a snapshot agree.
   bool put(const std::string& key, const std::string& value, understudy::log_index index) {
-    const auto* old = find(key);
+    const auto* old = rows_.find_value(key);
     const bool is_new = old == nullptr;
     bytes_ += is_new ? key.size() + value.size() : value.size() - old->value.size();
     if (!is_new && value.size() != old->value.size())
@@ -125,12 +144,19 @@ public:
     return true;
   }
 
-  /// Erases all keys that begin with `prefix`, and returns their number.
-  std::int64_t clear(const std::string& prefix) {
+  /// Erases all keys that begin with `prefix`, and returns their number. Expired keys stay for
+  /// their ticks, which report them to watchers.
+  std::int64_t clear(const std::string& prefix, understudy::log_time now) {
     std::int64_t count = 0;
     for (auto i = std::as_const(rows_).lower_bound(prefix);
-         i != rows_.cend() && i->first.starts_with(prefix); ++count)
-      i = remove(i);
+         i != rows_.cend() && i->first.starts_with(prefix);) {
+      if (has_expired(i->first, now)) {
+        ++i;
+      } else {
+        i = remove(i);
+        ++count;
+      }
+    }
     return count;
   }
 

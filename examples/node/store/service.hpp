@@ -22,25 +22,29 @@
 
 namespace node_program {
 
-using store_command
-    = std::variant<key_value::put, key_value::erase, key_value::compare_and_set, key_value::add,
-                   key_value::limit, key_value::clear, key_value::put_for, key_value::touch,
-                   key_value::lock, key_value::unlock, key_value::compare_and_set_for,
-                   key_value::add_for, key_value::transact, key_value::enter_line,
-                   key_value::attend, key_value::leave_line, job_queue::push, job_queue::claim,
-                   job_queue::acknowledge, job_queue::extend, job_queue::retry, job_queue::withdraw,
-                   job_queue::revive, job_queue::erase, job_queue::set_limits, rate_table::take,
-                   rate_table::refill, rate_table::set_limits>;
+using store_command = std::variant<
+    key_value::put, key_value::erase, key_value::compare_and_set, key_value::add, key_value::limit,
+    key_value::clear, key_value::put_for, key_value::touch, key_value::lock, key_value::unlock,
+    key_value::compare_and_set_for, key_value::add_for, key_value::transact, key_value::enter_line,
+    key_value::attend, key_value::leave_line, job_queue::push, job_queue::claim,
+    job_queue::acknowledge, job_queue::extend, job_queue::retry, job_queue::withdraw,
+    job_queue::revive, job_queue::erase, job_queue::set_limits, job_queue::enqueue, job_queue::fail,
+    job_queue::put_back, job_queue::claim_many, job_queue::acknowledge_many,
+    job_queue::withdraw_many, job_queue::purge, job_queue::revive_all, transact_and_push,
+    rate_table::take, rate_table::refill, rate_table::set_limits>;
 
-using store_query = std::variant<key_value::get, key_value::size, key_value::read, key_value::list,
-                                 job_queue::count, job_queue::list, job_queue::get_usage,
-                                 rate_table::peek, rate_table::get_usage>;
+using store_query
+    = std::variant<key_value::get, key_value::size, key_value::read, key_value::list,
+                   job_queue::count, job_queue::list, job_queue::get_usage, job_queue::list_details,
+                   job_queue::list_queues, rate_table::peek, rate_table::get_usage>;
 
 /// The reply to any `store_command` or `store_query`.
 using store_reply = std::variant<
     key_value::written, key_value::freed, transacted, key_value::lookup, key_value::totals,
     key_value::found, key_value::page, understudy::structures::pushed, job_queue::claim_reply,
     understudy::structures::job_reply, understudy::structures::granted, job_queue::page,
+    understudy::structures::enqueued, understudy::structures::jobs_changed, job_queue::claims,
+    job_queue::details_page, job_queue::summaries, transacted_and_pushed,
     understudy::structures::queue_counts, understudy::structures::queue_usage,
     understudy::structures::allowance, understudy::structures::key_usage, bool>;
 

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace node_program {
 
@@ -32,15 +33,41 @@ struct table_member : understudy::adopted<key_value, std::min(table_version, 3U)
 struct queue_member : understudy::as_member<1, job_queue> {};
 struct rate_member : understudy::as_member<2, rate_table> {};
 
+struct transacted_and_pushed {
+  transacted keys = {};
+  std::vector<understudy::structures::enqueued> jobs = {}; ///< of the branch that has run
+  template <class Archive> void serialize(Archive& archive) { archive(keys, jobs); }
+};
+
+/// A transaction whose branches also push jobs. If a queue refuses a job, nothing changes.
+struct transact_and_push {
+  using reply = transacted_and_pushed;
+  static constexpr std::uint32_t since = 5;
+  key_value::transact keys = {};
+  std::vector<job_queue::enqueue> then = {};
+  std::vector<job_queue::enqueue> otherwise = {};
+  template <class Archive> void serialize(Archive& archive) { archive(keys, then, otherwise); }
+};
+
 #if NODE_MACHINE_VERSION == 1
 struct store_machine : understudy::combined<store_machine, table_member> {};
 #else
 struct store_machine
     : understudy::combined<store_machine, table_member, queue_member, rate_member> {
   static constexpr std::uint32_t machine_version = table_version;
-  using versions = understudy::version_table<understudy::raises_member<4, table_member, 4>,
-                                             understudy::adds_member<4, queue_member>,
-                                             understudy::adds_member<4, rate_member>>;
+  using versions = understudy::version_table<
+      understudy::raises_member<4, table_member, 4>, understudy::adds_member<4, queue_member>,
+      understudy::adds_member<4, rate_member>, understudy::raises_member<5, table_member, 5>,
+      understudy::raises_member<5, queue_member, 2>, understudy::raises_member<5, rate_member, 2>>;
+  using commands = understudy::commands<transact_and_push>;
+
+  static transacted_and_pushed apply(const transact_and_push& what, transaction& all) {
+    transacted_and_pushed reply{all.apply<table_member>(what.keys)};
+    if (is_done(reply.keys.what))
+      for (const auto& job : reply.keys.succeeded ? what.then : what.otherwise)
+        reply.jobs.push_back(all.apply<queue_member>(job));
+    return reply;
+  }
 };
 #endif
 

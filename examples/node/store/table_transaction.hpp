@@ -59,10 +59,15 @@ struct key_step {
   std::string value = {};
   understudy::interval ttl{0}; ///< with 0, `put` removes the deadline and `add` keeps it
   std::int64_t by = 0;
+  bool keep_ttl = false; ///< a key that has a deadline keeps it
 
   [[nodiscard]] bool writes() const { return what >= kind::put; }
 
-  template <class Archive> void serialize(Archive& archive) { archive(what, key, value, ttl, by); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(what, key, value, ttl, by);
+    if constexpr (table_version >= 5)
+      archive(understudy::added_in<5>(keep_ttl));
+  }
 };
 
 struct step_result {

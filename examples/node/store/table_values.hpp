@@ -19,13 +19,14 @@
 
 /// Version 1 builds the program without the later commands. Tests use it to update a cluster.
 #ifndef NODE_MACHINE_VERSION
-#define NODE_MACHINE_VERSION 4
+#define NODE_MACHINE_VERSION 5
 #endif
 
 namespace node_program {
 
 /// Version 2 added `clear`. Version 3 added times to live and locks. Version 4 added revisions,
-/// transactions, lines of waiters, queues and rate limits.
+/// transactions, lines of waiters, queues and rate limits. Version 5 hides expired keys before they
+/// are deleted, and added `keep_ttl`, pushes in transactions, and version 2 of the structures.
 inline constexpr std::uint32_t table_version = NODE_MACHINE_VERSION;
 
 /// The result of a write. The numbers are part of the reply format and never change.

@@ -7,16 +7,26 @@
 #include <understudy/structures/revision.hpp>
 
 #include "http_call.hpp"
+#include "job_options.hpp"
 #include "json_bodies.hpp"
 #include "json_bytes.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace node_program {
+
+/// The steps of a branch, as its response needs them. A push has no kind.
+using branch_outline = std::vector<std::optional<key_step::kind>>;
+
+struct transaction_outline {
+  branch_outline then = {};
+  branch_outline otherwise = {};
+};
 
 namespace detail {
 
@@ -44,38 +54,66 @@ namespace detail {
   using enum key_step::kind;
   const auto op = from.text("op");
   const auto ttl = [&] { return from.seconds("ttl", key_value::ttl_max); };
+  const auto keeps = [&] { return from.has("keep_ttl") && from.flag("keep_ttl"); };
   if (op == "put") {
-    from.only({"op", "key", "key_base64", "value", "value_base64", "ttl"});
-    return {put, from.bytes("key"), from.bytes("value"), ttl()};
+    from.only({"op", "key", "key_base64", "value", "value_base64", "ttl", "keep_ttl"});
+    return {put, from.bytes("key"), from.bytes("value"), ttl(), 0, keeps()};
   }
   if (op == "add") {
-    from.only({"op", "key", "key_base64", "by", "ttl"});
-    return {add, from.bytes("key"), {}, ttl(), from.number<std::int64_t>("by")};
+    from.only({"op", "key", "key_base64", "by", "ttl", "keep_ttl"});
+    return {add, from.bytes("key"), {}, ttl(), from.number<std::int64_t>("by"), keeps()};
   }
   if (op != "get" && op != "head" && op != "delete")
-    from.refuse("'op' must be get, head, put, add or delete, but is '" + op.substr(0, 80) + "'");
+    from.refuse("'op' must be get, head, put, add, delete or push, but is '" + op.substr(0, 80)
+                + "'");
   from.only({"op", "key", "key_base64"});
   return {op == "get" ? get : op == "head" ? describe : erase, from.bytes("key")};
 }
 
-template <class Part>
-[[nodiscard]] std::vector<Part> read_parts(json_fields& from, const std::string& name,
-                                           Part (*read)(json_fields)) {
-  std::vector<Part> all;
-  for (auto& one : from.objects(name, key_value::parts_max))
-    all.push_back(read(std::move(one)));
-  return all;
+[[nodiscard]] inline job_queue::enqueue read_push(json_fields from) {
+  from.only({"op", "queue", "queue_base64", "value", "value_base64", "attempts", "delay", "backoff",
+             "backoff_max", "unique_id", "unique_for"});
+  job_queue::enqueue job{from.bytes("queue"), from.bytes("value")};
+  if (from.has("attempts"))
+    job.attempts_max = from.number<std::uint32_t>("attempts");
+  if (from.has("unique_id"))
+    job.unique_id = from.text("unique_id");
+  read_job_times(job, from);
+  for (const auto& bad :
+       {key_value::check_key(job.key),
+        key_value::check_value("the job", job.payload, job_bytes_max), job_queue::check(job)})
+    if (bad)
+      from.refuse(*bad);
+  return job;
+}
+
+/// A push leaves a step without effect in `steps`, so that errors name the caller's positions.
+[[nodiscard]] inline branch_outline read_branch(std::vector<json_fields> from,
+                                                std::vector<key_step>& steps,
+                                                std::vector<job_queue::enqueue>& jobs) {
+  branch_outline outline;
+  for (auto& one : from) {
+    if (one.text("op") == "push") {
+      steps.push_back({key_step::kind::describe, jobs.emplace_back(read_push(std::move(one))).key});
+      outline.emplace_back();
+    } else {
+      outline.emplace_back(steps.emplace_back(read_step(std::move(one))).what);
+    }
+  }
+  return outline;
 }
 
 } // namespace detail
 
-/// Parses `{"if": [...], "then": [...], "else": [...]}`. Each list is optional.
-[[nodiscard]] inline key_value::transact read_transaction(const std::string& body,
-                                                          first_failure& failure) {
+/// Parses `{"if": [...], "then": [...], "else": [...]}` into `to`. Each list is optional.
+[[nodiscard]] inline transaction_outline
+read_transaction(const std::string& body, first_failure& failure, transact_and_push& to) {
   auto fields = json_fields::read(body, failure, {"if", "then", "else"});
-  return {detail::read_parts(fields, "if", detail::read_test),
-          detail::read_parts(fields, "then", detail::read_step),
-          detail::read_parts(fields, "else", detail::read_step)};
+  const auto list = [&](const char* name) { return fields.objects(name, key_value::parts_max); };
+  for (auto& one : list("if"))
+    to.keys.tests.push_back(detail::read_test(std::move(one)));
+  return {detail::read_branch(list("then"), to.keys.then, to.then),
+          detail::read_branch(list("else"), to.keys.otherwise, to.otherwise)};
 }
 
 /// Appends the fields of a key for a list or a transaction, each after a comma. A revision may be
@@ -91,19 +129,9 @@ inline void add_entry_fields(std::string& text, const key_entry& entry, bool wit
     text.append(R"(,"lock":true)");
 }
 
-/// The kinds of the steps of a transaction, which its response needs.
-struct transaction_outline {
-  std::vector<key_step::kind> then = {};
-  std::vector<key_step::kind> otherwise = {};
-};
-
-[[nodiscard]] inline transaction_outline outline_of(const key_value::transact& what) {
-  transaction_outline outline;
-  for (const auto& step : what.then)
-    outline.then.push_back(step.what);
-  for (const auto& step : what.otherwise)
-    outline.otherwise.push_back(step.what);
-  return outline;
+[[nodiscard]] inline std::string step_json(const understudy::structures::enqueued& job) {
+  return R"({"result":")" + std::string{result_of(job)} + R"(","job":")"
+         + std::to_string(job.id.value) + "\"}";
 }
 
 [[nodiscard]] inline std::string step_json(key_step::kind what, const step_result& result,
@@ -118,9 +146,10 @@ struct transaction_outline {
   return text + '}';
 }
 
-[[nodiscard]] inline http_answer transaction_answer(const transaction_outline& outline,
-                                                    const transacted& done,
-                                                    const understudy::receipt& at) {
+[[nodiscard]] inline http_answer
+transaction_answer(const transaction_outline& outline, const transacted& done,
+                   const std::vector<understudy::structures::enqueued>& jobs,
+                   const understudy::receipt& at) {
   if (done.failed) {
     const auto step = (done.succeeded ? "then[" : "else[") + std::to_string(*done.failed) + ']';
     const auto error = http_error_named(to_string(done.what));
@@ -130,8 +159,9 @@ struct transaction_outline {
     return error_answer(to_string(done.what));
   const auto& kinds = done.succeeded ? outline.then : outline.otherwise;
   std::string results;
-  for (std::size_t i = 0; i < kinds.size(); ++i)
-    add_to_list(results, step_json(kinds[i], done.results.at(i), done.revision));
+  for (std::size_t i = 0, pushes = 0; i < kinds.size(); ++i)
+    add_to_list(results, kinds[i] ? step_json(*kinds[i], done.results.at(i), done.revision)
+                                  : step_json(jobs.at(pushes++)));
   return {.body = R"({"succeeded":)" + std::string{done.succeeded ? "true" : "false"}
                   + R"(,"index":)" + std::to_string(at.index.value) + R"(,"copies":)"
                   + std::to_string(at.copies) + R"(,"results":[)" + results + "]}\n"};

@@ -29,8 +29,8 @@
 namespace node_program {
 
 using understudy::structures::holder_id;
-using understudy::structures::detail::lease_call;
-using understudy::structures::detail::lease_reply;
+using understudy::structures::lease_call;
+using understudy::structures::lease_reply;
 
 /// The commands and the responses of one wait.
 class awaited {
@@ -40,7 +40,7 @@ public:
   virtual ~awaited() = default;
 
   /// Submits the command that asks for the lock or job, or the command that gives it up.
-  virtual void send(holder_id who, const lease_call& call, reply_taker then) = 0;
+  virtual void send(const lease_call& call, reply_taker then) = 0;
 
   /// Returns the response after the newest command has got the lock or job.
   [[nodiscard]] virtual http_answer granted() = 0;
@@ -54,7 +54,7 @@ public:
 
 /// Only the thread of the service may call it. It must not outlive the service.
 class waiting_room final : public std::enable_shared_from_this<waiting_room>,
-                           understudy::structures::detail::contender_driver {
+                           understudy::structures::contender_driver {
 public:
   /// A request that may come to wait.
   struct visitor {
@@ -75,12 +75,12 @@ public:
     return {who, has_hung_up};
   }
 
-  /// Waits for at most `wait`, and then calls `reply`.
-  void add(const visitor& who, understudy::interval wait, std::shared_ptr<awaited> what,
-           http_reply reply) {
+  /// Waits as `terms` allow, and then calls `reply`.
+  void add(const visitor& who, const understudy::structures::contender_terms& terms,
+           std::shared_ptr<awaited> what, http_reply reply) {
     waits_.emplace(who.id, open_wait{std::move(what), std::move(reply)});
     run([=](waiting_room& self) {
-      self.pool_.add(who.id, {.lease = lock_lines::place_lease, .wait = wait}, clock::now());
+      self.pool_.add(who.id, terms, clock::now());
       if (*who.has_hung_up)
         self.pool_.release(who.id, clock::now());
     });
@@ -97,7 +97,7 @@ public:
 
 private:
   using clock = std::chrono::steady_clock;
-  using contender = understudy::structures::detail::contender;
+  using contender = understudy::structures::contender;
   using step = std::function<void(waiting_room&)>;
 
   struct open_wait {
@@ -187,7 +187,7 @@ private:
   // -- the driver of the pool ---------------------------------------------------------------------
 
   void send(holder_id who, const lease_call& call) override {
-    waits_.at(who).what->send(who, call, [weak = weak_from_this(), who](const auto& result) {
+    waits_.at(who).what->send(call, [weak = weak_from_this(), who](const auto& result) {
       resume(weak, [who, result](waiting_room& self) { self.take_result(who, result); });
     });
   }
@@ -230,7 +230,7 @@ private:
   }
 
   service& store_;
-  understudy::structures::detail::contender_pool pool_{*this};
+  understudy::structures::contender_pool pool_{*this};
   std::map<holder_id, open_wait> waits_;
   std::deque<step> steps_; ///< the first one is running
   std::vector<std::pair<http_reply, http_answer>> responses_;

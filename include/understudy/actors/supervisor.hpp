@@ -13,6 +13,7 @@
 #include <understudy/actors/shell/links.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
+#include <understudy/core/machine_port.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>
@@ -37,6 +38,7 @@ namespace understudy {
 struct node_hooks {
   std::function<void(const node_event&)> on_event = {};
   log_sink log = log_to_stderr;
+  decltype(machine_kind::outdated_in) outdated_in = nullptr;
 };
 
 class supervisor final : public caf::event_based_actor {
@@ -162,10 +164,19 @@ private:
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
       shared_->board.update(
           [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
+    if (hooks_.outdated_in && what.leader)
+      report_outdated_structures();
     if (hooks_.on_event)
       hooks_.on_event(what);
     for (const auto& who : subscribers_)
       post(origin_of(*this), forget_type(who), what);
+  }
+
+  /// Logs them once, as soon as the node knows the version that its cluster uses.
+  void report_outdated_structures() {
+    if (const auto now = shared_->board.read(); now.member(now.id))
+      for (const auto& line : std::exchange(hooks_.outdated_in, nullptr)(now.machine_version))
+        complain(line);
   }
 
   template <class What> void complain(const What& what) {

@@ -108,13 +108,17 @@ namespace understudy {
 
 namespace detail {
 
-/// Returns the first type id of the block `name` on CAF 1.x. The 512 possible positions lie above
-/// the ids that an application assigns by hand, and above understudy's own ids.
-constexpr std::uint16_t first_message_id(std::string_view name) {
+constexpr std::uint32_t hash_of(std::string_view name) {
   std::uint32_t mixed = 2166136261u;
   for (const char c : name)
     mixed = (mixed ^ static_cast<unsigned char>(c)) * 16777619u;
-  return static_cast<std::uint16_t>(20'000 + (mixed >> 16) % 512 * 64);
+  return mixed >> 16;
+}
+
+/// Returns the first type id of the block `name` on CAF 1.x. The 512 possible positions lie above
+/// the ids that an application assigns by hand, and above understudy's own ids.
+constexpr std::uint16_t first_message_id(std::string_view name) {
+  return static_cast<std::uint16_t>(20'000 + hash_of(name) % 512 * 64);
 }
 
 #if UNDERSTUDY_CAF_1
@@ -269,11 +273,23 @@ void watch_actor(Self& self, const any_actor& whom, OnDown on_down) {
 #endif
 }
 
-/// Ends an actor at once, whatever is still in its mailbox.
+/// Ends an actor after the messages that are already in its mailbox. It cannot refuse.
 template <class Handle> void kill(const Handle& whom) {
   if (whom)
     caf::anon_send_exit(caf::actor_cast<caf::actor>(whom), caf::exit_reason::kill);
 }
+
+namespace detail {
+
+/// Ends an actor with a message that overtakes its backlog. CAF 1.x first lets the actor handle
+/// the messages that it has already fetched from its mailbox.
+inline void kill_urgently(const any_actor& whom) {
+  whom->enqueue(envelope(caf::make_message_id(caf::message_priority::high), nullptr,
+                         caf::exit_msg{{}, caf::exit_reason::kill}),
+                nullptr);
+}
+
+} // namespace detail
 
 /// Calls `what` for each message that `self` has no handler for, in place of CAF's warning on the
 /// console. The sender of a request receives `unexpected_message`.

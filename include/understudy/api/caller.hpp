@@ -126,6 +126,9 @@ public:
   /// Returns the internal state that all handles share.
   [[nodiscard]] const node_body& body() const { return *body_; }
 
+  /// Returns the member that this handle addresses.
+  [[nodiscard]] detail::member_route route() const { return route_; }
+
 protected:
   template <class Reply, class Result = Reply>
   [[nodiscard]] std::future<expected<Result>> call(expected<request_body>&& what, bool changes_data,

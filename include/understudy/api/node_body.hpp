@@ -78,6 +78,9 @@ struct node_body {
 
   void subscribe(caf::actor who, bool with_state = false) const;
   void before_leave(const caf::actor& who, interval limit) const;
+  /// A leave calls `task` in a thread of its own, unless it has expired. It may block for the time
+  /// that it receives, which is at most `limit`.
+  void before_leave(const std::weak_ptr<std::function<void(interval)>>& task, interval limit) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
   /// Begins to stop. `over` completes when all actors have ended.

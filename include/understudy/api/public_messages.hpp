@@ -4,6 +4,7 @@
 /// \file
 /// Declares to CAF the messages between applications and nodes, other than commands and queries.
 
+#include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>

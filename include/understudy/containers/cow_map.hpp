@@ -36,6 +36,7 @@ namespace understudy {
 ///   element that const access has returned.
 /// - A copy of the map turns its mutable references into such const references, except for the
 ///   latest eight. The copy gets its own elements for these eight, so writes never reach it.
+///   `share` avoids that cost.
 ///
 /// If an operation on one element throws, all maps keep their content. An erased element is
 /// destroyed once no copy and no iterator refers to it, possibly in the thread of a copy.
@@ -102,6 +103,9 @@ public:
   iterator insert_or_assign(const const_iterator& hint, const Key& key, V&& value) {
     return this->wrap(assign(hint == this->cend(), key, std::forward<V>(value)).first);
   }
+
+  /// Turns all mutable references into const references, so that a copy shares every element.
+  void share() noexcept { this->tree_.end_loans(); }
 
 private:
   static cursor existing(cursor found) {

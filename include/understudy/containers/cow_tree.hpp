@@ -160,6 +160,8 @@ public:
     return at.value();
   }
 
+  void end_loans() noexcept { lent_ = {}; }
+
   /// Replaces a shared element with an element that is constructed from `args`.
   template <class... Args> void replace(cursor at, Args&&... args) {
     auto* fresh = make(std::forward<Args>(args)...).release();

@@ -15,7 +15,6 @@
 #include <understudy/structures/lease.hpp>
 
 #include <atomic>
-#include <functional>
 #include <future>
 #include <memory>
 #include <mutex>
@@ -64,27 +63,44 @@ private:
   std::vector<result_taker<void>> waiting_;
 };
 
-/// The state of a held lock, which the actor that renews it writes.
+/// The state of a held lock, which its order writes.
 struct lock_news {
   std::atomic<instant> held_until = instant::min(); ///< on the clock of `lease_clock_now`
   shared_result ended = {};
   shared_result released = {};
+
+  /// `verdict` is the result of a release that has got its reply.
+  void follow(const contender& state, const expected<void>& verdict = {}) {
+    held_until = state.held_until();
+    if (state.state() != contender::phase::holding)
+      ended.set(state.why().code == errc::none ? expected<void>{} : tl::unexpected{state.why()});
+    if (state.state() == contender::phase::ended)
+      released.set(state.may_have_lease() ? fail(errc::outcome_unknown, "the release got no reply")
+                                          : verdict);
+  }
+
+  /// Sets the results that are still open at the end of the order.
+  void close() {
+    held_until = instant::min();
+    const auto why = fail(errc::stopped, "the node or client has stopped");
+    ended.set(why);
+    released.set(why);
+  }
 };
 
 /// Releases a lock at the latest when it is destroyed.
 class lock_owner {
 public:
-  lock_owner(holder_id who, fencing_token granted_token, std::shared_ptr<lock_news> shared,
-             std::function<void()> send_release)
-      : holder{who}, token{granted_token}, news{std::move(shared)},
-        send_release_{std::move(send_release)} {}
+  lock_owner(const contender& state, std::shared_ptr<lock_news> shared, lease_link order)
+      : holder{state.holder()}, token{state.token()}, news{std::move(shared)},
+        order_{std::move(order)} {}
   lock_owner(const lock_owner&) = delete;
   lock_owner& operator=(const lock_owner&) = delete;
   ~lock_owner() { release(); }
 
   void release() {
     if (!is_released_.exchange(true))
-      send_release_();
+      order_.release();
   }
 
   [[nodiscard]] interval time_left() const {
@@ -98,7 +114,7 @@ public:
   const std::shared_ptr<lock_news> news;
 
 private:
-  std::function<void()> send_release_;
+  lease_link order_;
   std::atomic<bool> is_released_ = false;
 };
 
@@ -138,7 +154,8 @@ public:
 
   /// Sends `lock_lost` to an actor as soon as the lock may be lost.
   void notify(const receiver_of<lock_lost>& who) const {
-    async_ended({}).then([to = forget_type(who.actor()), held = token()](expected<void> how) {
+    awaiting{owner_ ? owner_->news
+                    : nullptr}([to = forget_type(who.actor()), held = token()](expected<void> how) {
       if (!how)
         post_from_outside(to, lock_lost{held, std::move(how.error())});
     });
@@ -152,6 +169,10 @@ public:
   auto async_release(executor on) const {
     return detail::as_deferred<void>(std::move(on), releasing{owner_});
   }
+
+protected:
+  /// Returns the function that releases the lock, for the taker of the result.
+  [[nodiscard]] auto releaser() const { return releasing{owner_}; }
 
 private:
   struct awaiting {

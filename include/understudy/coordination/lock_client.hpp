@@ -13,10 +13,10 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/coordination/held_lock.hpp>
 #include <understudy/coordination/lease_calls.hpp>
+#include <understudy/coordination/lease_gateway.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
 
-#include <functional>
 #include <future>
 #include <memory>
 #include <stop_token>
@@ -28,42 +28,35 @@ namespace understudy::structures {
 namespace detail {
 
 /// Passes the state of a contender to its `held_lock`.
-template <class Key>
-class lock_order final : public typed_order<locks<Key>, lock_request<Key>, held_lock> {
+template <class Key> class lock_order final : public waiting_order<held_lock> {
 public:
-  using typed_order<locks<Key>, lock_request<Key>, held_lock>::typed_order;
+  using request = lock_request<Key>;
+  using result = held_lock;
 
-  ~lock_order() override {
-    news_->held_until = instant::min();
-    const auto why = fail(errc::stopped, "the node or client has stopped");
-    news_->ended.set(why);
-    news_->released.set(why);
+  lock_order(caller<locks<Key>> from, request what, result_taker<result> then)
+      : waiting_order{std::move(then)}, caller_{std::move(from)}, request_{std::move(what)} {}
+
+  ~lock_order() override { news_->close(); }
+
+  [[nodiscard]] contender_terms terms() const { return {request_.lease, request_.wait}; }
+  [[nodiscard]] complaint check() const { return std::nullopt; }
+
+  void send(const lease_call& call, const lease_link& own) override {
+    send_lock_call(caller_, request_, call, own);
   }
 
-  void send(holder_id who, const lease_call& call, const executor& on,
-            result_taker<lease_reply> then) override {
-    this->submit(who, call, on, then, [](const auto&) {});
-  }
-
-  bool report(holder_id who, const contender& state, std::function<void()> release) override {
-    news_->held_until = state.held_until();
-    if (state.state() == contender::phase::holding) {
-      if (!std::exchange(was_granted_, true))
-        this->finish(
-            held_lock{std::make_shared<lock_owner>(who, state.token(), news_, std::move(release))});
-      return true;
-    }
-    this->fail_wait(state.why());
-    news_->ended.set(state.why().code == errc::none ? expected<void>{}
-                                                    : tl::unexpected{state.why()});
-    if (state.state() == contender::phase::ended)
-      news_->released.set(state.may_have_lease()
-                              ? fail(errc::outcome_unknown, "the release got no reply")
-                              : expected<void>{});
+  bool report(const contender& state, const lease_link& own) override {
+    news_->follow(state);
+    if (state.state() != contender::phase::holding)
+      fail_wait(state.why());
+    else if (!std::exchange(was_granted_, true))
+      finish(held_lock{std::make_shared<lock_owner>(state, news_, own)});
     return true;
   }
 
 private:
+  caller<locks<Key>> caller_;
+  request request_;
   std::shared_ptr<lock_news> news_ = std::make_shared<lock_news>();
   bool was_granted_ = false;
 };
@@ -71,40 +64,42 @@ private:
 } // namespace detail
 
 /// Acquires the locks of a `locks<Key>`. Each request is a holder of its own, so a lock is not
-/// reentrant. All requests of a client and its copies share one actor and one watcher.
+/// reentrant. One thread of the library renews all leases of an actor system.
 ///
 /// A client and its open requests are handles of their node or client. Every call is thread-safe
 /// and non-blocking.
 template <class Key = std::string> class lock_client {
-  using calls = detail::lease_calls<lock_request<Key>, held_lock>;
+  using order = detail::lock_order<Key>;
 
 public:
   /// Replies to a `lock_request<Key>` with a `held_lock`, or with an error for `as_failure`.
-  using actor_type = typename calls::actor_type;
+  using actor_type = caf::typed_actor<handles<held_lock, lock_request<Key>>>;
 
   /// `from` is a node or a client of `locks<Key>`, or such a member of a combined state machine.
-  lock_client(caf::actor_system& system, const caller<locks<Key>>& from)
-      : calls_{calls::template of<detail::lock_order<Key>>(system, from)} {}
+  lock_client(caf::actor_system& system, const caller<locks<Key>>& from) : calls_{system, from} {}
 
   /// Waits in line for a permit, also through changes of the leader. Fails with `timed_out` after
   /// `request.wait`, with `stopped` after `stop` or at the end of the node, and with `rejected` for
   /// an invalid request or at a limit. After a failure the client releases what it may have got.
   [[nodiscard]] std::future<expected<held_lock>> acquire(const lock_request<Key>& request,
                                                          const std::stop_token& stop = {}) const {
-    return calls_.future(request, stop);
+    return calls_.template future<order>(request, stop);
   }
 
   /// `acquire` for a callback or a coroutine, which runs on `on`.
   auto async_acquire(executor on, const lock_request<Key>& request,
                      const std::stop_token& stop = {}) const {
-    return calls_.deferred(std::move(on), request, stop);
+    return calls_.template deferred<order>(std::move(on), request, stop);
   }
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
-  [[nodiscard]] actor_type spawn_actor() const { return calls_.spawn_actor(); }
+  [[nodiscard]] actor_type spawn_actor() const {
+    using gateway = detail::lease_gateway<locks<Key>, order>;
+    return caf::actor_cast<actor_type>(calls_.system().template spawn<gateway>(calls_));
+  }
 
 private:
-  calls calls_;
+  detail::lease_calls<locks<Key>> calls_;
 };
 
 } // namespace understudy::structures

@@ -6,97 +6,98 @@
 ///
 /// \code
 ///   const queue_client work{system, node};
-///   while (const auto job = work.claim({.key = "mail", .timeout = 1min}).get()) {
-///     send_mail(job->payload);
-///     node.submit(queue<>::acknowledge{"mail", job->token}).wait();
+///   while (const auto job = work.take({.keys = {"mail"}}).get()) {
+///     send_mail(job->payload());
+///     job->acknowledge();
 ///   }
 /// \endcode
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/coordination/held_job.hpp>
+#include <understudy/coordination/job_orders.hpp>
 #include <understudy/coordination/lease_calls.hpp>
+#include <understudy/coordination/lease_gateway.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/queue.hpp>
 
-#include <concepts>
-#include <functional>
 #include <future>
-#include <optional>
 #include <stop_token>
 #include <string>
 #include <utility>
 
 namespace understudy::structures {
 
-namespace detail {
-
-/// Hands over the job of the claim that has made its contender a holder.
-template <class Queue, class Request = job_request<typename Queue::key_type>>
-class job_order final : public typed_order<Queue, Request, typename Queue::job> {
-public:
-  using typed_order<Queue, Request, typename Queue::job>::typed_order;
-
-  void send(holder_id who, const lease_call& call, const executor& on,
-            result_taker<lease_reply> then) override {
-    this->submit(who, call, on, then, [this]<class Reply>(Reply& reply) {
-      if constexpr (std::same_as<Reply, typename Queue::claim_reply>)
-        claimed_ = std::move(reply.claimed);
-    });
-  }
-
-  bool report(holder_id, const contender& state, std::function<void()>) override {
-    const bool holds = state.state() == contender::phase::holding;
-    if (holds)
-      this->finish(std::move(*claimed_));
-    else
-      this->fail_wait(state.why());
-    return !holds;
-  }
-
-private:
-  std::optional<typename Queue::job> claimed_;
-};
-
-} // namespace detail
-
-/// Claims the jobs of a `queue<Payload, Key>`. Each request is a worker of its own, and gets one
-/// job. All requests of a client and its copies share one actor and one watcher.
+/// Claims the jobs of a `queue<Payload, Key>`. Each request is a worker of its own. Requests for
+/// several queues or several jobs need version 2 of the queue.
 ///
 /// A client and its open requests are handles of their node or client. Every call is thread-safe
 /// and non-blocking.
 template <class Payload = std::string, class Key = std::string> class queue_client {
-public:
-  using job = typename queue<Payload, Key>::job;
+  using jobs = queue<Payload, Key>;
+  using plain_order = detail::job_order<jobs, job_request<Key>, typename jobs::job>;
+  using work_order = detail::job_order<jobs, work_request<Key>, held_job<Payload, Key>>;
+  using batch_order = detail::job_order<jobs, batch_request<Key>, job_batch<Payload, Key>>;
 
-private:
-  using calls = detail::lease_calls<job_request<Key>, job>;
-
 public:
-  /// Replies to a `job_request<Key>` with a `job`, or with an error for `as_failure`.
-  using actor_type = typename calls::actor_type;
+  using job = typename jobs::job;
+
+  /// Replies to each request as the functions below do, or with an error for `as_failure`.
+  using gateway_type = caf::typed_actor<handles<job, job_request<Key>>,
+                                        handles<held_job<Payload, Key>, work_request<Key>>,
+                                        handles<job_batch<Payload, Key>, batch_request<Key>>>;
+  /// The part of `gateway_type` that takes a `job_request`.
+  using actor_type = caf::typed_actor<handles<job, job_request<Key>>>;
 
   /// `from` is a node or a client of the queue, or such a member of a combined state machine.
   queue_client(caf::actor_system& system, const caller<queue<Payload, Key>>& from)
-      : calls_{calls::template of<detail::job_order<queue<Payload, Key>>>(system, from)} {}
+      : calls_{system, from} {}
 
-  /// Waits in line for a job, and claims it for `request.timeout`. The worker then submits
-  /// `acknowledge`, `retry` or `extend`. Fails as `lock_client::acquire` does. After a failure the
-  /// client returns a job that it may have got, and that attempt does not count.
+  /// Waits in line for a job. Fails as `lock_client::acquire` does. After a failure the client
+  /// returns a job that it may have got, and that attempt does not count.
+  [[nodiscard]] std::future<expected<held_job<Payload, Key>>>
+  take(const work_request<Key>& request, const std::stop_token& stop = {}) const {
+    return calls_.template future<work_order>(request, stop);
+  }
+
+  /// `take` for a callback or a coroutine, which runs on `on`.
+  auto async_take(executor on, const work_request<Key>& request,
+                  const std::stop_token& stop = {}) const {
+    return calls_.template deferred<work_order>(std::move(on), request, stop);
+  }
+
+  /// Waits as `take` does, and claims several jobs with one command.
+  [[nodiscard]] std::future<expected<job_batch<Payload, Key>>>
+  take_many(const batch_request<Key>& request, const std::stop_token& stop = {}) const {
+    return calls_.template future<batch_order>(request, stop);
+  }
+
+  /// `take_many` for a callback or a coroutine, which runs on `on`.
+  auto async_take_many(executor on, const batch_request<Key>& request,
+                       const std::stop_token& stop = {}) const {
+    return calls_.template deferred<batch_order>(std::move(on), request, stop);
+  }
+
+  /// Waits as `take` does, and claims the job for `request.timeout`. The worker then submits
+  /// `acknowledge`, `retry` or `extend` itself. A reply that is dropped costs an attempt.
   [[nodiscard]] std::future<expected<job>> claim(const job_request<Key>& request,
                                                  const std::stop_token& stop = {}) const {
-    return calls_.future(request, stop);
+    return calls_.template future<plain_order>(request, stop);
   }
 
   /// `claim` for a callback or a coroutine, which runs on `on`.
   auto async_claim(executor on, const job_request<Key>& request,
                    const std::stop_token& stop = {}) const {
-    return calls_.deferred(std::move(on), request, stop);
+    return calls_.template deferred<plain_order>(std::move(on), request, stop);
   }
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
-  [[nodiscard]] actor_type spawn_actor() const { return calls_.spawn_actor(); }
+  [[nodiscard]] gateway_type spawn_actor() const {
+    using gateway = detail::lease_gateway<jobs, plain_order, work_order, batch_order>;
+    return caf::actor_cast<gateway_type>(calls_.system().template spawn<gateway>(calls_));
+  }
 
 private:
-  calls calls_;
+  detail::lease_calls<jobs> calls_;
 };
 
 } // namespace understudy::structures

@@ -11,7 +11,6 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/api/result_slot.hpp>
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/coordination/singleton_manager.hpp>
@@ -53,34 +52,24 @@ template <class Key = std::string> struct singleton_options {
 class singleton {
 public:
   /// Made by `spawn_singleton`.
-  singleton(const caf::actor& manager, std::shared_future<expected<void>> ended)
-      : manager_{new caf::actor{manager},
-                 [](const caf::actor* last) {
-                   stop(*last);
-                   delete last;
-                 }},
-        ended_{std::move(ended)} {}
+  explicit singleton(const std::shared_ptr<detail::singleton_manager>& manager)
+      : manager_{manager.get(), [manager](detail::singleton_manager*) { manager->stop(); }} {}
 
   /// Stops the actor if it runs here, and then releases the lease. `leave` and `shut_down` of the
   /// node do that too. Waiting for the future is optional.
   std::shared_future<expected<void>> stop() const {
-    stop(*manager_);
-    return ended_;
+    manager_->stop();
+    return ended();
   }
 
   /// Returns the future that is set when this node's part has stopped. After a failure the lease
   /// passes on at its deadline, and the actor may still be in a handler: `timed_out` after
   /// `stop_limit`, `outcome_unknown` if the release got no reply, `stopped` if the node ended
   /// first.
-  [[nodiscard]] std::shared_future<expected<void>> ended() const { return ended_; }
+  [[nodiscard]] std::shared_future<expected<void>> ended() const { return manager_->ended(); }
 
 private:
-  static void stop(const caf::actor& manager) {
-    post_from_outside(forget_type(manager), node_leaves{});
-  }
-
-  std::shared_ptr<const caf::actor> manager_;
-  std::shared_future<expected<void>> ended_;
+  std::shared_ptr<detail::singleton_manager> manager_;
 };
 
 namespace detail {
@@ -115,31 +104,31 @@ template <class M, class Key, class Spawn>
   if constexpr (std::convertible_to<Key, std::string_view>)
     prefix.append(" ").append(options.key);
 
-  singleton_job job{{options.lease, options.stop_limit, options.pause_min, options.pause_max},
-                    lease_source_of(calls)};
-  job.send = [calls, request](holder_id who, const lease_call& call, const executor& on,
-                              const result_taker<lease_reply>& then) {
-    submit_lease_call(calls, request, who, call, on, then, [](const auto&) {});
+  singleton_lock lock{lease_handler::of(system, calls), options.lease};
+  lock.send = [calls, request](const lease_call& call, const lease_link& own) {
+    send_lock_call(calls, request, call, own);
   };
-  job.spawn = [spawn = std::move(spawn)](singleton_lease lease) mutable {
+  singleton_functions own;
+  own.spawn = [spawn = std::move(spawn)](singleton_lease lease) mutable {
     return caf::actor_cast<caf::actor>(spawn(std::move(lease)));
   };
-  job.warn = [log = options.log, prefix](std::string_view text) {
+  own.warn = [log = options.log, prefix](std::string_view text) {
     if (log)
       log(prefix + ": " + std::string{text});
   };
-  job.result = std::make_shared<result_slot<void>>(failure{errc::stopped, "its actor was killed"});
-  auto ended = job.result->future().share();
-  const auto manager = system.spawn<singleton_manager, caf::detached>(std::move(job));
-  host.before_leave(manager, options.stop_limit + release_limit);
-  return singleton{manager, std::move(ended)};
+  const singleton_times times{options.stop_limit, options.pause_min, options.pause_max};
+  const auto manager
+      = std::make_shared<singleton_manager>(system, times, std::move(lock), std::move(own));
+  manager->start();
+  host.body().before_leave(manager->leave_task(), options.stop_limit + release_limit);
+  return singleton{manager};
 }
 
 } // namespace detail
 
 /// Lets `host` take its turn to run an actor. Call it on every node that may run the actor.
 ///
-/// `spawn(singleton_lease)` returns a new actor, typed or not. The singleton's own thread calls it
+/// `spawn(singleton_lease)` returns a new actor, typed or not. A temporary thread calls it
 /// each time the node has got the lease. If the actor ends for any reason, the lease passes to the
 /// next node in line. Fails with `invalid_option`.
 template <class Key, std::invocable<singleton_lease> Spawn>

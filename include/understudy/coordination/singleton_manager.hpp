@@ -2,25 +2,18 @@
 #pragma once
 
 /// \file
-/// Runs the `singleton_runner` of one node in an actor.
+/// Runs the `singleton_runner` of one node in the keeper's thread.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/deferred_call.hpp>
-#include <understudy/api/public_messages.hpp>
-#include <understudy/api/receiver.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/coordination/contender_actor.hpp>
 #include <understudy/coordination/lease_clock.hpp>
-#include <understudy/coordination/lease_timer.hpp>
+#include <understudy/coordination/lease_handler.hpp>
+#include <understudy/coordination/side_thread.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/structures/singleton_runner.hpp>
 
-#include <algorithm>
 #include <atomic>
-#include <chrono>
-#include <cstdint>
 #include <exception>
 #include <functional>
 #include <future>
@@ -28,121 +21,183 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace understudy::structures::detail {
 
-/// The node and the application, as a `singleton_manager` uses them.
-struct singleton_job {
-  singleton_times times = {};
-  lease_source source = {};
-  /// See `contender_driver::send`. The last argument runs on the executor.
-  std::function<void(holder_id, const lease_call&, const executor&, result_taker<lease_reply>)> send
-      = {};
+/// The functions of the application. Each runs in a side thread of its own.
+struct singleton_functions {
   std::function<caf::actor(singleton_lease)> spawn = {};
   log_sink warn = {};
-  std::shared_ptr<result_slot<void>> result = nullptr;
 };
 
-/// Stops its singleton at `node_leaves`, and replies after the release. It needs a thread of its
-/// own, so that busy actors of the application delay no renewal.
-class singleton_manager final : public caf::event_based_actor, private singleton_driver {
+/// The lock of a singleton.
+struct singleton_lock {
+  std::shared_ptr<lease_handler> handler = nullptr;
+  interval lease{0};
+  std::function<void(const lease_call&, const lease_link&)> send = {}; ///< see `lease_order`
+};
+
+/// Its public functions are thread-safe. It keeps itself alive from `start` until it has ended.
+class singleton_manager final : public std::enable_shared_from_this<singleton_manager>,
+                                singleton_driver {
 public:
-  singleton_manager(caf::actor_config& config, singleton_job job)
-      : caf::event_based_actor(config), job_{std::move(job)},
-        runner_{*this, job_.times, draw_holder_seed()} {}
+  singleton_manager(caf::actor_system& system, const singleton_times& times, singleton_lock lock,
+                    singleton_functions own)
+      : keeper_{lease_keeper::of(system)}, lock_{std::move(lock)}, own_{std::move(own)},
+        side_{system}, log_{system}, runner_{*this, times, lock_.handler->draw_id().value} {}
 
-  caf::behavior make_behavior() override {
-    run([this] { runner_.on_time(lease_clock_now()); });
-    return {[this](actor_task& task) { run(task.run); },
-            [this](node_leaves) {
-              leaves_.push_back(make_response_promise());
-              auto reply = leaves_.back();
-              run([this] { runner_.stop(lease_clock_now()); });
-              return reply;
-            }};
+  void start() {
+    post([this] {
+      while_running_ = shared_from_this();
+      runner_.on_time(lease_clock_now());
+    });
   }
 
-  void on_exit() override {
-    job_ = {};
-    actor_ = nullptr;
-    leaves_.clear();
+  void stop() {
+    post([this] { runner_.stop(lease_clock_now()); });
   }
 
-  [[nodiscard]] const char* name() const override { return "understudy.singleton_manager"; }
+  [[nodiscard]] std::shared_future<expected<void>> ended() const { return ended_; }
+
+  /// Returns the task for `node_body::before_leave`.
+  [[nodiscard]] std::weak_ptr<std::function<void(interval)>> leave_task() {
+    return std::shared_ptr<std::function<void(interval)>>{shared_from_this(), &leave_task_};
+  }
 
 private:
-  [[nodiscard]] executor here() { return run_in(caf::actor_cast<caf::actor>(this)); }
+  friend lease_alarm;
+
+  class order final : public lease_order {
+  public:
+    explicit order(std::shared_ptr<singleton_manager> of) : of_{std::move(of)} {}
+
+    void send(const lease_call& call, const lease_link& own) override {
+      if (of_->lock_.send)
+        of_->lock_.send(call, own);
+    }
+
+    bool report(const contender& state, const lease_link&) override {
+      of_->run([&] { of_->runner_.on_lease(state, lease_clock_now()); });
+      return true;
+    }
+
+  private:
+    std::shared_ptr<singleton_manager> of_;
+  };
+
+  void post(std::function<void()> task) {
+    agenda_->post([self = shared_from_this(), task = std::move(task)] { self->run(task); });
+  }
 
   void run(const std::function<void()>& task) {
     task();
-    if (job_.source.ended.wait_for(interval{0}) == std::future_status::ready)
+    if (while_running_ && lock_.handler->has_ended())
       runner_.on_node_ended();
-    if (!is_finished_) // it also wakes without a reason, to notice the end of the node
-      timer_.set(*this, runner_, runner_.wake_time().value_or(instant::max()));
+    if (while_running_)
+      alarm_.set(*agenda_, *this, runner_.wake_time());
   }
 
-  void send(holder_id who, const lease_call& call) override {
-    job_.send(who, call, here(), [this, who](const expected<lease_reply>& result) {
-      runner_.on_result(who, result, lease_clock_now());
+  void on_time() {
+    run([this] { runner_.on_time(lease_clock_now()); });
+  }
+
+  /// Runs `task` in the side thread, after the earlier tasks.
+  void aside(std::function<void()> task) {
+    side_.post([self = shared_from_this(), task = std::move(task)] { task(); });
+  }
+
+  void report_end(std::string reason) {
+    post([this, reason = std::move(reason)] {
+      aside([this] { actor_ = nullptr; });
+      runner_.on_actor_ended(reason, lease_clock_now());
     });
   }
 
-  void read_changes(std::optional<log_index> from) override {
-    job_.source.read_changes(from, here(), [this](const expected<std::vector<holder_id>>& next) {
-      runner_.on_changes(next, lease_clock_now());
+  void spawn(const singleton_lease& lease) {
+    if (!lease.is_held())
+      return report_end("its lease has ended before its start");
+    try {
+      actor_ = own_.spawn(lease);
+    } catch (const std::exception& e) {
+      return report_end(std::string{"its function threw: "} + e.what());
+    } catch (...) {
+      return report_end("its function threw an object that is not a std::exception");
+    }
+    if (!actor_)
+      return report_end("its function returned no actor");
+    actor_->attach_functor([self = shared_from_this()](const caf::error& why) {
+      self->report_end(why ? to_string(why) : "it has quit");
     });
   }
+
+  // -- the driver of the runner -------------------------------------------------------------------
+
+  void acquire_lock() override {
+    const contender waiter{lock_.handler->draw_id(), {.lease = lock_.lease}, lease_clock_now()};
+    order_ = lock_.handler->keep(std::make_shared<order>(shared_from_this()), waiter);
+  }
+
+  void release_lock() override { order_.release(); }
 
   void start_actor(fencing_token token, instant held_until) override {
     held_until_ = std::make_shared<std::atomic<instant>>(held_until);
-    const auto ended = [this, on = here()](const std::string& reason) {
-      on([this, reason] {
-        actor_ = nullptr;
-        runner_.on_actor_ended(reason, lease_clock_now());
-      });
-    };
-    try {
-      actor_ = job_.spawn({token, held_until_});
-    } catch (const std::exception& e) {
-      return ended(std::string{"its function threw: "} + e.what());
-    } catch (...) {
-      return ended("its function threw an object that is not a std::exception");
-    }
-    if (!actor_)
-      return ended("its function returned no actor");
-    actor_->attach_functor(
-        [ended](const caf::error& why) { ended(why ? to_string(why) : "it has quit"); });
+    aside([this, lease = singleton_lease{token, held_until_}] { spawn(lease); });
   }
 
   void set_held_until(instant until) override { *held_until_ = until; }
 
   void stop_actor() override {
-    if (actor_)
-      caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
+    aside([this] {
+      if (actor_)
+        caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
+    });
   }
 
-  void kill_actor() override { kill(actor_); }
+  void kill_actor() override {
+    aside([this] {
+      if (actor_)
+        understudy::detail::kill_urgently(forget_type(actor_));
+    });
+  }
 
-  void warn(const std::string& text) override { job_.warn(text); }
+  void warn(const std::string& text) override {
+    log_.post([self = shared_from_this(), text] { self->own_.warn(text); });
+  }
 
   void finish(const expected<void>& result) override {
     if (!result && result.error().code != errc::stopped)
       warn(result.error().detail + ", so the lease passes on at its deadline");
-    job_.result->answer(result);
-    for (auto& reply : leaves_)
-      reply.deliver(caf::unit);
-    is_finished_ = true;
-    quit();
+    order_.drop();
+    lock_ = {};
+    aside([this, result] {
+      actor_ = nullptr;
+      log_.post([self = shared_from_this(), result] { // after the last call of the application
+        self->own_ = {};
+        self->result_.set_value(result);
+      });
+    });
+    keeper_ = nullptr;
+    while_running_ = nullptr;
   }
 
-  singleton_job job_;
+  std::shared_ptr<lease_keeper> keeper_;
+  const std::shared_ptr<lease_agenda> agenda_ = keeper_->agenda;
+  singleton_lock lock_;
+  singleton_functions own_;
+  caf::actor actor_; ///< belongs to the side thread
+  side_thread side_; ///< starts the actor, and then sends its exit messages
+  side_thread log_;
   singleton_runner runner_;
-  caf::actor actor_;
+  lease_link order_;
+  lease_alarm alarm_;
   std::shared_ptr<std::atomic<instant>> held_until_; ///< of the newest actor
-  std::vector<caf::response_promise> leaves_;
-  lease_timer timer_;
-  bool is_finished_ = false;
+  std::promise<expected<void>> result_;
+  const std::shared_future<expected<void>> ended_ = result_.get_future();
+  std::function<void(interval)> leave_task_ = [this](interval limit) {
+    stop();
+    ended().wait_for(limit);
+  };
+  std::shared_ptr<singleton_manager> while_running_;
 };
 
 } // namespace understudy::structures::detail

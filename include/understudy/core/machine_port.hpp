@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/usage_meter.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -18,6 +19,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 namespace understudy {
 
@@ -60,6 +62,9 @@ struct machine_kind {
   /// Returns the human-readable name of an encoded command's type.
   std::string (*name_of)(const bytes& command) = nullptr;
   std::uint32_t sessions_since = 1; ///< the version that added `end_session`
+  /// Returns a line for each ready-made structure that is behind its newest version, while the
+  /// cluster uses `version`.
+  std::vector<std::string> (*outdated_in)(std::uint32_t version) = nullptr;
 };
 
 /// A state machine. Its functions pass on the exceptions of the application's code.
@@ -91,6 +96,11 @@ public:
   [[nodiscard]] virtual std::optional<bytes> end_sessions(std::span<const session_id> ended,
                                                           const applied_at& at)
       = 0;
+
+  /// Returns true if log time must advance although no deadline is pending.
+  [[nodiscard]] virtual bool needs_ticks() const { return false; }
+  /// Appends the size and the limits of the state machine.
+  virtual void measure(std::vector<resource_usage>&) const {}
 
   virtual void use_version(std::uint32_t version) = 0;
 

@@ -10,6 +10,7 @@
 ///   R end_session(session_id, applied_at);  // releases all that the session holds
 ///   static constexpr interval time_step = 100ms;
 ///   static constexpr bool idle_ticks = false; // queries need the time only before a deadline
+///   bool needs_ticks() const noexcept;      // or while this returns true
 ///   static constexpr std::uint32_t sessions_since = 2; // the version that added `end_session`
 /// \endcode
 ///
@@ -50,7 +51,7 @@ concept follows_sessions
 
 namespace detail {
 
-/// True unless `M` declares that its queries need the time only while a deadline is pending.
+/// True unless the state machine or the query `M` declares `idle_ticks = false`.
 template <class M>
 inline constexpr bool ticks_when_idle = [] {
   if constexpr (requires { M::idle_ticks; })

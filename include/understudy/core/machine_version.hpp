@@ -43,4 +43,28 @@ inline constexpr std::uint32_t since_of = [] {
     return std::uint32_t{1};
 }();
 
+/// The type of `machine_version` and `since` in the ready-made structures. It keeps their versions
+/// apart from those of an application's type that derives from a structure.
+enum structure_version : std::uint32_t {};
+
+namespace detail {
+
+/// The versions of `M` are those of a ready-made structure.
+template <class M>
+concept is_structure = std::is_same_v<decltype(M::machine_version), const structure_version>;
+
+/// A later version of a ready-made structure has added the request `R`.
+template <class R>
+concept added_to_structure = std::is_same_v<decltype(R::since), const structure_version>;
+
+template <is_structure Base> void declared_by_structure(void (Base::*)(std::uint32_t));
+
+/// `M` inherits `use_version` from a structure, but counts its own versions. The structure then
+/// stays at its version 1.
+template <class M>
+concept hides_structure_version
+    = !is_structure<M> && requires { detail::declared_by_structure(&M::use_version); };
+
+} // namespace detail
+
 } // namespace understudy

@@ -409,7 +409,8 @@ private:
     if (const auto session = sessions_.due())
       due = std::min(due.value_or(*session), *session);
     const auto& kind = machine_->kind();
-    if (!due && !kind.reads_time && !(kind.follows_sessions && sessions_.any_portable()))
+    if (!due && !kind.reads_time && !machine_->needs_ticks()
+        && !(kind.follows_sessions && sessions_.any_portable()))
       return std::nullopt;
     const auto latest = stamp_ + (kind.time_step > interval{0} ? kind.time_step : session_step);
     return std::clamp(due.value_or(latest), stamp_, latest);

@@ -160,6 +160,12 @@ UNDERSTUDY_SEAM void node_body::before_leave(const caf::actor& who, interval lim
   lives->hooks().add(forget_type(who), limit);
 }
 
+UNDERSTUDY_SEAM void
+node_body::before_leave(const std::weak_ptr<std::function<void(interval)>>& task,
+                        interval limit) const {
+  lives->hooks().add(task, limit);
+}
+
 UNDERSTUDY_SEAM void node_body::update_nodes(const std::vector<contact>& nodes) const {
   nodes_known known;
   for (const auto& n : nodes) {

@@ -169,7 +169,10 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
                                 .pages = options.pages,
                                 .zone = self.zone});
   shared->exits.then([lives] { lives->ended(); });
-  node_actors all{system, shared, {.on_event = options.on_event, .log = options.log}};
+  node_actors all{
+      system,
+      shared,
+      {.on_event = options.on_event, .log = options.log, .outdated_in = kind.outdated_in}};
   for (auto& who : lives->take_subscribers())
     post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 

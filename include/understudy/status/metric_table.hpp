@@ -26,6 +26,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <map>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -64,6 +65,14 @@ using seconds = std::chrono::duration<double>;
       all.push_back({{m->name, std::to_string(m->id.value), std::to_string(d.first.value),
                       std::to_string(d.last.value)},
                      1});
+  return all;
+}
+
+template <class Field> [[nodiscard]] samples by_resource(status s, Field resource_usage::* field) {
+  samples all;
+  for (const auto& one : s.measures.usage)
+    if (const std::optional<std::uint64_t> value = one.*field)
+      all.push_back({{one.member, one.structure, one.resource}, *value});
   return all;
 }
 
@@ -219,6 +228,12 @@ struct table {
        [](status s) -> samples { return s.measures.calls.taken; }},
       {"understudy_watchers", gauge, "watchers", "watchers that wait for a change at this node",
        [](status s) -> samples { return s.measures.replica.watchers; }},
+      {"understudy_structure_used{member,structure,resource}", gauge, "items or bytes",
+       "size of a structure on this node",
+       [](status s) -> samples { return by_resource(s, &resource_usage::used); }},
+      {"understudy_structure_limit{member,structure,resource}", gauge, "items or bytes",
+       "size beyond which a structure refuses commands",
+       [](status s) -> samples { return by_resource(s, &resource_usage::limit); }},
       {"understudy_open_calls", gauge, "calls",
        "calls that this node has accepted and not answered yet",
        [](status s) -> samples { return s.open_calls; }},

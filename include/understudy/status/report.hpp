@@ -35,6 +35,9 @@ inline void report(const replica& from, status_board& board) {
     notes.applied = from.applied();
     notes.sessions = from.sessions().open_count();
     notes.measures.replica = from.counters();
+    notes.measures.usage.clear();
+    if (from.sound())
+      from.machine().measure(notes.measures.usage);
   });
 }
 

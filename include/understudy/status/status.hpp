@@ -13,6 +13,7 @@
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
@@ -82,6 +83,7 @@ struct node_measures {
   store_counters store = {};
   call_counters calls = {};
   std::chrono::system_clock::time_point last_snapshot = {}; ///< the epoch if there is no snapshot
+  std::vector<resource_usage> usage = {};                   ///< of the state machine
 
   /// Returns the number of snapshots that the node has taken or received.
   [[nodiscard]] std::uint64_t snapshots() const { return core.snapshots + core.installs; }

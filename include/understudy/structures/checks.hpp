@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,22 @@ using complaint = std::optional<std::string>;
 inline void refuse_if(const complaint& why) {
   if (why)
     refuse(*why);
+}
+
+[[nodiscard]] inline complaint first_of(std::initializer_list<complaint> all) {
+  for (const auto& one : all)
+    if (one)
+      return one;
+  return std::nullopt;
+}
+
+/// Complains unless `what` is from `least` to `most`.
+[[nodiscard]] inline complaint check_range(std::string_view what, std::uint64_t value,
+                                           std::uint64_t least, std::uint64_t most) {
+  if (value >= least && value <= most)
+    return std::nullopt;
+  return std::string{what} + " is " + std::to_string(value) + ", but must be from "
+         + std::to_string(least) + " to " + std::to_string(most);
 }
 
 /// Complains unless the field `name` is from `least` to `duration_max`.

@@ -12,6 +12,7 @@
 /// drift of clocks. All instants must come from a clock that includes suspension.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/structures/lease.hpp>
 
@@ -22,12 +23,24 @@
 #include <string>
 #include <utility>
 
-namespace understudy::structures::detail {
+namespace understudy::structures {
 
 struct contender_terms {
-  interval lease{0}; ///< from 1 ms to `duration_max`
-  /// Maximum time to wait. With 0 the contender asks without waiting, for at most one lease.
-  interval wait = interval::max();
+  interval lease{0};               ///< from 1 ms to `duration_max`
+  interval wait = interval::max(); ///< maximum time in line. 0: asks without waiting
+  /// Maximum time until the first reply puts the contender in line. The default is the larger of
+  /// `wait` and `lease`, so that a short wait gets a free lease, however slow the commit is.
+  std::optional<interval> timeout = {};
+  bool gives_way = true; ///< false for a lease that repeated calls do not renew
+};
+
+/// A lease that another contender's command has got.
+struct lease_grant {
+  holder_id holder = {};
+  fencing_token token = {};
+  instant sent = {}; ///< the time of that command's call
+  interval lease{0};
+  interval limit = interval::max(); ///< time after `sent` beyond which no renewal reaches
 };
 
 /// Returns the part of a lease on which its holder relies. The margin of a tenth suffices while no
@@ -46,6 +59,8 @@ struct lease_call {
 
   kind what = kind::ask;
   interval deadline{0};
+  holder_id holder = {};
+  interval lease{0}; ///< of a renewal
 
   friend bool operator==(const lease_call&, const lease_call&) = default;
 };
@@ -57,7 +72,11 @@ struct lease_reply {
   log_index index = {}; ///< of the command
 };
 
-/// One attempt to get and keep a lease, under one `holder_id`. At most one call is open at a time.
+/// One attempt to get and keep a lease. At most one call is open at a time.
+///
+/// Each repeated call renews a grant, even if its reply comes too late to use. So after one lease
+/// of such calls, a waiter releases what it may have got, and enters the line with a new id.
+///
 /// The driver calls `next_call` after every other function, and at `wake_time`.
 class contender {
 public:
@@ -69,12 +88,26 @@ public:
     ended,
   };
 
-  contender(const contender_terms& terms, instant now)
-      : lease_{terms.lease},
-        limit_{end_of_wait(now, terms.wait > interval{0} ? terms.wait : terms.lease)},
-        send_at_{now} {}
+  contender(holder_id who, const contender_terms& terms, instant now)
+      : holder_{who}, lease_{terms.lease},
+        limit_{end_of_wait(now, terms.timeout.value_or(std::max(terms.wait, terms.lease)))},
+        wait_until_{end_of_wait(now, terms.wait)}, send_at_{now}, gives_way_{terms.gives_way} {}
+
+  explicit contender(const lease_grant& held)
+      : holder_{held.holder}, lease_{held.lease}, hold_until_{end_of_wait(held.sent, held.limit)},
+        may_have_lease_{true} {
+    begin_to_hold(held.token, held.sent);
+  }
 
   [[nodiscard]] phase state() const { return phase_; }
+
+  /// Returns the id in the newest commands.
+  [[nodiscard]] holder_id holder() const { return holder_; }
+
+  /// Returns the time of the call that has got the lease.
+  [[nodiscard]] instant granted_at() const { return granted_at_; }
+
+  [[nodiscard]] bool has_open_call() const { return sent_at_.has_value(); }
 
   /// Returns the token of the lease, or 0 if the contender has never held it.
   [[nodiscard]] fencing_token token() const { return token_; }
@@ -90,34 +123,48 @@ public:
   /// Returns true if the log may have a lease of this contender that no release has ended.
   [[nodiscard]] bool may_have_lease() const { return may_have_lease_; }
 
-  [[nodiscard]] std::optional<instant> wake_time() const {
+  /// Without `may_call`, the driver postpones the calls, so only the end of the phase counts.
+  [[nodiscard]] std::optional<instant> wake_time(bool may_call = true) const {
     if (phase_ == phase::lost || phase_ == phase::ended)
       return std::nullopt;
-    return sent_at_ ? limit_ : std::min(limit_, send_at_);
+    return sent_at_ || !may_call ? limit_ : std::min(limit_, send_at_);
+  }
+
+  [[nodiscard]] bool has_call_due(instant now) const {
+    return phase_ != phase::lost && phase_ != phase::ended && !sent_at_ && now >= send_at_;
   }
 
   /// Handles the time that has passed, and returns the command that is due.
-  [[nodiscard]] std::optional<lease_call> next_call(instant now) {
+  [[nodiscard]] std::optional<lease_call> next_call(instant now, bool may_call = true) {
     enforce_limit(now);
-    if (phase_ == phase::lost || phase_ == phase::ended || sent_at_ || now < send_at_)
+    if (!may_call || !has_call_due(now))
       return std::nullopt;
     sent_at_ = now;
     send_at_ = now + lease_ / 3;
-    open_ = phase_ == phase::waiting   ? lease_call::kind::ask
-            : phase_ == phase::holding ? lease_call::kind::renew
-                                       : lease_call::kind::release;
+    open_ = phase_ == phase::waiting && wasted_ < lease_ ? lease_call::kind::ask
+            : phase_ == phase::holding                   ? lease_call::kind::renew
+                                                         : lease_call::kind::release;
     // A later reply would be too old to count, so a new command is better.
-    return lease_call{open_, std::min(lease_ / 2, deadline_max)};
+    return lease_call{open_, std::min(lease_ / 2, deadline_max), holder_, lease_from(now)};
   }
 
   /// Takes the result of the open call.
   void on_result(const expected<lease_reply>& result, instant now) {
     const auto sent = *std::exchange(sent_at_, std::nullopt);
+    const auto previous = std::exchange(result_at_, now);
     if (open_ == lease_call::kind::ask)
       may_have_lease_ = may_have_lease_ || leaves_lease(result);
     else if (open_ == lease_call::kind::release && result)
       may_have_lease_ = false;
     enforce_limit(now);
+    if (phase_ == phase::waiting && gives_way_
+        && (result || may_have_effect(result.error().code))) {
+      if (open_ == lease_call::kind::release)
+        return take_new_id(now);
+      wasted_ += now - (wasted_ > interval{0} ? previous : sent);
+      if (result && result->waits)
+        wasted_ = {};
+    }
     if (!result)
       return on_failure(result.error(), now);
     last_failure_ = {};
@@ -143,19 +190,31 @@ public:
     send_at_ = now;
   }
 
-private:
-  static constexpr interval pause_min = std::chrono::milliseconds{20};
-  static constexpr interval deadline_max = std::chrono::seconds{30};
-
   /// Returns true if the same command would fail again.
   [[nodiscard]] static bool is_final(errc code) {
     return code == errc::rejected || code == errc::too_large || code == errc::undecodable
            || code == errc::version_not_in_use;
   }
 
+  /// Returns true if the command may have been applied although it has failed.
+  [[nodiscard]] static bool may_have_effect(errc code) {
+    return code == errc::outcome_unknown || code == errc::reply_too_large;
+  }
+
+private:
+  static constexpr interval pause_min = std::chrono::milliseconds{20};
+  static constexpr interval deadline_max = std::chrono::seconds{30};
+
   /// Returns true if the node serves no more calls, unless it enters the cluster again.
   [[nodiscard]] static bool is_out_of_service(errc code) {
     return code == errc::removed || code == errc::stopped || code == errc::machine_stopped;
+  }
+
+  /// Returns the lease for a command that is sent at `sent`.
+  [[nodiscard]] interval lease_from(instant sent) const {
+    if (sent + lease_ <= hold_until_)
+      return lease_;
+    return std::max<interval>(hold_until_ - sent, std::chrono::milliseconds{1});
   }
 
   [[nodiscard]] static bool leaves_lease(const expected<lease_reply>& result) {
@@ -169,6 +228,8 @@ private:
       return;
     if (phase_ == phase::waiting)
       give_up(timed_out("the time to wait has passed"), now);
+    else if (phase_ == phase::holding && send_at_ == instant::max())
+      give_up({errc::timed_out, "the lease has reached its limit"}, now);
     else if (phase_ == phase::holding)
       give_up(timed_out("the lease was not renewed in time"), now);
     else if (phase_ == phase::releasing)
@@ -176,22 +237,39 @@ private:
   }
 
   void on_asked(const lease_reply& reply, instant sent, instant now) {
-    if (reply.waits)
+    if (reply.waits) {
+      limit_ = wait_until_;
       return;
+    }
     if (reply.token.value == 0)
       return give_up(timed_out("nothing is free, and the request does not wait"), now);
     // The rest of the lease must leave time for a renewal that is as slow as this call.
     if (now - sent >= reliable_part(lease_) / 2)
       return remind(now);
+    begin_to_hold(reply.token, sent);
+  }
+
+  void take_new_id(instant now) {
+    holder_ = {random_source{holder_.value}.next() | 1};
+    wasted_ = {};
+    send_at_ = now;
+  }
+
+  void begin_to_hold(fencing_token token, instant sent) {
     phase_ = phase::holding;
-    token_ = reply.token;
-    limit_ = sent + reliable_part(lease_);
-    send_at_ = sent + lease_ / 3;
+    token_ = token;
+    granted_at_ = sent;
+    hold_from(sent);
+  }
+
+  void hold_from(instant sent) {
+    limit_ = sent + reliable_part(lease_from(sent));
+    send_at_ = sent + lease_ < hold_until_ ? sent + lease_ / 3 : instant::max();
   }
 
   void on_renewed(const lease_reply& reply, instant sent) {
     if (reply.token == token_)
-      limit_ = sent + reliable_part(lease_);
+      hold_from(sent);
     else
       give_up({errc::rejected, "the lease has ended, or another caller has released it"}, sent);
   }
@@ -223,13 +301,20 @@ private:
     return {errc::timed_out, std::move(text)};
   }
 
+  holder_id holder_;
   interval lease_;
   phase phase_ = phase::waiting;
-  instant limit_;                       ///< the end of the wait, of the lease, or of the release
+  instant limit_; ///< the end of the wait, of the lease, or of the release
+  instant wait_until_ = {};
+  instant hold_until_ = instant::max();
+  instant granted_at_ = {};
   instant send_at_;                     ///< the time of the next call
   std::optional<instant> sent_at_ = {}; ///< the time of the open call
   lease_call::kind open_ = {};          ///< the kind of the newest call
   bool may_have_lease_ = false;
+  bool gives_way_ = true;
+  instant result_at_ = {};
+  interval wasted_{0};         ///< time of the calls that may have held a grant without using it
   interval pause_ = pause_min; ///< time after the next failure
   fencing_token token_ = {};
   errc last_failure_ = errc::none; ///< of the newest result
@@ -237,4 +322,4 @@ private:
   failure why_ = {};
 };
 
-} // namespace understudy::structures::detail
+} // namespace understudy::structures

@@ -17,13 +17,14 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
-namespace understudy::structures::detail {
+namespace understudy::structures {
 
 /// The driver of a `contender_pool`. Its functions must not call the pool before they return.
 class contender_driver {
@@ -43,10 +44,14 @@ protected:
   ~contender_driver() = default;
 };
 
-/// The contenders of one caller. Functions ignore a contender that has ended.
+/// The contenders of one caller. `who` names a contender for its whole life, even if its commands
+/// get another id. Functions ignore a contender that has ended.
 class contender_pool {
 public:
-  explicit contender_pool(contender_driver& driver) : driver_{&driver} {}
+  /// Contenders that have never held their lease have at most `waiter_calls_max` open calls, and
+  /// take turns. So they leave space for the renewals in the window of a session.
+  explicit contender_pool(contender_driver& driver, std::size_t waiter_calls_max = SIZE_MAX)
+      : driver_{&driver}, waiter_calls_max_{waiter_calls_max} {}
 
   [[nodiscard]] std::size_t size() const { return all_.size(); }
 
@@ -57,9 +62,19 @@ public:
 
   /// Begins to ask for a lease. `who` must be new.
   void add(holder_id who, const contender_terms& terms, instant now) {
-    all_.emplace(who, contender{terms, now});
-    ++waiting_;
+    adopt(who, contender{who, terms, now}, now);
+  }
+
+  void adopt(holder_id who, contender added, instant now) {
+    list(who, all_.emplace(who, entry{std::move(added)}).first->second);
     update(who, now, [](contender&) {});
+  }
+
+  /// Removes a contender without a release, so that its lease lasts until its deadline.
+  void drop(holder_id who, instant now) {
+    if (const auto dropped = all_.extract(who))
+      unlist(who, dropped.mapped());
+    send_postponed(now);
   }
 
   void release(holder_id who, instant now) {
@@ -85,8 +100,11 @@ public:
     if (!next)
       return on_watcher_failed(now);
     pause_ = pause_min;
-    for (const auto who : *next)
-      update(who, now, [&](contender& one) { one.remind(now); });
+    for (const auto holder : *next) {
+      const auto renamed = names_.find(holder);
+      const auto who = renamed == names_.end() ? holder : renamed->second;
+      step(who, now, true, [&](contender& one) { one.remind(now); });
+    }
     if (waiting_ > 0)
       driver_->read_changes(std::nullopt);
     else
@@ -96,6 +114,11 @@ public:
 private:
   static constexpr interval pause_min = std::chrono::milliseconds{20};
   static constexpr interval pause_max = std::chrono::seconds{2};
+
+  struct entry {
+    contender state;
+    std::uint64_t turn = 0; ///< its place in `postponed_`, or 0
+  };
 
   /// Starts the watcher if none runs. Returns false if it has begun too late to see all changes
   /// after `index`, because replies can overtake each other.
@@ -119,46 +142,73 @@ private:
     pause_ = std::min(pause_ * 2, pause_max);
   }
 
-  /// Calls `change(contender&)`, and passes the consequences to the driver.
   template <class Change> void update(holder_id who, instant now, Change change) {
+    step(who, now, postponed_.empty() && waiter_calls_ < waiter_calls_max_, change);
+    send_postponed(now);
+  }
+
+  void send_postponed(instant now) {
+    while (!postponed_.empty() && waiter_calls_ < waiter_calls_max_)
+      step(postponed_.begin()->second, now, true, [](contender&) {});
+  }
+
+  /// Calls `change(contender&)`, and passes the consequences to the driver.
+  template <class Change> void step(holder_id who, instant now, bool has_turn, Change change) {
     const auto found = all_.find(who);
     if (found == all_.end())
       return;
-    auto& one = found->second;
+    auto& [one, turn] = found->second;
     const std::pair before{one.state(), one.held_until()};
-    unlist(who, one);
+    unlist(who, found->second);
     change(one);
-    const auto call = one.next_call(now);
+    const auto call = one.next_call(now, has_turn || one.token().value != 0);
     const bool has_changed = before != std::pair{one.state(), one.held_until()};
     if ((has_changed && !driver_->report(who, one)) || one.state() == contender::phase::ended) {
       all_.erase(found);
       return;
     }
-    list(who, one);
+    if (!one.has_call_due(now))
+      turn = 0;
+    else if (turn == 0)
+      turn = ++last_turn_;
+    list(who, found->second);
     if (call)
       driver_->send(who, *call);
   }
 
-  void list(holder_id who, const contender& one) {
-    if (const auto wake = one.wake_time())
+  void list(holder_id who, const entry& listed) {
+    const auto& [one, turn] = listed;
+    if (const auto wake = one.wake_time(turn == 0))
       wakes_.emplace(*wake, who);
-    if (one.state() == contender::phase::waiting)
-      ++waiting_;
+    if (turn != 0)
+      postponed_.emplace(turn, who);
+    if (one.state() == contender::phase::waiting && one.holder() != who)
+      names_.emplace(one.holder(), who);
+    waiting_ += one.state() == contender::phase::waiting ? 1 : 0;
+    waiter_calls_ += one.has_open_call() && one.token().value == 0 ? 1 : 0;
   }
 
-  void unlist(holder_id who, const contender& one) {
-    if (const auto wake = one.wake_time())
+  void unlist(holder_id who, const entry& listed) {
+    const auto& [one, turn] = listed;
+    if (const auto wake = one.wake_time(turn == 0))
       wakes_.erase({*wake, who});
-    if (one.state() == contender::phase::waiting)
-      --waiting_;
+    postponed_.erase(turn);
+    names_.erase(one.holder());
+    waiting_ -= one.state() == contender::phase::waiting ? 1 : 0;
+    waiter_calls_ -= one.has_open_call() && one.token().value == 0 ? 1 : 0;
   }
 
   contender_driver* driver_;
-  std::map<holder_id, contender> all_;
+  std::size_t waiter_calls_max_;
+  std::size_t waiter_calls_ = 0;
+  std::map<holder_id, entry> all_;
+  std::map<holder_id, holder_id> names_;         ///< from the new id of a waiter to its name
+  std::map<std::uint64_t, holder_id> postponed_; ///< waiters whose call is due, by their turns
+  std::uint64_t last_turn_ = 0;
   std::set<std::pair<instant, holder_id>> wakes_;
   std::size_t waiting_ = 0;
   std::optional<log_index> watched_from_; ///< set while a `read_changes` is open
   interval pause_ = pause_min;
 };
 
-} // namespace understudy::structures::detail
+} // namespace understudy::structures

@@ -12,6 +12,7 @@
 ///
 /// docs/structures.md is the manual. The bytes and the effect of a released command never change.
 
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
@@ -150,6 +151,8 @@ public:
 
   // -- the state machine --------------------------------------------------------------------------
 
+  /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
+  static constexpr structure_version machine_version{2};
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static std::optional<std::string> check(const add& c) {
@@ -191,6 +194,10 @@ public:
 
   /// Returns the key that has vanished.
   Key expire(applied_at) { return table_.expire(); }
+
+  void use_version(std::uint32_t version) { table_.use_version(version); }
+
+  void measure(usage_meter& to) const noexcept { table_.measure("counters", to); }
 
   [[nodiscard]] counters freeze() const { return *this; }
 

@@ -13,9 +13,14 @@
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/wire/codec.hpp>
 
+#include <algorithm>
+#include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <string>
 #include <tuple>
 #include <utility>
 
@@ -32,7 +37,38 @@ enum class job_state : std::uint8_t {
   failed = 3,  ///< the last attempt has ended. The job stays until `revive` or `erase`
 };
 
+/// The pauses between the attempts of a job. Each is twice as long as the previous pause.
+struct job_backoff {
+  interval first{0};                     ///< 0: the next attempt can begin at once
+  interval most = std::chrono::hours{1}; ///< a lower value than `first` counts as `first`
+
+  /// Returns the pause after this many attempts.
+  [[nodiscard]] interval after(std::uint32_t attempts) const {
+    auto pause = first;
+    for (; attempts > 1 && pause > interval{0} && pause < most; --attempts)
+      pause = std::min(pause * 2, most);
+    return pause;
+  }
+
+  template <class Archive> void serialize(Archive& archive) { archive(first, most); }
+};
+
 namespace detail {
+
+/// The state of an acknowledged job that stays, without its payload, to keep its unique id taken.
+inline constexpr job_state job_finished{4};
+
+/// The parts of a job that version 2 has added.
+struct job_extras {
+  job_backoff backoff = {};
+  std::string unique_id = {};
+  log_time unique_until = {};
+  std::string reason = {}; ///< of a failed job
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(backoff, unique_id, unique_until, reason);
+  }
+};
 
 /// Copies share their memory. A change of the table invalidates the results of `at` and `find`.
 template <class Key, class Payload> class job_table {
@@ -44,16 +80,55 @@ public:
     std::uint32_t attempts_max = 0;
     std::uint32_t attempts = 0;
     job_state state = job_state::ready;
-    log_time ready_at = {}; ///< of a delayed job
+    log_time ready_at = {}; ///< of a delayed or ready job. A finished job vanishes then
     holder_id worker = {};  ///< of a claimed job
+    std::shared_ptr<const job_extras> extras = nullptr;
 
-    template <class Archive> void serialize(Archive& archive) {
-      archive(key, payload, bytes, attempts_max, attempts, state, ready_at, worker);
+    [[nodiscard]] bool has_deadline() const {
+      return state == job_state::delayed || state == job_finished;
+    }
+    [[nodiscard]] bool has_unique_id() const { return extras && !extras->unique_id.empty(); }
+    [[nodiscard]] std::uint64_t all_bytes() const {
+      return bytes + (extras ? extras->unique_id.size() + extras->reason.size() : 0);
+    }
+
+    void set_reason(const std::string& reason) {
+      if (!extras && reason.empty())
+        return;
+      auto changed = extras ? *extras : job_extras{};
+      changed.reason = reason;
+      extras = std::make_shared<const job_extras>(std::move(changed));
+    }
+
+    /// A job without extras has the bytes of version 1.
+    template <class Archive> void save(Archive& archive) const {
+      const auto flags = static_cast<std::uint8_t>(place_of(state) | (extras ? extras_follow : 0));
+      archive(key, payload, bytes, attempts_max, attempts, flags, ready_at, worker);
+      if (extras)
+        archive(*extras);
+    }
+
+    template <class Archive> void load(Archive& archive) {
+      std::uint8_t flags = 0;
+      archive(key, payload, bytes, attempts_max, attempts, flags, ready_at, worker);
+      state = static_cast<job_state>(flags & ~extras_follow);
+      if (state > job_finished)
+        throw wire::malformed{"a job has the unknown state " + std::to_string(flags)};
+      if (job_extras added; flags & extras_follow) {
+        archive(added);
+        extras = std::make_shared<const job_extras>(std::move(added));
+      }
     }
   };
 
   [[nodiscard]] std::size_t size() const { return jobs_.size(); }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+
+  /// Returns the id of the newest push.
+  [[nodiscard]] job_id last_id() const { return {ids_.last()}; }
+
+  /// Returns the number of jobs in one state, in all queues.
+  [[nodiscard]] std::uint64_t count(job_state state) const { return totals_[place_of(state)]; }
 
   [[nodiscard]] std::uint64_t count(const Key& key, job_state state) const {
     const auto* found = counts_.find_value({key, state});
@@ -66,7 +141,22 @@ public:
   /// Returns null unless the job is in the queue `key`.
   [[nodiscard]] const record* find(const Key& key, job_id id) const {
     const auto* found = jobs_.find_value(id);
-    return found && order_.contains({key, found->state, id}) ? found : nullptr;
+    return found && found->state != job_finished && !(key < found->key) && !(found->key < key)
+               ? found
+               : nullptr;
+  }
+
+  /// Returns the job with this unique id, even if it is finished, or 0.
+  [[nodiscard]] job_id with_unique_id(const Key& key, const std::string& unique_id) const {
+    const auto* found = unique_id.empty() ? nullptr : unique_ids_.find_value({key, unique_id});
+    return found ? *found : job_id{};
+  }
+
+  /// Returns the lowest key above `after` that has a job, or null.
+  [[nodiscard]] const Key* next_key(const std::optional<Key>& after) const {
+    const auto found
+        = after ? order_.upper_bound({*after, job_finished, {UINT64_MAX}}) : order_.begin();
+    return found == order_.end() ? nullptr : &std::get<0>(*found);
   }
 
   /// Returns the lowest id above `after` among the jobs of a queue in one state, or 0.
@@ -96,6 +186,7 @@ public:
     unindex(id, changed);
     edit(changed);
     index(id, changed);
+    jobs_.share();
   }
 
   void erase(job_id id) {
@@ -113,23 +204,35 @@ public:
   }
 
 private:
+  static constexpr std::size_t extras_follow = 0x80;
+
+  [[nodiscard]] static constexpr std::size_t place_of(job_state state) {
+    return static_cast<std::size_t>(state);
+  }
+
   void index(job_id id, const record& job) {
     order_.insert({job.key, job.state, id});
-    if (job.state == job_state::delayed)
+    if (job.has_deadline())
       delays_.move(id, std::nullopt, job.ready_at);
     counts_.insert_or_assign({job.key, job.state}, count(job.key, job.state) + 1);
-    bytes_ += job.bytes;
+    if (job.has_unique_id())
+      unique_ids_.insert_or_assign({job.key, job.extras->unique_id}, id);
+    ++totals_[place_of(job.state)];
+    bytes_ += job.all_bytes();
   }
 
   void unindex(job_id id, const record& job) {
     order_.erase({job.key, job.state, id});
-    if (job.state == job_state::delayed)
+    if (job.has_deadline())
       delays_.move(id, job.ready_at, std::nullopt);
     if (const auto left = count(job.key, job.state) - 1; left > 0)
       counts_.insert_or_assign({job.key, job.state}, left);
     else
       counts_.erase({job.key, job.state});
-    bytes_ -= job.bytes;
+    if (job.has_unique_id())
+      unique_ids_.erase({job.key, job.extras->unique_id});
+    --totals_[place_of(job.state)];
+    bytes_ -= job.all_bytes();
   }
 
   rising_numbers ids_;
@@ -139,6 +242,8 @@ private:
   cow_set<std::tuple<Key, job_state, job_id>> order_;
   deadline_index<job_id> delays_;
   cow_map<std::pair<Key, job_state>, std::uint64_t> counts_;
+  cow_map<std::pair<Key, std::string>, job_id> unique_ids_;
+  std::array<std::uint64_t, static_cast<std::size_t>(job_finished) + 1> totals_ = {};
   std::uint64_t bytes_ = 0;
 };
 

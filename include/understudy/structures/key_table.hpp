@@ -7,10 +7,12 @@
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
+#include <understudy/structures/key_spelling.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -72,6 +74,11 @@ public:
 
   [[nodiscard]] key_usage usage() const { return {rows_.size(), bytes_, limits_}; }
 
+  void measure(const char* structure, usage_meter& to) const {
+    to.add(structure, "keys", rows_.size(), limits_.keys_max);
+    to.add(structure, "bytes", bytes_, limits_.bytes_max);
+  }
+
   key_usage set_limits(const key_limits& limits) {
     limits_ = limits;
     return usage();
@@ -85,7 +92,8 @@ public:
     }
     if (size) {
       ++planned.keys;
-      planned.bytes += *size;
+      const auto stored = stored_key(key);
+      planned.bytes += stored ? respelled(*size, key, *stored) : *size;
     }
   }
 
@@ -107,17 +115,18 @@ public:
 
   /// Adds or replaces a row, regardless of the limits.
   void store(const Key& key, row next) {
-    const auto* old = rows_.find_value(key);
-    deadlines_.move(key, old ? old->deadline : std::nullopt, next.deadline);
-    bytes_ += next.bytes - (old ? old->bytes : 0);
-    if (old && next.bytes < old->bytes / 2)
-      rows_.erase(key); // after an assignment, a string could keep its capacity
-    rows_.insert_or_assign(key, std::move(next));
+    const auto stored = stored_key(key);
+    if (stored)
+      next.bytes = respelled(next.bytes, key, *stored);
+    replace(stored ? *stored : key, std::move(next));
   }
 
   /// The key must exist.
   void set_deadline(const Key& key, std::optional<log_time> deadline) {
-    deadlines_.move(key, std::exchange(rows_.at(key).deadline, deadline), deadline);
+    auto& [stored, one] = *rows_.find(key);
+    deadlines_.move(spelling_.needs_stored_key() ? stored : key,
+                    std::exchange(one.deadline, deadline), deadline);
+    rows_.share();
   }
 
   void erase(const Key& key) {
@@ -142,16 +151,50 @@ public:
   template <class Archive> void save(Archive& archive) const { archive(limits_, rows_); }
 
   template <class Archive> void load(Archive& archive) {
-    *this = {};
     archive(limits_, rows_);
+    derive_from_rows();
+  }
+
+  void use_version(std::uint32_t version) {
+    spelling_.use_version(version);
+    if (spelling_.needs_stored_key())
+      derive_from_rows();
+  }
+
+private:
+  void derive_from_rows() {
+    bytes_ = 0;
+    deadlines_ = {};
     for (auto& [key, one] : rows_) {
       one.bytes = one.content.counted_bytes(key);
       bytes_ += one.bytes;
       deadlines_.move(key, std::nullopt, one.deadline);
     }
+    rows_.share();
   }
 
-private:
+  /// Returns the key of an existing row, if it must replace the equivalent `key`.
+  [[nodiscard]] std::optional<Key> stored_key(const Key& key) const {
+    if (!spelling_.needs_stored_key())
+      return std::nullopt;
+    const auto found = rows_.find(key);
+    return found == rows_.end() ? std::nullopt : std::optional<Key>{found->first};
+  }
+
+  /// Returns the size of a row under the key `to`, from its size under the key `from`.
+  [[nodiscard]] static std::uint64_t respelled(std::uint64_t size, const Key& from, const Key& to) {
+    return size - counted_bytes(from) + counted_bytes(to);
+  }
+
+  void replace(const Key& key, row&& next) {
+    const auto* old = rows_.find_value(key);
+    deadlines_.move(key, old ? old->deadline : std::nullopt, next.deadline);
+    bytes_ += next.bytes - (old ? old->bytes : 0);
+    if (old && next.bytes < old->bytes / 2)
+      rows_.erase(key); // after an assignment, a string could keep its capacity
+    rows_.insert_or_assign(key, std::move(next));
+  }
+
   /// Returns the encoded size with all added fields. Only queries may depend on it.
   template <class Item> [[nodiscard]] static std::uint64_t all_bytes(const Item& item) {
     wire::output_archive archive;
@@ -159,6 +202,7 @@ private:
     return archive.size();
   }
 
+  key_spelling<Key> spelling_;
   key_limits limits_;
   cow_map<Key, row, std::less<>> rows_;
   deadline_index<Key> deadlines_;

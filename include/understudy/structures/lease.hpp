@@ -23,6 +23,10 @@ using fencing_token = counter<struct fencing_tag>;
 struct granted {
   std::vector<holder_id> holders = {};
 
+  void add(const granted& later) {
+    holders.insert(holders.end(), later.holders.begin(), later.holders.end());
+  }
+
   friend bool operator==(const granted&, const granted&) = default;
   template <class Archive> void serialize(Archive& archive) { archive(holders); }
 };

@@ -8,6 +8,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/deadline_index.hpp>
+#include <understudy/structures/key_spelling.hpp>
 #include <understudy/structures/lease.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -19,6 +20,7 @@
 #include <string_view>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
@@ -35,6 +37,8 @@ public:
   [[nodiscard]] std::uint64_t draw(const applied_at& at) {
     return last_ = std::max(last_ + 1, at.index.value);
   }
+
+  [[nodiscard]] std::uint64_t last() const { return last_; }
 
   template <class Archive> void serialize(Archive& archive) { archive(last_); }
 
@@ -92,6 +96,21 @@ public:
     return next(key, false, after.value);
   }
 
+  /// Returns the leases of the holders from `first` to `last`, both included.
+  [[nodiscard]] std::vector<lease> between(const Key& key, holder_id first, holder_id last) const {
+    std::vector<lease> all;
+    for (auto i = leases_.lower_bound({key, first});
+         i != leases_.end() && !(key < i->first.first) && i->first.second <= last; ++i)
+      all.push_back(i->second);
+    return all;
+  }
+
+  /// Returns the lowest key above `after` that has a lease, or null.
+  [[nodiscard]] const Key* next_key(const std::optional<Key>& after) const {
+    const auto found = after ? leases_.upper_bound({*after, {UINT64_MAX}}) : leases_.begin();
+    return found == leases_.end() ? nullptr : &found->first.first;
+  }
+
   [[nodiscard]] std::optional<log_time> due() const { return deadlines_.due(); }
 
   /// Returns the key and the holder of the lease with the deadline `due()`.
@@ -117,11 +136,11 @@ public:
   /// Moves the deadline of an existing lease, unless it is already later. So a late command never
   /// shortens a lease on which its holder relies.
   void extend(const Key& key, holder_id holder, log_time deadline) {
-    auto extended = *find(key, holder);
-    if (deadline <= extended.deadline)
-      return;
-    deadlines_.move({key, holder}, std::exchange(extended.deadline, deadline), deadline);
-    leases_.insert_or_assign({key, holder}, std::move(extended));
+    auto& [name, extended] = *leases_.find({key, holder});
+    if (deadline > extended.deadline)
+      deadlines_.move({spelling_.needs_stored_key() ? name.first : key, holder},
+                      std::exchange(extended.deadline, deadline), deadline);
+    leases_.share();
   }
 
   /// Removes an existing lease, and returns it.
@@ -154,8 +173,21 @@ public:
   template <class Archive> void save(Archive& archive) const { archive(numbers_, leases_); }
 
   template <class Archive> void load(Archive& archive) {
-    *this = {};
     archive(numbers_, leases_);
+    derive_from_leases();
+  }
+
+  void use_version(std::uint32_t version) {
+    spelling_.use_version(version);
+    if (spelling_.needs_stored_key())
+      derive_from_leases();
+  }
+
+private:
+  void derive_from_leases() {
+    order_.clear();
+    deadlines_ = {};
+    counts_.clear();
     for (const auto& [name, loaded] : std::as_const(leases_)) {
       if (name.second != loaded.holder)
         throw wire::malformed{"a lease is stored under another holder"};
@@ -165,7 +197,6 @@ public:
       throw wire::malformed{"two leases have the same number"};
   }
 
-private:
   [[nodiscard]] const lease* next(const Key& key, bool waits, std::uint64_t after) const {
     const auto found = order_.upper_bound({key, waits, after});
     if (found == order_.end() || key < std::get<0>(found->first)
@@ -182,6 +213,7 @@ private:
     counts_.insert_or_assign(key, sum);
   }
 
+  key_spelling<Key> spelling_;
   rising_numbers numbers_;
   cow_map<std::pair<Key, holder_id>, lease> leases_;
 

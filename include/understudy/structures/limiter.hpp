@@ -11,6 +11,7 @@
 ///
 /// docs/structures.md is the manual. The bytes and the effect of a released command never change.
 
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
@@ -87,6 +88,8 @@ public:
 
   // -- the state machine --------------------------------------------------------------------------
 
+  /// Version 2 stores the rate with each bucket, and follows key_spelling.hpp.
+  static constexpr structure_version machine_version{2};
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static std::optional<std::string> check(const take& c) {
@@ -98,8 +101,9 @@ public:
     detail::refuse_if(why_refused(c, at));
     auto bucket = bucket_of(c, at.stamp);
     const auto reply = bucket.take(c.permits);
-    const auto [full_after, spill] = bucket.state();
-    table_.store(c.key, {{spill}, at.stamp + full_after, stored::counted_bytes(c.key)});
+    const auto next
+        = stores_rates_ ? stored{stored::has_debt, bucket.owed()} : stored{bucket.state().spill};
+    table_.store(c.key, {next, at.stamp + reply.full_after, stored::counted_bytes(c.key)});
     return reply;
   }
 
@@ -124,6 +128,13 @@ public:
   /// Returns the key whose bucket is full again.
   Key expire(applied_at) { return table_.expire(); }
 
+  void use_version(std::uint32_t version) {
+    stores_rates_ = version >= 2;
+    table_.use_version(version);
+  }
+
+  void measure(usage_meter& to) const noexcept { table_.measure("limiter", to); }
+
   [[nodiscard]] limiter freeze() const { return *this; }
 
   template <class Archive> void serialize(Archive& archive) { archive(table_); }
@@ -131,22 +142,36 @@ public:
 private:
   /// The deadline of a row is the time at which its bucket is full.
   struct stored {
+    /// Marks a row of version 2. A real spill is below the permits of its rate.
+    static constexpr std::uint64_t has_debt = UINT64_MAX;
+
     std::uint64_t spill = 0;
+    detail::token_bucket::debt owed = {};
 
     [[nodiscard]] static std::uint64_t counted_bytes(const Key& key) {
       return detail::counted_bytes(key) + sizeof(spill);
     }
-    template <class Archive> void serialize(Archive& archive) { archive(spill); }
+    template <class Archive> void serialize(Archive& archive) {
+      archive(spill);
+      if (spill != has_debt)
+        return;
+      archive(owed);
+      if (owed.permits == 0 || owed.per <= interval{0})
+        throw wire::malformed{"a bucket has an invalid rate"};
+    }
   };
 
   template <class Request>
   [[nodiscard]] detail::token_bucket bucket_of(const Request& what, log_time now) const {
     const auto* found = table_.find(what.key, now);
+    if (found && found->content.spill == stored::has_debt)
+      return {what.rate, found->content.owed, found->ttl(now)};
     return {what.rate, found ? detail::token_bucket::level{found->ttl(now), found->content.spill}
                              : detail::token_bucket::level{}};
   }
 
   detail::key_table<Key, stored> table_;
+  bool stores_rates_ = false;
 };
 
 } // namespace understudy::structures

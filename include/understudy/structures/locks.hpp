@@ -11,6 +11,7 @@
 /// evicted holder may still run.
 
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease.hpp>
@@ -171,6 +172,8 @@ public:
 
   // -- commands -----------------------------------------------------------------------------------
 
+  /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
+  static constexpr structure_version machine_version{2};
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static detail::complaint check(const acquire& c) {
@@ -249,6 +252,13 @@ public:
     const auto [key, holder] = leases_.earliest();
     const auto token = leases_.find(key, holder)->token();
     return {key, holder, token, end_lease(key, holder, at)};
+  }
+
+  void use_version(std::uint32_t version) { leases_.use_version(version); }
+
+  void measure(usage_meter& to) const noexcept {
+    to.add("locks", "locks", leases_.keys());
+    to.add("locks", "leases", leases_.size(), limits_.leases_max);
   }
 
   [[nodiscard]] locks freeze() const { return *this; }

@@ -14,15 +14,18 @@
 /// only with that worker's next `claim`. So a worker that has died in line costs no attempt.
 
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/job_table.hpp>
+#include <understudy/structures/job_board.hpp>
 #include <understudy/structures/lease.hpp>
-#include <understudy/structures/lease_table.hpp>
+#include <understudy/structures/queue_requests.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <concepts>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -30,371 +33,301 @@
 
 namespace understudy::structures {
 
-/// The replicated limits of `queue`. Existing jobs and workers stay if a limit is lowered.
-struct queue_limits {
-  std::uint64_t jobs_max = 10'000'000;              ///< of all queues, including failed jobs
-  std::uint64_t bytes_max = std::uint64_t{1} << 30; ///< of all encoded payloads and their keys
-  std::uint64_t payload_bytes_max = 256 << 10;      ///< keep it below `session_bytes_max`
-  std::uint64_t key_bytes_max = 1'024;              ///< of an encoded key
-  std::uint64_t workers_max = 1'000'000;            ///< claims and waiters of all queues
-
-  friend bool operator==(const queue_limits&, const queue_limits&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(jobs_max, bytes_max, payload_bytes_max, key_bytes_max, workers_max);
-  }
-};
-
-struct pushed {
-  job_id id = {};
-  granted next = {}; ///< the worker for which the job is reserved
-
-  friend bool operator==(const pushed&, const pushed&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(id, next); }
-};
-
-/// The reply to a command for one job.
-struct job_reply {
-  bool done = false; ///< false: the claim has ended, or the job is missing. Nothing has changed
-  granted next = {}; ///< the worker for which the job is now reserved
-
-  friend bool operator==(const job_reply&, const job_reply&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(done, next); }
-};
-
-/// The number of jobs in each state, and of waiting workers, in one queue.
-struct queue_counts {
-  std::uint64_t delayed = 0;
-  std::uint64_t ready = 0;
-  std::uint64_t claimed = 0;
-  std::uint64_t failed = 0;
-  std::uint64_t waiters = 0;
-
-  friend bool operator==(const queue_counts&, const queue_counts&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(delayed, ready, claimed, failed, waiters);
-  }
-};
-
-struct queue_usage {
-  std::uint64_t jobs = 0;
-  std::uint64_t bytes = 0;
-  std::uint64_t workers = 0; ///< claims and waiters
-  queue_limits limits = {};
-
-  friend bool operator==(const queue_usage&, const queue_usage&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(jobs, bytes, workers, limits);
-  }
-};
-
 /// A queue of jobs with a `Payload` for each `Key`. A queue exists while it has a job or a worker.
 /// Workers get the ready jobs in the order of their pushes.
-template <class Payload = std::string, class Key = std::string> class queue {
+template <class Payload = std::string, class Key = std::string>
+class queue : public queue_requests<Payload, Key> {
+  using base = queue_requests<Payload, Key>;
+
 public:
   using key_type = Key;
   using payload_type = Payload;
 
-  static constexpr interval timeout_min = std::chrono::milliseconds{1};
-  static constexpr std::uint32_t page_jobs_max = 1'000;
-  static constexpr std::uint64_t page_bytes = 512 << 10; ///< size at which a page ends
+  using base::check;
+  using typename base::job, typename base::claim_reply, typename base::page, typename base::push,
+      typename base::claim, typename base::acknowledge, typename base::extend, typename base::retry,
+      typename base::withdraw, typename base::revive, typename base::erase,
+      typename base::set_limits, typename base::count, typename base::list,
+      typename base::get_usage, typename base::deadline_passed, typename base::enqueue,
+      typename base::fail, typename base::put_back, typename base::claims,
+      typename base::claim_many, typename base::acknowledge_many, typename base::withdraw_many,
+      typename base::purge, typename base::revive_all, typename base::claimed_by,
+      typename base::details_page, typename base::list_details, typename base::summaries,
+      typename base::list_queues;
 
-  struct job {
-    job_id id = {};
-    Payload payload = {};
-    std::uint32_t attempts = 0; ///< claims so far, including the present one
-    fencing_token token = {};   ///< identifies the claim. It is 0 in the reply to `list`
-    template <class Archive> void serialize(Archive& archive) {
-      archive(id, payload, attempts, token);
-    }
-  };
-
-  struct claim_reply {
-    std::optional<job> claimed = {};
-    bool waits = false;
-    granted next = {}; ///< the worker that gets the job of the caller's ended claim
-    template <class Archive> void serialize(Archive& archive) { archive(claimed, waits, next); }
-  };
-
-  struct page {
-    std::vector<job> jobs = {};
-    bool more = false; ///< further jobs follow the last one
-    template <class Archive> void serialize(Archive& archive) { archive(jobs, more); }
-  };
-
-  struct push {
-    using reply = pushed;
-    Key key = {};
-    Payload payload = {};
-    interval delay{0};              ///< time after which the job is ready
-    std::uint32_t attempts_max = 5; ///< number of claims after which the job has failed
-    template <class Archive> void serialize(Archive& archive) {
-      archive(key, payload, delay, attempts_max);
-    }
-  };
-
-  /// Claims the first ready job. A worker has one claim in a queue: if it repeats the command, it
-  /// gets the same job and a later deadline. A waiter that repeats the command renews its place.
-  struct claim {
-    using reply = claim_reply;
-    Key key = {};
-    holder_id worker = {};
-    interval timeout{0}; ///< time after which the claim ends
-    interval wait{0};    ///< the lease of a place in line, if no job is ready. 0: does not wait
-    template <class Archive> void serialize(Archive& archive) {
-      archive(key, worker, timeout, wait);
-    }
-  };
-
-  /// Removes the job of a claim, because it is done.
-  struct acknowledge {
-    using reply = job_reply;
-    Key key = {};
-    fencing_token token = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key, token); }
-  };
-
-  /// Lets a claim last for at least `timeout`.
-  struct extend {
-    using reply = job_reply;
-    Key key = {};
-    fencing_token token = {};
-    interval timeout{0};
-    template <class Archive> void serialize(Archive& archive) { archive(key, token, timeout); }
-  };
-
-  /// Ends a claim as a failed attempt. The next attempt can begin after `delay`.
-  struct retry {
-    using reply = job_reply;
-    Key key = {};
-    fencing_token token = {};
-    interval delay{0};
-    template <class Archive> void serialize(Archive& archive) { archive(key, token, delay); }
-  };
-
-  /// Ends a worker's wait, or its claim of a job that it has not begun. That attempt does not
-  /// count.
-  struct withdraw {
-    using reply = granted;
-    Key key = {};
-    holder_id worker = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key, worker); }
-  };
-
-  /// Makes a failed job ready, with all of its attempts.
-  struct revive {
-    using reply = job_reply;
-    Key key = {};
-    job_id id = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key, id); }
-  };
-
-  /// Removes a job in any state, and ends its claim.
-  struct erase {
-    using reply = job_reply;
-    Key key = {};
-    job_id id = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key, id); }
-  };
-
-  struct set_limits {
-    using reply = queue_usage;
-    queue_limits limits = {};
-    template <class Archive> void serialize(Archive& archive) { archive(limits); }
-  };
-
-  struct count {
-    using reply = queue_counts;
-    Key key = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key); }
-  };
-
-  /// Returns the jobs in one state by their ids, beginning after the id `after`.
-  struct list {
-    using reply = page;
-    Key key = {};
-    job_state state = job_state::failed;
-    job_id after = {};
-    std::uint32_t limit = 100; ///< values above `page_jobs_max` count as that maximum
-    template <class Archive> void serialize(Archive& archive) { archive(key, state, after, limit); }
-  };
-
-  struct get_usage {
-    using reply = queue_usage;
-    template <class Archive> void serialize(Archive&) {}
-  };
-
-  /// The result of a deadline, for watchers: the end of a delay, of a claim or of a wait.
-  struct deadline_passed {
-    Key key = {};
-    job_id id = {};                     ///< 0: a waiter has left the line
-    job_state state = job_state::ready; ///< of the job afterwards
-    granted next = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key, id, state, next); }
-  };
-
-  using commands = understudy::commands<push, claim, acknowledge, extend, retry, withdraw, revive,
-                                        erase, set_limits>;
-  using queries = understudy::queries<count, list, get_usage>;
+  /// Version 2 adds the commands from `enqueue` on, and follows key_spelling.hpp.
+  static constexpr structure_version machine_version{2};
 
   // -- lookups ------------------------------------------------------------------------------------
 
   /// Returns true if the claim `token` lasts at `now`. A command passes its `applied_at::stamp`.
   [[nodiscard]] bool holds(const Key& key, fencing_token token, log_time now) const {
-    return claim_of(key, token, now) != nullptr;
+    return all_.claim_of(key, token, now) != nullptr;
   }
 
   /// Returns the payload of a job, or null. A change of the state machine invalidates the pointer.
   [[nodiscard]] const Payload* find(const Key& key, job_id id) const {
-    const auto* found = jobs_.find(key, id);
+    const auto* found = all_.jobs.find(key, id);
     return found ? &found->payload : nullptr;
   }
 
   [[nodiscard]] queue_counts query(const count& q) const {
-    return {jobs_.count(q.key, job_state::delayed), jobs_.count(q.key, job_state::ready),
-            jobs_.count(q.key, job_state::claimed), jobs_.count(q.key, job_state::failed),
-            workers_.count(q.key).waiters};
+    const auto in = [&](job_state state) { return all_.jobs.count(q.key, state); };
+    return {in(job_state::delayed), in(job_state::ready), in(job_state::claimed),
+            in(job_state::failed), all_.workers.count(q.key).waiters};
   }
 
-  [[nodiscard]] page query(const list& q) const {
-    page found;
-    std::uint64_t bytes = 0;
-    auto id = jobs_.next(q.key, q.state, q.after);
-    for (; id.value != 0 && found.jobs.size() < std::min(q.limit, page_jobs_max)
-           && bytes < page_bytes;
-         id = jobs_.next(q.key, q.state, id)) {
-      const auto& one = jobs_.at(id);
-      found.jobs.push_back({id, one.payload, one.attempts});
-      bytes += one.bytes;
+  [[nodiscard]] page query(const list& q) const { return page_for(q); }
+
+  [[nodiscard]] details_page query(const list_details& q) const {
+    auto found = page_for(q);
+    for (auto& one : found.jobs) {
+      if (const auto& extras = all_.jobs.at(one.id).extras) {
+        one.unique_id = extras->unique_id;
+        one.reason = extras->reason;
+      }
     }
-    found.more = id.value != 0;
+    return found;
+  }
+
+  [[nodiscard]] claims query(const claimed_by& q) const {
+    detail::refuse_if(base::check_keys(q.keys));
+    claims found;
+    for (const auto& key : q.keys)
+      for (const auto& own : all_.leases_of(key, q.worker))
+        if (own.terms.begun)
+          found.jobs.push_back({key, own.holder, job_of(own)});
+    return found;
+  }
+
+  [[nodiscard]] summaries query(const list_queues& q, read_at at) const {
+    summaries found;
+    const auto* key = next_key(q.after);
+    for (; key && found.queues.size() < std::min(q.limit, base::page_jobs_max);
+         key = next_key(*key)) {
+      const auto oldest = all_.jobs.next(*key, job_state::ready);
+      const auto since = oldest.value == 0 ? at.stamp : all_.jobs.at(oldest).ready_at;
+      found.queues.push_back({*key, query(count{*key}), at.stamp - since});
+    }
+    found.more = key != nullptr;
     return found;
   }
 
   [[nodiscard]] queue_usage query(const get_usage&) const {
-    return {jobs_.size(), jobs_.bytes(), workers_.size(), limits_};
+    return {all_.jobs.size(), all_.jobs.bytes(), all_.workers.size(), limits_};
   }
 
-  // -- commands -----------------------------------------------------------------------------------
+  // -- refusals -----------------------------------------------------------------------------------
 
-  static constexpr bool quick_checks = true;
-
-  [[nodiscard]] static detail::complaint check(const push& c) {
-    if (c.attempts_max == 0)
-      return "attempts_max is 0, but must be at least 1";
-    return detail::check_duration("delay", c.delay);
-  }
-
-  [[nodiscard]] static detail::complaint check(const claim& c) {
-    if (auto bad = detail::check_holder("worker", c.worker))
-      return bad;
-    if (auto bad = detail::check_duration("wait", c.wait))
-      return bad;
-    return detail::check_duration("timeout", c.timeout, timeout_min);
-  }
-
-  [[nodiscard]] static detail::complaint check(const extend& c) {
-    return detail::check_duration("timeout", c.timeout, timeout_min);
-  }
-
-  [[nodiscard]] static detail::complaint check(const retry& c) {
-    return detail::check_duration("delay", c.delay);
-  }
-
-  /// Returns the reason with which `apply` would refuse the command. Other commands than `push` and
-  /// `claim` are refused only by `check`.
+  /// Returns the reason with which `apply` would refuse the command. Commands that add neither a
+  /// job nor a worker are refused only by `check`, or in an older version.
   [[nodiscard]] detail::complaint why_refused(const push& c, const applied_at&) const {
-    const auto payload_bytes = detail::counted_bytes(c.payload);
-    const auto bytes = jobs_.bytes() + detail::counted_bytes(c.key) + payload_bytes;
-    if (auto bad = check(c))
+    const auto bad = check(c);
+    return bad ? bad : check_space(c.key, c.payload);
+  }
+
+  [[nodiscard]] detail::complaint why_refused(const enqueue& c, const applied_at& at) const {
+    if (auto bad = check_added(c); bad || earlier_job(c, at.stamp))
       return bad;
-    if (auto bad = check_key(c.key))
-      return bad;
-    if (auto bad = detail::check_size("the payload", payload_bytes, "payload_bytes_max",
-                                      limits_.payload_bytes_max))
-      return bad;
-    if (auto bad = detail::check_one_more("jobs", jobs_.size(), "jobs_max", limits_.jobs_max))
-      return bad;
-    return detail::check_growth("bytes", jobs_.bytes(), bytes, "bytes_max", limits_.bytes_max);
+    return check_space(c.key, c.payload, c.unique_id.size());
   }
 
   [[nodiscard]] detail::complaint why_refused(const claim& c, const applied_at&) const {
-    if (auto bad = check(c))
+    if (auto bad = check(c);
+        bad || !takes_lease(c.key, c.wait) || all_.workers.find(c.key, c.worker))
       return bad;
-    const bool takes_lease = c.wait > interval{0} || jobs_.count(c.key, job_state::ready) > 0;
-    if (!takes_lease || workers_.find(c.key, c.worker))
-      return std::nullopt;
-    if (auto bad = check_key(c.key))
-      return bad;
-    return detail::check_one_more("workers", workers_.size(), "workers_max", limits_.workers_max);
+    const auto bad = check_key(c.key);
+    return bad ? bad : check_workers(1);
   }
+
+  [[nodiscard]] detail::complaint why_refused(const claim_many& c, const applied_at&) const {
+    if (auto bad = check_added(c))
+      return bad;
+    std::uint64_t added = 0;
+    for (const auto& key : c.keys) {
+      if (auto bad = check_key(key))
+        return bad;
+      added += takes_lease(key, c.wait) ? 1 : 0;
+    }
+    const auto has_lease = [&](const Key& key) { return !all_.leases_of(key, c.worker).empty(); };
+    const auto bad = check_workers(added);
+    return bad && std::none_of(c.keys.begin(), c.keys.end(), has_lease) ? bad : std::nullopt;
+  }
+
+  // -- commands of producers ----------------------------------------------------------------------
 
   pushed apply(const push& c, const applied_at& at) {
     detail::refuse_if(why_refused(c, at));
-    const auto id = jobs_.add({.key = c.key,
-                               .payload = c.payload,
-                               .bytes = detail::counted_bytes(c.key, c.payload),
-                               .attempts_max = c.attempts_max},
-                              at);
-    return {id, schedule(c.key, id, c.delay, at)};
+    return add_job(c, nullptr, at);
   }
+
+  enqueued apply(const enqueue& c, const applied_at& at) {
+    detail::refuse_if(why_refused(c, at));
+    if (const auto earlier = earlier_job(c, at.stamp))
+      return {*earlier};
+    if (const auto ended = all_.jobs.with_unique_id(c.key, c.unique_id); ended.value != 0)
+      all_.erase(ended);
+    detail::job_extras extras{c.backoff, c.unique_id, at.stamp + c.unique_for};
+    auto added = add_job(c, std::make_shared<const detail::job_extras>(std::move(extras)), at);
+    return {added.id, true, std::move(added.next)};
+  }
+
+  // -- commands of workers ------------------------------------------------------------------------
 
   claim_reply apply(const claim& c, const applied_at& at) {
     detail::refuse_if(why_refused(c, at));
-    if (const auto* own = workers_.find(c.key, c.worker); own && own->lasts(at.stamp))
-      return own->waits ? keep_waiting(c, at) : claim_reply{begin_attempt(c, at)};
-    claim_reply reply{.next = end_lease(c.key, c.worker, {}, at)};
-    if (const auto first = jobs_.next(c.key, job_state::ready); first.value != 0) {
-      reserve(c.key, first, c.worker, at.stamp, at);
-      reply.claimed = begin_attempt(c, at);
-    } else if (c.wait > interval{0}) {
-      workers_.add(c.key, {.holder = c.worker, .waits = true, .deadline = at.stamp + c.wait}, at);
-      reply.waits = true;
+    const auto until = at.stamp + c.timeout;
+    claim_reply reply;
+    if (const auto* own = all_.workers.find(c.key, c.worker); own && own->lasts(at.stamp)) {
+      if (!own->waits)
+        reply.claimed = job_of(all_.begin_attempt(c.key, c.worker, until));
+      reply.waits = !reply.claimed;
+    } else {
+      reply.next = all_.end_lease(c.key, c.worker, {}, at);
+      if (const auto first = all_.jobs.next(c.key, job_state::ready); first.value != 0)
+        reply.claimed = job_of(all_.assign(c.key, {first, true}, c.worker, until, at));
+      reply.waits = !reply.claimed && c.wait > interval{0};
+    }
+    if (reply.waits)
+      all_.wait(c.key, c.worker, c.wait, at);
+    return reply;
+  }
+
+  claims apply(const claim_many& c, const applied_at& at) {
+    detail::refuse_if(why_refused(c, at));
+    auto reply = repeat_batch(c, at);
+    if (!reply.jobs.empty())
+      return reply;
+    fill_batch(c, reply, at);
+    reply.waits = reply.jobs.empty() && c.wait > interval{0};
+    for (const auto& key : c.keys) {
+      if (reply.waits)
+        all_.wait(key, c.worker, c.wait, at);
+      else
+        reply.next.add(all_.end_lease(key, c.worker, {}, at));
     }
     return reply;
   }
 
   job_reply apply(const acknowledge& c, const applied_at& at) {
-    const auto* own = claim_of(c.key, c.token, at.stamp);
-    return own ? apply(erase{c.key, own->terms.id}, at) : job_reply{};
+    const auto* own = all_.claim_of(c.key, c.token, at.stamp);
+    if (!own)
+      return {};
+    all_.finish(c.key, own->holder, at.stamp);
+    return {.done = true};
+  }
+
+  jobs_changed apply(const acknowledge_many& c, const applied_at& at) {
+    detail::refuse_if(check_added(c));
+    jobs_changed reply;
+    for (const auto token : c.tokens)
+      reply.count += apply(acknowledge{c.key, token}, at).done ? 1 : 0;
+    return reply;
   }
 
   job_reply apply(const extend& c, const applied_at& at) {
     detail::refuse_if(check(c));
-    const auto* own = claim_of(c.key, c.token, at.stamp);
+    const auto* own = all_.claim_of(c.key, c.token, at.stamp);
     if (!own)
       return {};
-    workers_.extend(c.key, own->holder, at.stamp + c.timeout);
+    all_.workers.extend(c.key, own->holder, at.stamp + c.timeout);
     return {.done = true};
   }
 
   job_reply apply(const retry& c, const applied_at& at) {
     detail::refuse_if(check(c));
-    const auto* own = claim_of(c.key, c.token, at.stamp);
-    return own ? job_reply{true, end_lease(c.key, own->holder, c.delay, at)} : job_reply{};
+    const auto* own = all_.claim_of(c.key, c.token, at.stamp);
+    return own ? job_reply{true, all_.end_lease(c.key, own->holder, c.delay, at)} : job_reply{};
+  }
+
+  job_reply apply(const put_back& c, const applied_at& at) {
+    detail::refuse_if(check_added(c));
+    const auto* own = all_.claim_of(c.key, c.token, at.stamp);
+    return own ? job_reply{true, all_.undo_lease(c.key, own->holder, c.delay, at)} : job_reply{};
+  }
+
+  /// The reason counts towards `bytes_max`, but a full queue still stores it.
+  job_reply apply(const fail& c, const applied_at& at) {
+    detail::refuse_if(check_added(c));
+    const auto* own = all_.claim_of(c.key, c.token, at.stamp);
+    if (!own)
+      return {};
+    all_.jobs.change(all_.workers.take(c.key, own->holder).terms.id, [&](auto& one) {
+      one.state = job_state::failed;
+      one.worker = {};
+      one.set_reason(c.reason);
+    });
+    return {.done = true};
   }
 
   granted apply(const withdraw& c, const applied_at& at) {
-    if (const auto* own = workers_.find(c.key, c.worker); own && own->terms.begun)
-      jobs_.change(own->terms.id, [](auto& one) { --one.attempts; });
-    return end_lease(c.key, c.worker, {}, at);
+    return all_.undo_lease(c.key, c.worker, {}, at);
   }
 
+  granted apply(const withdraw_many& c, const applied_at& at) {
+    detail::refuse_if(check_added(c));
+    granted next;
+    for (const auto& key : c.keys)
+      for (const auto& own : all_.leases_of(key, c.worker))
+        next.add(all_.undo_lease(key, own.holder, {}, at));
+    return next;
+  }
+
+  // -- commands of operators ----------------------------------------------------------------------
+
   job_reply apply(const revive& c, const applied_at& at) {
-    const auto* found = jobs_.find(c.key, c.id);
+    const auto* found = all_.jobs.find(c.key, c.id);
     if (!found || found->state != job_state::failed)
       return {};
-    jobs_.change(c.id, [](auto& one) { one.attempts = 0; });
-    return {true, schedule(c.key, c.id, {}, at)};
+    all_.jobs.change(c.id, [](auto& one) {
+      one.attempts = 0;
+      one.set_reason({});
+    });
+    return {true, all_.schedule(c.key, c.id, {}, at)};
+  }
+
+  /// The cursor is the last revived job, so a job that fails again is not revived twice.
+  jobs_changed apply(const revive_all& c, const applied_at& at) {
+    detail::refuse_if(check_added(c));
+    jobs_changed reply;
+    for (auto id = all_.jobs.next(c.key, job_state::failed, c.cursor); id.value != 0;
+         id = all_.jobs.next(c.key, job_state::failed, id)) {
+      if (reply.count == base::batch_jobs_max)
+        return reply;
+      reply.next.add(apply(revive{c.key, id}, at).next);
+      reply.cursor = id;
+      ++reply.count;
+    }
+    reply.cursor = {};
+    return reply;
   }
 
   job_reply apply(const erase& c, const applied_at&) {
-    const auto* found = jobs_.find(c.key, c.id);
-    if (!found)
+    if (!all_.jobs.find(c.key, c.id))
       return {};
-    if (found->state == job_state::claimed)
-      workers_.take(c.key, found->worker);
-    jobs_.erase(c.id);
+    all_.erase(c.id);
     return {.done = true};
+  }
+
+  /// The cursor is the newest job at the first step.
+  jobs_changed apply(const purge& c, const applied_at&) {
+    detail::refuse_if(check_added(c));
+    const auto last = c.cursor.value == 0 ? all_.jobs.last_id() : c.cursor;
+    std::uint64_t removed = 0;
+    auto work_left = base::batch_jobs_max;
+    for (const auto state : {job_state::ready, job_state::delayed, job_state::claimed,
+                             job_state::failed, detail::job_finished}) {
+      if (c.state.value_or(state) != state)
+        continue;
+      for (auto id = all_.jobs.next(c.key, state); id.value != 0 && id <= last;
+           id = all_.jobs.next(c.key, state)) {
+        if (work_left-- == 0)
+          return {removed, last};
+        all_.erase(id);
+        removed += state == detail::job_finished ? 0 : 1;
+      }
+    }
+    return {removed};
   }
 
   queue_usage apply(const set_limits& c, const applied_at&) {
@@ -405,43 +338,105 @@ public:
   // -- deadlines and snapshots --------------------------------------------------------------------
 
   [[nodiscard]] std::optional<log_time> due() const {
-    const auto delay = jobs_.due();
-    const auto lease = workers_.due();
-    return delay && lease ? std::min(delay, lease) : delay ? delay : lease;
+    const auto delay = all_.jobs.due();
+    const auto held = all_.workers.due();
+    return delay && held ? std::min(delay, held) : delay ? delay : held;
   }
 
   deadline_passed expire(const applied_at& at) {
     deadline_passed result;
-    if (workers_.due() == due()) {
-      const auto [key, worker] = workers_.earliest();
-      result = {.key = key, .id = workers_.find(key, worker)->terms.id};
-      result.next = end_lease(key, worker, {}, at);
+    if (all_.workers.due() == due()) {
+      const auto [key, worker] = all_.workers.earliest();
+      result = {.key = key, .id = all_.workers.find(key, worker)->terms.id};
+      result.next = all_.end_lease(key, worker, {}, at);
     } else {
-      result = {.key = jobs_.at(jobs_.earliest()).key, .id = jobs_.earliest()};
-      result.next = schedule(result.key, result.id, {}, at);
+      result = {.key = all_.jobs.at(all_.jobs.earliest()).key, .id = all_.jobs.earliest()};
+      if (all_.jobs.at(result.id).state == detail::job_finished)
+        all_.erase(std::exchange(result.id, {}));
+      else
+        result.next = all_.schedule(result.key, result.id, {}, at);
     }
     if (result.id.value != 0)
-      result.state = jobs_.at(result.id).state;
+      result.state = all_.jobs.at(result.id).state;
     return result;
+  }
+
+  /// Ready jobs age also while the cluster is idle.
+  [[nodiscard]] bool needs_ticks() const noexcept {
+    return version_ >= 2 && all_.jobs.count(job_state::ready) > 0;
+  }
+
+  void use_version(std::uint32_t version) {
+    version_ = version;
+    all_.workers.use_version(version);
+  }
+
+  void measure(usage_meter& to) const noexcept {
+    to.add("queue", "jobs", all_.jobs.size(), limits_.jobs_max);
+    to.add("queue", "bytes", all_.jobs.bytes(), limits_.bytes_max);
+    to.add("queue", "workers", all_.workers.size(), limits_.workers_max);
+    to.add("queue", "ready_jobs", all_.jobs.count(job_state::ready));
+    to.add("queue", "failed_jobs", all_.jobs.count(job_state::failed));
   }
 
   [[nodiscard]] queue freeze() const { return *this; }
 
-  template <class Archive> void serialize(Archive& archive) { archive(limits_, jobs_, workers_); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(limits_, all_.jobs, all_.workers);
+  }
 
 private:
-  struct claim_terms {
-    job_id id = {};     ///< 0 for a waiter
-    bool begun = false; ///< false while the job is only reserved
-    template <class Archive> void serialize(Archive& archive) { archive(id, begun); }
-  };
+  using board = detail::job_board<Key, Payload>;
+  static_assert(base::batch_jobs_max <= board::hands_max);
 
-  using worker_table = detail::lease_table<Key, claim_terms>;
+  [[nodiscard]] job job_of(const typename board::lease& own) const {
+    const auto& held = all_.jobs.at(own.terms.id);
+    return {own.terms.id, held.payload, held.attempts, own.token()};
+  }
 
-  [[nodiscard]] const typename worker_table::lease* claim_of(const Key& key, fencing_token token,
-                                                             log_time now) const {
-    const auto* found = workers_.find(key, token);
-    return found && found->terms.begun && found->lasts(now) ? found : nullptr;
+  template <class List> [[nodiscard]] typename List::reply page_for(const List& q) const {
+    typename List::reply found;
+    std::uint64_t bytes = 0;
+    auto id = all_.jobs.next(q.key, q.state, q.after);
+    for (; id.value != 0 && found.jobs.size() < std::min(q.limit, base::page_jobs_max)
+           && bytes < base::page_bytes;
+         id = all_.jobs.next(q.key, q.state, id)) {
+      const auto& one = all_.jobs.at(id);
+      found.jobs.push_back({id, one.payload, one.attempts});
+      bytes += one.all_bytes();
+    }
+    found.more = id.value != 0;
+    return found;
+  }
+
+  [[nodiscard]] const Key* next_key(const std::optional<Key>& after) const {
+    const auto* with_job = all_.jobs.next_key(after);
+    const auto* with_worker = all_.workers.next_key(after);
+    return !with_job || (with_worker && *with_worker < *with_job) ? with_worker : with_job;
+  }
+
+  /// Returns the job for which the unique id of `c` is taken at `now`.
+  [[nodiscard]] std::optional<job_id> earlier_job(const enqueue& c, log_time now) const {
+    const auto id = all_.jobs.with_unique_id(c.key, c.unique_id);
+    if (id.value == 0)
+      return std::nullopt;
+    const auto& found = all_.jobs.at(id);
+    return found.state != detail::job_finished || now < found.ready_at ? std::optional{id}
+                                                                       : std::nullopt;
+  }
+
+  [[nodiscard]] bool takes_lease(const Key& key, interval wait) const {
+    return wait > interval{0} || all_.jobs.count(key, job_state::ready) > 0;
+  }
+
+  /// The engine checks the version too, except for a queue inside an application's own type.
+  template <class Command> [[nodiscard]] detail::complaint check_added(const Command& c) const {
+    if (version_ < Command::since)
+      return "the command needs version 2 of the queue: call its use_version";
+    if constexpr (requires { base::check(c); })
+      return base::check(c);
+    else
+      return std::nullopt;
   }
 
   [[nodiscard]] detail::complaint check_key(const Key& key) const {
@@ -449,62 +444,79 @@ private:
                               limits_.key_bytes_max);
   }
 
-  claim_reply keep_waiting(const claim& c, const applied_at& at) {
-    workers_.extend(c.key, c.worker, at.stamp + c.wait);
-    return {.waits = true};
+  [[nodiscard]] detail::complaint check_workers(std::uint64_t added) const {
+    const auto before = all_.workers.size();
+    return detail::check_growth("workers", before, before + added, "workers_max",
+                                limits_.workers_max);
   }
 
-  void reserve(const Key& key, job_id id, holder_id worker, log_time until, const applied_at& at) {
-    workers_.add(key, {.holder = worker, .deadline = until, .terms = {.id = id}}, at);
-    jobs_.change(id, [&](auto& one) {
-      one.state = job_state::claimed;
-      one.worker = worker;
-    });
+  [[nodiscard]] detail::complaint check_space(const Key& key, const Payload& payload,
+                                              std::uint64_t extra_bytes = 0) const {
+    const auto payload_bytes = detail::counted_bytes(payload);
+    const auto before = all_.jobs.bytes();
+    const auto after = before + detail::counted_bytes(key) + payload_bytes + extra_bytes;
+    return detail::first_of(
+        {check_key(key),
+         detail::check_size("the payload", payload_bytes, "payload_bytes_max",
+                            limits_.payload_bytes_max),
+         detail::check_one_more("jobs", all_.jobs.size(), "jobs_max", limits_.jobs_max),
+         detail::check_growth("bytes", before, after, "bytes_max", limits_.bytes_max)});
   }
 
-  /// Returns the job that the worker holds. Only the first call for a claim counts an attempt.
-  job begin_attempt(const claim& c, const applied_at& at) {
-    auto own = workers_.take(c.key, c.worker);
-    const auto deadline = at.stamp + c.timeout;
-    own.deadline = own.terms.begun ? std::max(own.deadline, deadline) : deadline;
-    if (!std::exchange(own.terms.begun, true))
-      jobs_.change(own.terms.id, [](auto& one) { ++one.attempts; });
-    workers_.put(c.key, own);
-    const auto& held = jobs_.at(own.terms.id);
-    return {own.terms.id, held.payload, held.attempts, own.token()};
+  template <class Push>
+  pushed add_job(const Push& c, std::shared_ptr<const detail::job_extras> extras,
+                 const applied_at& at) {
+    const auto id = all_.jobs.add({.key = c.key,
+                                   .payload = c.payload,
+                                   .bytes = detail::counted_bytes(c.key, c.payload),
+                                   .attempts_max = c.attempts_max,
+                                   .extras = std::move(extras)},
+                                  at);
+    return {id, all_.schedule(c.key, id, c.delay, at)};
   }
 
-  /// Removes a worker's lease if it exists, and returns its job to the queue.
-  granted end_lease(const Key& key, holder_id worker, interval delay, const applied_at& at) {
-    if (!workers_.find(key, worker))
-      return {};
-    const auto ended = workers_.take(key, worker);
-    return ended.waits ? granted{} : schedule(key, ended.terms.id, delay, at);
-  }
-
-  /// Decides the state of a job without a worker. So a queue has ready jobs only without waiters.
-  granted schedule(const Key& key, job_id id, interval delay, const applied_at& at) {
-    const auto& unclaimed = jobs_.at(id);
-    const auto state = unclaimed.attempts >= unclaimed.attempts_max ? job_state::failed
-                       : delay > interval{0}                        ? job_state::delayed
-                                                                    : job_state::ready;
-    if (state == job_state::ready) {
-      if (const auto first = workers_.take_first_waiter(key, at.stamp)) {
-        reserve(key, id, first->holder, first->deadline, at);
-        return {{first->holder}};
+  /// Extends and returns the attempts that the worker has begun. Removes its other leases, except
+  /// for its places in line and its reservations that last.
+  claims repeat_batch(const claim_many& c, const applied_at& at) {
+    claims reply;
+    for (const auto& key : c.keys) {
+      for (const auto& own : all_.leases_of(key, c.worker)) {
+        if (!own.lasts(at.stamp) || (!own.terms.begun && own.holder != c.worker)) {
+          reply.next.add(all_.end_lease(key, own.holder, {}, at));
+        } else if (own.terms.begun) {
+          all_.workers.extend(key, own.holder, at.stamp + c.timeout);
+          reply.jobs.push_back({key, own.holder, job_of(own)});
+        }
       }
     }
-    jobs_.change(id, [&](auto& one) {
-      one.state = state;
-      one.ready_at = at.stamp + delay;
-      one.worker = {};
-    });
-    return {};
+    return reply;
   }
 
+  /// Takes from each queue the worker's reserved job and then ready jobs, until the batch is full.
+  void fill_batch(const claim_many& c, claims& batch, const applied_at& at) {
+    std::uint64_t bytes = 0;
+    for (const auto& key : c.keys) {
+      const auto* own = all_.workers.find(key, c.worker);
+      const auto reserved = own ? own->terms.id : job_id{};
+      for (auto id = own ? reserved : all_.jobs.next(key, job_state::ready); id.value != 0;
+           id = all_.jobs.next(key, job_state::ready)) {
+        bytes += all_.jobs.at(id).bytes;
+        const bool is_full = batch.jobs.size() == c.count || bytes > c.bytes_max
+                             || all_.workers.size() >= limits_.workers_max;
+        if (is_full && !batch.jobs.empty())
+          return;
+        if (id == reserved)
+          all_.workers.take(key, c.worker);
+        const auto hand = board::hand_of(c.worker, batch.jobs.size());
+        const auto held = all_.assign(key, {id, true}, hand, at.stamp + c.timeout, at);
+        batch.jobs.push_back({key, hand, job_of(held)});
+      }
+    }
+  }
+
+  std::uint32_t version_ = 1;
   queue_limits limits_;
-  detail::job_table<Key, Payload> jobs_;
-  worker_table workers_;
+  board all_;
 };
 
 } // namespace understudy::structures

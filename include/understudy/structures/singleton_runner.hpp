@@ -14,21 +14,17 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/contender_pool.hpp>
 #include <understudy/structures/lease.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace understudy::structures::detail {
 
 /// The times of `singleton_options`.
 struct singleton_times {
-  interval lease{0};
   interval stop_limit{0};
   interval pause_min{0};
   interval pause_max{0};
@@ -37,9 +33,10 @@ struct singleton_times {
 /// The driver of a `singleton_runner`. Its functions must not call the runner before they return.
 class singleton_driver {
 public:
-  /// See `contender_driver`. The results go to the runner's functions of the same names.
-  virtual void send(holder_id who, const lease_call& call) = 0;
-  virtual void read_changes(std::optional<log_index> from) = 0;
+  /// Begins to wait for the lock under a new id, and passes each report of it to `on_lease`.
+  virtual void acquire_lock() = 0;
+  /// Ends that wait, or releases the lock.
+  virtual void release_lock() = 0;
 
   /// Starts the actor, and later calls `on_actor_ended`, even if the start has failed.
   virtual void start_actor(fencing_token token, instant held_until) = 0;
@@ -51,7 +48,7 @@ public:
   virtual void kill_actor() = 0;
 
   virtual void warn(const std::string& text) = 0;
-  /// The last call. A failure means that the lease passes on only at its deadline.
+  /// The last call. After a failure the driver stops renewing the lease, which then expires.
   virtual void finish(const expected<void>& result) = 0;
 
 protected:
@@ -60,14 +57,10 @@ protected:
 
 /// Waits for the lease, runs the actor while it holds the lease, and repeats that until `stop`. All
 /// instants come from a clock that includes suspension. The driver begins with `on_time`.
-class singleton_runner final : private contender_driver {
+class singleton_runner {
 public:
-  /// `seed` determines the holder ids, so it must differ in each start of a process.
   singleton_runner(singleton_driver& driver, const singleton_times& times, std::uint64_t seed)
       : driver_{driver}, times_{times}, random_{seed}, pauses_{times.pause_min, times.pause_max} {}
-  singleton_runner(const singleton_runner&) = delete;
-  singleton_runner& operator=(const singleton_runner&) = delete;
-  ~singleton_runner() = default;
 
   /// Returns the instant at which the driver must call `on_time`.
   [[nodiscard]] std::optional<instant> wake_time() const {
@@ -75,22 +68,16 @@ public:
       return std::nullopt;
     if (!attempt_)
       return next_attempt_;
-    const auto of_lease = pool_.wake_time();
-    if (!stop_by_ || attempt_->actor != life::running)
-      return of_lease;
-    return std::min(*stop_by_, of_lease.value_or(*stop_by_));
+    return attempt_->actor == life::running ? stop_by_ : std::nullopt;
   }
 
   void on_time(instant now) {
-    step(now, [&] { pool_.on_time(now); });
+    step(now, [] {});
   }
 
-  void on_result(holder_id who, const expected<lease_reply>& result, instant now) {
-    step(now, [&] { pool_.on_result(who, result, now); });
-  }
-
-  void on_changes(const expected<std::vector<holder_id>>& next, instant now) {
-    step(now, [&] { pool_.on_changes(next, now); });
+  /// See `contender_driver::report`.
+  void on_lease(const contender& lease, instant now) {
+    step(now, [&] { follow(lease, now); });
   }
 
   /// `reason` is for the log.
@@ -102,7 +89,7 @@ public:
         driver_.warn("its actor has ended: " + reason);
       if (now - attempt_->started >= times_.pause_max)
         pauses_.reset();
-      pool_.release(attempt_->who, now);
+      driver_.release_lock();
     });
   }
 
@@ -116,7 +103,7 @@ public:
       if (attempt_ && attempt_->actor == life::running)
         driver_.stop_actor();
       else if (attempt_)
-        pool_.release(attempt_->who, now);
+        driver_.release_lock();
     });
   }
 
@@ -131,8 +118,6 @@ private:
 
   /// One wait for the lease, and the run of the actor that follows.
   struct attempt {
-    holder_id who = {};
-    std::optional<contender> lease = {}; ///< as last reported
     life actor = life::unborn;
     instant started = {};
     bool is_killed = false;
@@ -143,31 +128,32 @@ private:
     if (is_finished_)
       return;
     change();
-    if (attempt_ && attempt_->lease)
-      follow(*attempt_->lease, now);
     if (is_finished_)
       return;
     if (!attempt_ && stop_by_)
       finish({});
     else if (!attempt_ && now >= next_attempt_)
-      begin_attempt(now);
+      begin_attempt();
     else if (attempt_ && attempt_->actor == life::running && stop_by_ && now >= *stop_by_)
       finish(fail(errc::timed_out, "the actor has not ended within stop_limit"));
   }
 
-  void begin_attempt(instant now) {
-    attempt_ = attempt{.who = {std::max<std::uint64_t>(random_.next(), 1)}};
-    pool_.add(attempt_->who, {.lease = times_.lease}, now);
+  void begin_attempt() {
+    attempt_ = attempt{};
+    driver_.acquire_lock();
   }
 
   void follow(const contender& lease, instant now) {
-    if (lease.state() == contender::phase::holding && attempt_->actor == life::unborn) {
+    if (attempt_->actor == life::running)
+      driver_.set_held_until(lease.held_until());
+    if (lease.state() == contender::phase::holding && attempt_->actor == life::unborn
+        && !stop_by_) {
       attempt_->actor = life::running;
       attempt_->started = now;
       driver_.start_actor(lease.token(), lease.held_until());
-    } else if (lease.state() == contender::phase::lost && !attempt_->is_killed) {
-      driver_.warn("its actor is killed: " + lease.why().detail);
+    } else if (lease.state() == contender::phase::lost && attempt_->actor == life::running) {
       kill();
+      driver_.warn("its actor is killed: " + lease.why().detail);
     } else if (lease.state() == contender::phase::ended) {
       end_attempt(lease, now);
     }
@@ -195,21 +181,10 @@ private:
     driver_.finish(result);
   }
 
-  void send(holder_id who, const lease_call& call) override { driver_.send(who, call); }
-  void read_changes(std::optional<log_index> from) override { driver_.read_changes(from); }
-
-  bool report(holder_id, const contender& state) override {
-    attempt_->lease = state;
-    if (attempt_->actor == life::running)
-      driver_.set_held_until(state.held_until());
-    return true;
-  }
-
   singleton_driver& driver_;
   singleton_times times_;
   random_source random_;
   backoff pauses_;
-  contender_pool pool_{*this};
   std::optional<attempt> attempt_;
   instant next_attempt_ = instant::min();
   std::optional<instant> stop_by_; ///< set by `stop`: the end of the actor's time

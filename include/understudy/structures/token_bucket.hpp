@@ -44,10 +44,22 @@ namespace detail {
 /// and `permits` drops return in each nanosecond.
 class token_bucket {
 public:
-  /// The state that a bucket keeps between requests.
+  /// The state that a bucket keeps between requests in version 1.
   struct level {
     interval full_after{0};  ///< rounded up
     std::uint64_t spill = 0; ///< the drops that this rounding has added
+  };
+
+  /// The state that a bucket keeps between requests from version 2 on.
+  struct debt {
+    std::uint64_t permits = 0;  ///< of the rate at which it shrinks
+    interval per{0};            ///< of that rate
+    std::uint64_t used = 0;     ///< whole permits
+    std::uint64_t fraction = 0; ///< further drops
+
+    template <class Archive> void serialize(Archive& archive) {
+      archive(permits, per, used, fraction);
+    }
   };
 
   /// Complains if the rate is invalid, or if its bucket can never grant `permits` at once.
@@ -73,6 +85,18 @@ public:
       missing_ = std::min(drops_in(at.full_after) - std::min(at.spill, of.permits - 1), capacity());
   }
 
+  /// Continues a bucket that would be full in `rest`, at the rate `of`. The permits that are still
+  /// used stay used, even beyond the new burst.
+  token_bucket(const rate& of, const debt& owed, interval rest) : rate_{owed.permits, owed.per} {
+    missing_ = drops_of(owed.used) + owed.fraction;
+    missing_ -= std::min(missing_, drops_in(std::max(time_for(missing_) - rest, interval{0})));
+    const auto old_permit = drops_of(1);
+    rate_ = of;
+    if (const auto permit = drops_of(1); permit != old_permit)
+      missing_ = missing_ / old_permit * permit
+                 + (missing_ % old_permit * permit + old_permit - 1) / old_permit;
+  }
+
   [[nodiscard]] bool has(std::uint64_t permits) const {
     return missing_ + drops_of(permits) <= capacity();
   }
@@ -87,7 +111,8 @@ public:
 
   /// Describes the bucket to a caller that wants `permits`.
   [[nodiscard]] allowance report(std::uint64_t permits, bool granted) const {
-    return {granted, static_cast<std::uint64_t>((capacity() - missing_) / drops_of(1)),
+    return {granted,
+            static_cast<std::uint64_t>((capacity() - std::min(missing_, capacity())) / drops_of(1)),
             has(permits) ? interval{0} : time_for(missing_ + drops_of(permits) - capacity()),
             time_for(missing_)};
   }
@@ -95,6 +120,11 @@ public:
   [[nodiscard]] level state() const {
     const auto full_after = time_for(missing_);
     return {full_after, static_cast<std::uint64_t>(drops_in(full_after) - missing_)};
+  }
+
+  [[nodiscard]] debt owed() const {
+    const auto used = static_cast<std::uint64_t>(missing_ / drops_of(1));
+    return {rate_.permits, rate_.per, used, static_cast<std::uint64_t>(missing_ - drops_of(used))};
   }
 
 private:
@@ -112,7 +142,9 @@ private:
   [[nodiscard]] drops drops_in(interval time) const {
     return drops{rate_.permits} * static_cast<std::uint64_t>(time.count());
   }
+  /// Only the debt from a higher rate can reach the maximum.
   [[nodiscard]] interval time_for(drops amount) const {
+    amount = std::min(amount, drops_in(duration_max));
     return interval{static_cast<interval::rep>((amount + rate_.permits - 1) / rate_.permits)};
   }
 

@@ -79,14 +79,16 @@ template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
 }
 
 /// Adds a line for each command or query that exists in `versions.used`.
-template <template <class...> class List, class... Rs>
+template <class M, template <class...> class List, class... Rs>
 void add_layouts(List<Rs...>, const std::string& kind, const std::string& suffix,
                  wire::field_versions versions, release_lines& to) {
   const layout_archive layout{versions};
   std::size_t place = 0;
   [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
     ++place;
-    if (since_of<R> <= versions.used)
+    const bool is_unused = understudy::detail::hides_structure_version<M>
+                           && understudy::detail::added_to_structure<R>;
+    if (!is_unused && since_of<R> <= versions.used)
       to.push_back({kind + " " + std::to_string(place) + suffix,
                     short_name(typeid(R)) + " " + layout.describe(request) + " -> "
                         + layout.describe(typename R::reply{})});
@@ -100,8 +102,8 @@ void add_own_layouts([[maybe_unused]] const M& machine, const std::string& suffi
                      wire::field_versions versions, release_lines& to) {
   if constexpr (!combined_machine<M>)
     to.push_back({"state" + suffix, layout_archive{versions}.describe(machine)});
-  add_layouts(typename M::commands{}, "command", suffix, versions, to);
-  add_layouts(typename understudy::detail::queries_of<M>::type{}, "query", suffix, versions, to);
+  add_layouts<M>(typename M::commands{}, "command", suffix, versions, to);
+  add_layouts<M>(typename understudy::detail::queries_of<M>::type{}, "query", suffix, versions, to);
 }
 
 template <class M>

@@ -22,10 +22,10 @@
 namespace structure_support {
 
 using namespace understudy;
+using structures::contender;
 using structures::holder_id;
-using structures::detail::contender;
-using structures::detail::lease_call;
-using structures::detail::lease_reply;
+using structures::lease_call;
+using structures::lease_reply;
 
 /// The waiters that each entry has granted. A `modeled` hides the results of `expire` from
 /// watchers. So a process gets the progress and the failures from a watcher, and the grants here.
@@ -43,12 +43,12 @@ struct process_host {
   std::function<bool(holder_id, const contender&, instant)> report = {};
 };
 
-class contending_process final : structures::detail::contender_driver {
+class contending_process final : structures::contender_driver {
 public:
   contending_process(process_host host, std::int64_t clock_permille)
       : host_{std::move(host)}, clock_{{.clock_permille = clock_permille}} {}
 
-  void add(holder_id who, const structures::detail::contender_terms& terms) {
+  void add(holder_id who, const structures::contender_terms& terms) {
     after({}, [=, this] { pool_.add(who, terms, now()); });
   }
 
@@ -57,6 +57,9 @@ public:
   }
 
   void pause_for(interval time) { resumes_ = std::max(resumes_, host_.run->now() + time); }
+  /// Delays each later reply, as a slow link does.
+  void slow_down(interval time) { reply_delay_ = time; }
+  [[nodiscard]] interval reply_delay() const { return reply_delay_; }
   void crash() { is_dead_ = true; }
   [[nodiscard]] std::size_t size() const { return pool_.size(); }
 
@@ -92,7 +95,7 @@ private:
           };
     after(call.deadline, [finish] { finish(fail(errc::outcome_unknown)); });
     host_.send(who, call, [this, finish](const expected<lease_reply>& result) {
-      after({}, [finish, result] { finish(result); });
+      after(reply_delay_, [finish, result] { finish(result); });
     });
   }
 
@@ -125,10 +128,11 @@ private:
 
   process_host host_;
   testing::pace clock_;
-  structures::detail::contender_pool pool_{*this};
+  structures::contender_pool pool_{*this};
   wire::watch_reader watcher_{log_index{}};
   std::optional<instant> timer_;
   instant resumes_ = {};
+  interval reply_delay_{0};
   bool is_dead_ = false;
 };
 

@@ -41,16 +41,28 @@ protected:
 template <class First, template <class...> class List, class... Rest>
 List<First, Rest...> with_first(List<Rest...>);
 
+/// A command without its `since`, because the versions of a run are not those of the structure.
+template <class C> struct unversioned {
+  using reply = typename C::reply;
+  C what = {};
+  template <class Archive> void serialize(Archive& archive) { archive(what); }
+};
+
+template <class... Cs> commands<unversioned<Cs>...> all_unversioned(commands<Cs...>);
+
 /// It is also a `tally`, so that the callers of a random run can use it.
 template <class Structure, class Model> struct modeled : testing::tally {
-  using commands = decltype(with_first<bump>(typename Structure::commands{}));
+  using commands = decltype(with_first<bump>(all_unversioned(typename Structure::commands{})));
   using queries = decltype(with_first<count>(typename Structure::queries{}));
   using tally::apply;
   using tally::query;
 
   static constexpr interval time_step = std::chrono::milliseconds{500};
 
-  template <command_of<Structure> C> typename C::reply apply(const C& what, applied_at at) {
+  modeled() { structure.use_version(Structure::machine_version); }
+
+  template <class C> typename C::reply apply(const unversioned<C>& sent, applied_at at) {
+    const auto& what = sent.what;
     const auto before = structure.freeze();
     const auto real = attempt([&] { return detail::apply_to(structure, what, at); });
     compare(typeid(C), real, attempt([&] { return detail::apply_to(model, what, at); }));

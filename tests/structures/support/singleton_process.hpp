@@ -4,6 +4,7 @@
 /// \file
 /// Runs a `singleton_runner` and a model of its actor beside a simulated node.
 
+#include <understudy/structures/contender_pool.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
 #include <understudy/structures/singleton_runner.hpp>
@@ -22,11 +23,12 @@
 namespace structure_support {
 
 /// The process of one node. It has the node's clock rate, and pauses and dies with the node.
-class singleton_process final : private understudy::structures::detail::singleton_driver {
+class singleton_process final : understudy::structures::detail::singleton_driver,
+                                understudy::structures::contender_driver {
   using locks = understudy::structures::locks<>;
   using holder_id = understudy::structures::holder_id;
   using fencing_token = understudy::structures::fencing_token;
-  using lease_call = understudy::structures::detail::lease_call;
+  using lease_call = understudy::structures::lease_call;
   using instant = understudy::instant;
 
 public:
@@ -34,11 +36,11 @@ public:
 
   /// `starts` receives the token of each run of the actor.
   singleton_process(simulation& run, understudy::member_id at, std::int64_t clock_permille,
+                    understudy::interval lease,
                     const understudy::structures::detail::singleton_times& times,
                     std::uint64_t seed, std::vector<fencing_token>& starts)
-      : node{at}, run_{run}, permille_{clock_permille},
-        request_{.key = "only", .lease = times.lease}, starts_{starts},
-        runner_{*this, times, seed} {
+      : node{at}, run_{run}, permille_{clock_permille}, request_{.key = "only", .lease = lease},
+        starts_{starts}, runner_{*this, times, seed}, who_{seed} {
     run.set_clock(node, clock_permille);
   }
 
@@ -54,6 +56,7 @@ public:
     }
     if (watches_)
       look_for_changes();
+    pool_.on_time(now());
     if (const auto wake = runner_.wake_time(); wake && *wake <= now())
       runner_.on_time(now());
   }
@@ -82,24 +85,38 @@ private:
       return;
     seen_ = holders.front().id;
     watches_ = false;
-    runner_.on_changes(std::vector{seen_}, now());
+    pool_.on_changes(std::vector{seen_}, now());
   }
 
   void send(holder_id who, const lease_call& call) override {
     CHECK_FALSE((call.what == lease_call::kind::release && actor_runs));
-    understudy::structures::detail::send_command<locks>(
-        request_, who, call, [&]<class Command>(const Command& what) {
+    understudy::structures::send_command<locks>(
+        request_, call, [&]<class Command>(const Command& what) {
           run_.submit(node, what, [this, who](const understudy::expected<understudy::reply>& got) {
             const auto reply = got.map([](const understudy::reply& encoded) {
-              return understudy::structures::detail::as_lease_reply(
+              return understudy::structures::as_lease_reply(
                   understudy::decode_reply<Command>(encoded.body).value(), encoded.index);
             });
-            mailbox_.emplace_back([this, who, reply] { runner_.on_result(who, reply, now()); });
+            mailbox_.emplace_back([this, who, reply] { pool_.on_result(who, reply, now()); });
           });
         });
   }
 
   void read_changes(std::optional<understudy::log_index>) override { watches_ = true; }
+
+  bool report(holder_id, const understudy::structures::contender& state) override {
+    runner_.on_lease(state, now());
+    return true;
+  }
+
+  void acquire_lock() override {
+    ++who_.value;
+    mailbox_.emplace_back([this] { pool_.add(who_, {.lease = request_.lease}, now()); });
+  }
+
+  void release_lock() override {
+    mailbox_.emplace_back([this] { pool_.release(who_, now()); });
+  }
 
   void start_actor(fencing_token token, instant held_until) override {
     CHECK_FALSE(std::exchange(actor_runs, true));
@@ -116,6 +133,7 @@ private:
   void finish(const understudy::expected<void>& how) override {
     CHECK_FALSE(result);
     result = how;
+    mailbox_.emplace_back([this] { pool_.drop(who_, now()); });
   }
 
   simulation& run_;
@@ -123,6 +141,8 @@ private:
   understudy::structures::lock_request<> request_;
   std::vector<fencing_token>& starts_;
   understudy::structures::detail::singleton_runner runner_;
+  holder_id who_;
+  understudy::structures::contender_pool pool_{*this};
   std::vector<std::function<void()>> mailbox_;
   instant held_until_ = instant::min();
   bool watches_ = false;

@@ -9,6 +9,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,10 +54,14 @@ template <class Structure> struct stepped {
   /// Replaces the state machine by one that is loaded from its snapshot.
   void reload() {
     machine = understudy::wire::decode<Structure>(understudy::wire::encode(machine).view()).value();
+    machine.use_version(version);
   }
+
+  void use_version(std::uint32_t next) { machine.use_version(version = next); }
 
   Structure machine = {};
   understudy::applied_at now = {};
+  std::uint32_t version = 1;
 };
 
 } // namespace structure_support

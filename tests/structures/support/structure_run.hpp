@@ -105,7 +105,7 @@ private:
 
   template <class Request> [[nodiscard]] static request_body request_for(const Request& what) {
     if constexpr (command_of<Request, Structure>)
-      return command{.body = encode_command<machine>(what)};
+      return command{.body = encode_command<machine>(unversioned<Request>{what})};
     else
       return query{.body = encode_query<machine>(what)};
   }

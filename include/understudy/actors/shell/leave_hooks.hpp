@@ -23,15 +23,18 @@ namespace understudy::detail {
 /// The actors of `node::before_leave`. Each receives `node_leaves` once. Thread-safe.
 class leave_hooks : public std::enable_shared_from_this<leave_hooks> {
 public:
+  /// Takes the place of an actor for work that must not wait for CAF's scheduler.
+  using weak_task = std::weak_ptr<std::function<void(interval)>>;
+
   /// An actor that is added during the leave receives its message at once, and delays nothing.
   void add(const any_actor& who, interval limit) {
-    std::unique_lock lock{mutex_};
-    if (has_begun_) {
-      lock.unlock();
-      return post_from_outside(who, node_leaves{});
-    }
-    std::erase_if(hooks_, [](const hook& one) { return !one.who.lock(); });
-    hooks_.push_back({caf::actor_cast<caf::weak_actor_ptr>(who), limit});
+    if (!try_to_add({caf::actor_cast<caf::weak_actor_ptr>(who), {}, limit}))
+      post_from_outside(who, node_leaves{});
+  }
+
+  void add(const weak_task& what, interval limit) {
+    if (const auto task = what.lock(); task && !try_to_add({{}, what, limit}))
+      (*task)(interval{0});
   }
 
   /// Calls `then` when each actor has replied, has ended, or has used its time. `limit` shortens
@@ -49,7 +52,7 @@ public:
     waiting_.push_back(std::move(then));
     lock.unlock();
     for (const auto& one : asked)
-      notify(system, detached, one.who.lock(), std::min(one.limit, limit));
+      notify(system, detached, one, std::clamp(std::min(one.limit, limit), limit_min, limit_max));
   }
 
 private:
@@ -58,16 +61,36 @@ private:
 
   struct hook {
     caf::weak_actor_ptr who;
+    weak_task task;
     interval limit;
   };
 
-  void notify(caf::actor_system& system, bool detached, any_actor who, interval limit) {
+  /// Returns false if the leave has begun.
+  bool try_to_add(hook added) {
+    const std::lock_guard lock{mutex_};
+    if (has_begun_)
+      return false;
+    std::erase_if(hooks_, [](const hook& one) { return !one.who.lock() && one.task.expired(); });
+    hooks_.push_back(std::move(added));
+    return true;
+  }
+
+  void notify(caf::actor_system& system, bool detached, const hook& one, interval limit) {
+    if (auto task = one.task.lock()) {
+      spawn_function(system, true,
+                     [all = shared_from_this(), task, limit](caf::event_based_actor*) {
+                       (*task)(limit);
+                       all->count_reply();
+                     });
+      return;
+    }
+    auto who = one.who.lock();
     if (!who)
       return count_reply();
     spawn_function(system, detached,
                    [all = shared_from_this(), to = caf::actor_cast<caf::actor>(std::move(who)),
                     limit](caf::event_based_actor* self) {
-                     ask(self, to, std::clamp(limit, limit_min, limit_max), node_leaves{})
+                     ask(self, to, limit, node_leaves{})
                          .then([all] { all->count_reply(); },
                                [all](const caf::error&) { all->count_reply(); });
                    });

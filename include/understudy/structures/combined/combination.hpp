@@ -24,6 +24,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -167,7 +168,8 @@ template <class M> struct combination {
                      .time_step = time_step_of<M>(),
                      .since_in = since_in,
                      .check = check,
-                     .name_of = name_of};
+                     .name_of = name_of,
+                     .outdated_in = outdated_in};
     for_each_in(version_of<M>, [&]<class Tag>(Tag) {
       const machine_kind& one = kind_of<typename Tag::machine>();
       if (Tag::number == wire::adopted_member)
@@ -178,6 +180,19 @@ template <class M> struct combination {
   }
 
 private:
+  [[nodiscard]] static std::vector<std::string> outdated_in(std::uint32_t version) {
+    std::vector<std::string> lines;
+    for_each_in(version, [&]<class Tag>(Tag) {
+      constexpr auto known = version_of<typename Tag::machine>;
+      constexpr auto needed = versions<Tag>::first_with(known);
+      if (is_structure<typename Tag::machine> && needed > version)
+        lines.push_back(outdated_line(member_text<Tag>(), versions<Tag>::in(version), known,
+                                      needed == no_version ? versions<Tag>::step_to_add_row(known)
+                                                           : step_to_use(needed)));
+    });
+    return lines;
+  }
+
   /// Fails unless the member has its version `needed` in the cluster's `version`.
   template <class Tag>
   [[nodiscard]] static expected<void> require(std::uint32_t needed, std::uint32_t version) {

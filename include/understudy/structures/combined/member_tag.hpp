@@ -19,11 +19,17 @@ namespace understudy {
 /// The base of a tag, which names a member: `struct shop : as_member<1, inventory> {};`
 ///
 /// Logs and snapshots contain `Number`, so it never changes. The tag itself may be renamed.
-template <std::uint16_t Number, class Machine> struct as_member {
+///
+/// The member begins with its version `First`. Give a member that was never released its newest
+/// version. After a release `First` never changes, and `raises_member` updates the member.
+template <std::uint16_t Number, class Machine, std::uint32_t First = 1> struct as_member {
+  static_assert(First >= 1 && First <= version_of<Machine>,
+                "the first version of a member must be from 1 to its `machine_version`");
   static_assert(Number >= 1 && Number <= 9'999, "the number of a member must be from 1 to 9,999");
 
   using machine = Machine;
   static constexpr std::uint16_t number = Number;
+  static constexpr std::uint32_t first_version = First;
 };
 
 /// The base of the tag for a state machine that was released by itself, up to version `Released`.
@@ -37,6 +43,7 @@ template <class Machine, std::uint32_t Released> struct adopted {
   using machine = Machine;
   static constexpr std::uint16_t number = wire::adopted_member;
   static constexpr std::uint32_t released = Released;
+  static constexpr std::uint32_t first_version = 1;
 };
 
 /// A command or query `R` of the member `Tag`, as a request of the combined machine.
@@ -84,9 +91,15 @@ concept copied_cheaply = requires(const M& machine) {
   { machine.freeze() } -> std::same_as<M>;
 };
 
+/// Returns the name of a tag as written in its source.
+template <class Tag> [[nodiscard]] const std::string& tag_name() {
+  static const auto* const name = new std::string{readable_name(typeid(Tag))}; // outlives all nodes
+  return *name;
+}
+
 /// Returns the human-readable name of a member.
 template <class Tag> [[nodiscard]] std::string member_text() {
-  return "member " + readable_name(typeid(Tag));
+  return "member " + tag_name<Tag>();
 }
 
 } // namespace detail

@@ -37,16 +37,23 @@ class typed_machine<M> final : public machine_port {
   template <class Tag> using versions = detail::member_versions<M, Tag>;
 
 public:
-  explicit typed_machine(M machine) : machine_{std::move(machine)} {}
+  explicit typed_machine(M machine) : machine_{std::move(machine)} {
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      if (Tag::first_version > 1)
+        detail::use_version_in(machine_.template member<Tag>(), Tag::first_version);
+    });
+  }
+
+  /// Takes a state machine whose members already have their versions for `version`.
+  typed_machine(M machine, std::uint32_t version)
+      : machine_{std::move(machine)}, version_{version} {}
 
   [[nodiscard]] const M& get() const { return machine_; }
 
   [[nodiscard]] const machine_kind& kind() const override { return kind_of<M>(); }
 
   [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
-    auto twin = std::make_unique<typed_machine>(machine_);
-    twin->version_ = version_;
-    return twin;
+    return std::make_unique<typed_machine>(machine_, version_);
   }
 
   [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
@@ -87,6 +94,20 @@ public:
       if (used.used < kind_of<typename Tag::machine>().sessions_since)
         results.reset(); // builds without the member's `end_session` have no results
       return results;
+    });
+  }
+
+  [[nodiscard]] bool needs_ticks() const override {
+    bool any = false;
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      any = any || detail::needs_ticks_in(machine_.template member<Tag>());
+    });
+    return any;
+  }
+
+  void measure(std::vector<resource_usage>& to) const override {
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      detail::measure_in(machine_.template member<Tag>(), {to, detail::tag_name<Tag>()});
     });
   }
 

@@ -10,8 +10,8 @@
 ///                                              understudy::raises_member<3, shop, 2>>;
 /// \endcode
 ///
-/// Without rows, a member has its version 1 in all versions of the cluster. So a newer build of a
-/// member behaves as before, until a row raises it. The adopted member has the cluster's version,
+/// Without rows, a member has its first version in all versions of the cluster. So a newer build of
+/// a member behaves as before, until a row raises it. The adopted member has the cluster's version,
 /// up to the version that it was released with. Append rows, and never change a released row.
 
 #include <understudy/machine.hpp>
@@ -26,22 +26,25 @@
 
 namespace understudy {
 
-/// The member `Tag` exists from the cluster's version `Cluster` on. It begins with its version 1.
+/// The member `Tag` exists from the cluster's version `Cluster` on, in its first version.
 template <std::uint32_t Cluster, class Tag> struct adds_member {
   using tag = Tag;
   static constexpr std::uint32_t cluster = Cluster;
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = Tag::first_version;
+  static constexpr bool adds = true;
 };
 
 /// The member `Tag` uses its version `Version` from the cluster's version `Cluster` on.
 template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises_member {
-  static_assert(Version >= 2, "a member begins with version 1, so raises_member begins with 2");
+  static_assert(Version > Tag::first_version,
+                "raises_member must name a version above the member's first version");
   static_assert(Version <= version_of<typename Tag::machine>,
                 "raises_member names a version above the member's `machine_version`");
 
   using tag = Tag;
   static constexpr std::uint32_t cluster = Cluster;
   static constexpr std::uint32_t version = Version;
+  static constexpr bool adds = false;
 };
 
 /// Lists `adds_member` and `raises_member`, in the order of the cluster's versions.
@@ -56,11 +59,12 @@ struct version_row {
   std::uint16_t member = 0;
   std::uint32_t cluster = 0;
   std::uint32_t version = 0;
+  bool adds = false;
 };
 
 template <class... Rows> constexpr auto rows_of(version_table<Rows...>) {
   return std::array<version_row, sizeof...(Rows)>{
-      version_row{Rows::tag::number, Rows::cluster, Rows::version}...};
+      version_row{Rows::tag::number, Rows::cluster, Rows::version, Rows::adds}...};
 }
 
 /// The versions of the member `Tag` in the combined machine `M`.
@@ -69,11 +73,11 @@ template <class M, class Tag> struct member_versions {
 
   /// Returns the member's version in a version of the cluster, or 0 before it is added.
   [[nodiscard]] static constexpr std::uint32_t in(std::uint32_t cluster) {
-    auto version = std::clamp<std::uint32_t>(adopted_through<Tag>, 1, cluster);
+    auto version = std::max(std::min(adopted_through<Tag>, cluster), Tag::first_version);
     for (const auto& row : rows) {
       if (row.member == Tag::number && row.cluster <= cluster)
         version = row.version;
-      else if (row.member == Tag::number && row.version == 1)
+      else if (row.member == Tag::number && row.adds)
         return 0;
     }
     return version;
@@ -81,7 +85,9 @@ template <class M, class Tag> struct member_versions {
 
   /// Returns the first version of the cluster that has the member's `version`, or `no_version`.
   [[nodiscard]] static constexpr std::uint32_t first_with(std::uint32_t version) {
-    if (version <= std::max(adopted_through<Tag>, in(1)))
+    if (version <= in(1))
+      return 1;
+    if (version <= adopted_through<Tag>)
       return version;
     for (const auto& row : rows)
       if (row.member == Tag::number && row.version >= version)
@@ -103,12 +109,19 @@ template <class M, class Tag> struct member_versions {
     return {.used = in(cluster), .known = version_of<typename Tag::machine>};
   }
 
+  /// Returns the change of `M` that gives the member its `version`.
+  [[nodiscard]] static std::string step_to_add_row(std::uint32_t version) {
+    const auto next = std::to_string(version_of<M> + 1);
+    return "add raises_member<" + next + ", " + tag_name<Tag>() + ", " + std::to_string(version)
+           + "> to the version table, and set machine_version to " + next;
+  }
+
   /// Returns the reason why a request that needs the member's `version` cannot run in `cluster`.
   [[nodiscard]] static std::string lack_of(std::uint32_t version, std::uint32_t cluster) {
     const auto needed = first_with(version);
     if (needed == no_version)
       return "the request needs version " + std::to_string(version) + " of " + member_text<Tag>()
-             + ": add raises_member to the version table";
+             + ": " + step_to_add_row(version);
     return "the request for " + member_text<Tag>() + " needs version " + std::to_string(needed)
            + " of the state machine, but its receiver uses version " + std::to_string(cluster);
   }

@@ -7,7 +7,8 @@
 /// In a quiet run all nodes apply the same commands from the first one on. A state machine that
 /// depends on the order of a hash table then gives the same results everywhere, until a node starts
 /// from a snapshot. So the rehearsal restores a second copy from a snapshot before each entry, and
-/// compares the replies and the states of both.
+/// compares the replies and the states of both. It also checks that entries leave the results of
+/// `freeze()` unchanged.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/machine_port.hpp>
@@ -20,8 +21,10 @@
 #include <understudy/testing/simulator/history.hpp>
 #include <understudy/wire/archive.hpp>
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -57,6 +60,23 @@ private:
   static constexpr std::uint64_t bytes_free = 64 << 20;
   static constexpr std::uint64_t bytes_per_entry = 16 << 10;
 
+  /// A result of `freeze()`, if the state machine has that function.
+  class frozen_copy {
+  public:
+    frozen_copy() = default;
+    explicit frozen_copy(const machine_port& of) : write_{of.freeze()} {}
+
+    [[nodiscard]] bool has_changed() const { return digest() != first_digest_; }
+
+  private:
+    [[nodiscard]] std::uint64_t digest() const {
+      return write_ ? digest_of(storage::encode_image(write_).view()) : 0;
+    }
+
+    std::function<void(wire::output_archive&)> write_;
+    std::uint64_t first_digest_ = digest();
+  };
+
   /// Applies an entry to a replica, and returns the result.
   [[nodiscard]] expected<bytes> apply(replica& to, log_index i) const {
     outbox out;
@@ -87,9 +107,16 @@ private:
       return machine_fault{"I4", "a snapshot " + after(i.previous())
                                      + " is read as another state: `serialize` leaves something "
                                        "out, or writes it in the order of a hash table"};
+    const frozen_copy newest{all_.machine()};
+    if (std::has_single_bit(i.value))
+      kept_ = newest;
     const auto result = apply(all_, i);
     if (auto fault = fault_of(all_, i))
       return fault;
+    if (newest.has_changed() || kept_.has_changed())
+      return machine_fault{"I4", "an earlier result of `freeze()` has changed " + after(i)
+                                     + ": it shares memory that the state machine writes, for "
+                                       "example through a stored pointer into a cow_map"};
     const bool same = apply(restored, i) == result;
     if (!same || restored.digest() != all_.digest())
       return machine_fault{"I4", "a node that starts from a snapshot has another "
@@ -158,7 +185,8 @@ private:
 
   const history& past_;
   const machine_port& machine_;
-  replica all_; ///< applies the log from its beginning
+  replica all_;      ///< applies the log from its beginning
+  frozen_copy kept_; ///< outlives many entries, as a slow snapshot or a view does
   std::uint64_t spent_ = 0;
 };
 
