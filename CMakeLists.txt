@@ -62,6 +62,7 @@ if(UNDERSTUDY_CAF)
 endif()
 
 include(UnderstudyCompiled)
+include(UnderstudyService)
 
 # --- Our own programs -------------------------------------------------------------------------
 

@@ -3,7 +3,8 @@
 // Sends admin requests, reads and writes to nodes of the program `node`, for operators and scripts.
 // docs/operating.md is the manual.
 
-#include "node/http/token_file.hpp"
+#include <understudy/http/token_file.hpp>
+
 #include "nodectl/commands.hpp"
 #include "nodectl/http_admin_client.hpp"
 #include "nodectl/key_commands.hpp"
@@ -29,7 +30,7 @@ std::size_t terminal_rows() {
 
 exit_code run(const options& told) {
   const auto tokens = told.token_file.empty() ? std::vector<std::string>(1)
-                                              : node_program::read_token_file(told.token_file);
+                                              : understudy::web::read_token_file(told.token_file);
   if (!tokens) {
     std::cerr << "nodectl: " << tokens.error().detail << '\n';
     return exit_code::bad_options;

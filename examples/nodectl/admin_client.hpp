@@ -4,9 +4,10 @@
 /// \file
 /// The interface through which nodectl sends requests to nodes. Tests replace it.
 
+#include <understudy/admin/admin_table.hpp>
+
 #include <nlohmann/json.hpp>
 
-#include "../node/admin/admin_table.hpp"
 #include "json_text.hpp"
 
 #include <chrono>
@@ -37,7 +38,7 @@ struct request {
 
 /// Returns the request of a command in `admin_table`, without arguments.
 [[nodiscard]] inline request plain_request(std::string_view command) {
-  const auto* row = node_program::find_admin_request(command);
+  const auto* row = understudy::web::find_admin_request(command);
   return row ? request{row->method, row->path()} : request{};
 }
 

@@ -22,6 +22,7 @@
 #include <ctime>
 #include <ostream>
 #include <string>
+#include <vector>
 
 namespace nodectl {
 
@@ -43,9 +44,9 @@ namespace detail {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
 }
 
-/// Returns the rows that `verify` prints. `data` must name a cluster.
+/// Returns the rows that `verify` prints, and then `rows`. `data` must name a cluster.
 [[nodiscard]] inline std::string contents_table(const understudy::remains& data,
-                                                const node_program::key_value::totals& size) {
+                                                std::vector<std::vector<std::string>> rows) {
   const auto roster = data.members().content;
   std::string source = std::to_string(data.node.value);
   std::string voters;
@@ -60,15 +61,13 @@ namespace detail {
   auto end = last_entry_of(data);
   if (data.committed < data.last().index)
     end += "; entries after " + std::to_string(data.committed.value) + " may be uncommitted";
-  return table({{"cluster", std::to_string(roster->cluster.value)},
-                {"taken from", source},
-                {"taken at", date_text(data.taken)},
-                {"voters", voters},
-                {"listeners", listeners.empty() ? "none" : listeners},
-                {"ends with", end},
-                {"table version", std::to_string(roster->machine_version)},
-                {"keys", std::to_string(size.keys)},
-                {"bytes", std::to_string(size.bytes)}});
+  rows.insert(rows.begin(), {{"cluster", std::to_string(roster->cluster.value)},
+                             {"taken from", source},
+                             {"taken at", date_text(data.taken)},
+                             {"voters", voters},
+                             {"listeners", listeners.empty() ? "none" : listeners},
+                             {"ends with", end}});
+  return table(rows);
 }
 
 } // namespace detail
@@ -82,22 +81,20 @@ namespace detail {
   const auto data = understudy::open_remains(path, progress.of("checking"));
   if (!data)
     return tl::unexpected{data.error()};
-  if (!data->members().content)
-    return understudy::fail(understudy::errc::invalid_option,
-                            path + ": has no data, because its node had not entered a cluster");
   understudy::replica state{understudy::make_port<store_machine>()};
-  understudy::expected<void> read;
-  auto why = understudy::thrown_by([&] { read = replay(*data, state, progress.of("rebuilding")); });
-  if (!read)
-    return tl::unexpected{read.error()};
-  if (state.stopped())
-    why = state.stopped()->why;
-  if (why)
-    return understudy::fail(understudy::errc::machine_stopped,
-                            path + ": this release cannot rebuild the table: " + *why);
+  const auto done = rebuild(*data, path, state, "table", progress.of("rebuilding"));
+  if (!done && done.error().code != understudy::errc::service_mismatch)
+    return tl::unexpected{done.error()};
+  const auto version = std::to_string(data->members().content->machine_version);
+  if (!done)
+    return detail::contents_table(*data,
+                                  {{"service", printable(data->service)}, {"version", version}})
+           + "nodectl did not rebuild the state; run the service with --understudy.verify=FILE\n";
   const auto& all = understudy::machine_in<store_machine>(state.machine());
-  return detail::contents_table(
-      *data, all.member<node_program::table_member>().query(node_program::key_value::size{}));
+  const auto size = all.member<node_program::table_member>().query(node_program::key_value::size{});
+  return detail::contents_table(*data, {{"table version", version},
+                                        {"keys", std::to_string(size.keys)},
+                                        {"bytes", std::to_string(size.bytes)}});
 }
 
 } // namespace nodectl

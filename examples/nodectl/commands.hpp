@@ -4,6 +4,7 @@
 /// \file
 /// Executes the admin commands of nodectl: chooses the nodes to ask, and prints their replies.
 
+#include <understudy/admin/admin_table.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/recovery/remains_draft.hpp>
@@ -12,7 +13,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "../node/admin/admin_table.hpp"
 #include "admin_client.hpp"
 #include "backup_contents.hpp"
 #include "events.hpp"
@@ -44,7 +44,7 @@ public:
 
   [[nodiscard]] exit_code run() {
     const auto& c = told_.command;
-    if (const auto* row = node_program::find_admin_request(c, !told_.settings.is_null()))
+    if (const auto* row = understudy::web::find_admin_request(c, !told_.settings.is_null()))
       return told_.node.empty() ? send(*row, told_.addresses) : send_to_named_node(*row);
     if (c == "top")
       return show_top(told_, nodes_, out_, height_);
@@ -56,12 +56,12 @@ public:
   }
 
 private:
-  using admin_request = node_program::admin_request;
+  using admin_request = understudy::web::admin_request;
 
   /// Sends an admin request, and presents the reply in the view of its row.
   exit_code send(const admin_request& row, const std::vector<std::string>& places) {
     using nlohmann::json;
-    using node_program::reply_view;
+    using understudy::web::reply_view;
     const auto what = request_of(row);
     const auto print = [&](auto text_of) {
       return ask_until_answered(places, what, [&](const json& said) {
@@ -155,7 +155,7 @@ private:
   }
 
   exit_code events(request what) {
-    const bool follows = std::erase(what.query, node_program::name_value{"follow", "true"}) > 0;
+    const bool follows = std::erase(what.query, understudy::web::name_value{"follow", "true"}) > 0;
     const auto histories = ask_all(what);
     event_printer printer{out_, err_};
     printer.print(histories);

@@ -5,12 +5,12 @@
 #include "http_admin_client.hpp"
 
 #include <understudy/core/protocol_version.hpp>
+#include <understudy/http/beast/stream.hpp>
+#include <understudy/http/http_target.hpp>
 #include <understudy/security/openssl.hpp>
 
 #include <nlohmann/json.hpp>
 
-#include "../node/http/beast/stream.hpp"
-#include "../node/http/http_target.hpp"
 #include "admin_address.hpp"
 #include <boost/asio/io_context.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
@@ -140,7 +140,7 @@ private:
   }
 
   asio::io_context context_{1};
-  node_program::http_stream stream_{tcp::socket{context_}};
+  understudy::web::http_stream stream_{tcp::socket{context_}};
   std::size_t transferred_ = 0; ///< by the last operation
 };
 
@@ -187,7 +187,7 @@ private:
       return asked_.on_stream(part);
     if (is_file())
       return asked_.on_file(part, std::max(number_in("Content-Length"),
-                                           number_in(node_program::estimated_length_header)));
+                                           number_in(understudy::web::estimated_length_header)));
     body_ += part;
     return body_.size() <= body_bytes_max;
   }
@@ -228,7 +228,7 @@ private:
 };
 
 std::string text_of(const request& what, const admin_address& to, const std::string& token) {
-  auto text = what.method + ' ' + node_program::target_text({what.path, what.query})
+  auto text = what.method + ' ' + understudy::web::target_text({what.path, what.query})
               + " HTTP/1.1\r\nHost: " + host_and_port(to.at)
               + "\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
               + std::to_string(what.body.size()) + "\r\n";
@@ -237,8 +237,8 @@ std::string text_of(const request& what, const admin_address& to, const std::str
   for (const auto& [name, value] : what.headers)
     text += name + ": " + value + "\r\n";
   if (what.on_file)
-    text += std::string{"Accept: "} + node_program::remains_type_2 + ", */*\r\n"
-            + node_program::protocol_header + ": " + std::to_string(understudy::protocol_newest)
+    text += std::string{"Accept: "} + understudy::web::remains_type_2 + ", */*\r\n"
+            + understudy::web::protocol_header + ": " + std::to_string(understudy::protocol_newest)
             + "\r\n";
   return text + "\r\n" + what.body;
 }

@@ -54,7 +54,7 @@ inline CLI::Option* add_number(CLI::App& command, const char* name,
     const auto read = std::from_chars(text.data(), end, to.emplace());
     if (read.ec != std::errc{} || read.ptr != end)
       throw CLI::ValidationError{name, "must be an unsigned 64-bit integer, but is "
-                                           + node_program::detail::in_quotes(text)};
+                                           + understudy::web::in_quotes(text)};
   };
   return command.add_option_function<std::string>(name, set, help)->type_name("N");
 }
@@ -107,7 +107,7 @@ inline void read_key_arguments(std::string_view command, key_options& o,
     if (auto data = unescaped(text))
       text = std::move(*data);
     else
-      found.push_back("--escaped: each backslash in " + node_program::detail::in_quotes(text)
+      found.push_back("--escaped: each backslash in " + understudy::web::in_quotes(text)
                       + R"( must begin \xNN)");
   };
   if (o.is_escaped)

@@ -4,6 +4,7 @@
 /// \file
 /// The command line of nodectl.
 
+#include <understudy/admin/admin_table.hpp>
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/setting_table.hpp>
 #include <understudy/version.hpp>
@@ -11,7 +12,6 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "../node/admin/admin_table.hpp"
 #include "../node/process/command_line.hpp"
 #include "../node/process/program_options.hpp"
 #include "admin_address.hpp"
@@ -36,16 +36,16 @@ struct options {
   std::string authority = {}; ///< path of the certificates that are trusted for https
   std::string token_file = {};
   std::string command = {};
-  std::vector<node_program::name_value> query = {}; ///< the arguments of an admin request
-  std::string node = {};                            ///< name or id of the node to ask; may be empty
-  std::string file = {};                            ///< of `save`, `backup`, `verify` and `restore`
-  std::vector<std::string> paths = {};              ///< files and directories for `recover`
-  nlohmann::ordered_json settings = {};             ///< the settings to change; null: none
-  bool replace = false;                             ///< `backup` may replace its file
-  std::string program = {};                         ///< for `restore`; empty: search beside nodectl
-  std::vector<std::string> node_options = {};       ///< for `restore`
-  double interval = 1;                              ///< seconds between two tables of `top`
-  std::uint32_t count = 0;                          ///< ends `top` and `watch`; 0: no limit
+  std::vector<understudy::web::name_value> query = {}; ///< the arguments of an admin request
+  std::string node = {};                      ///< name or id of the node to ask; may be empty
+  std::string file = {};                      ///< of `save`, `backup`, `verify` and `restore`
+  std::vector<std::string> paths = {};        ///< files and directories for `recover`
+  nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
+  bool replace = false;                       ///< `backup` may replace its file
+  std::string program = {};                   ///< for `restore`; empty: search beside nodectl
+  std::vector<std::string> node_options = {}; ///< for `restore`
+  double interval = 1;                        ///< seconds between two tables of `top`
+  std::uint32_t count = 0;                    ///< ends `top` and `watch`; 0: no limit
   key_options keys = {};
 
   /// Returns the option that has `addresses`.
@@ -68,7 +68,7 @@ struct command_line {
 
 namespace detail {
 
-using node_program::detail::in_quotes;
+using understudy::web::in_quotes;
 
 inline constexpr double timeout_max = 60; // the maximum that a node accepts
 
@@ -158,14 +158,14 @@ inline void check_address(const std::string& text, const options& o,
 /// Returns one text for each invalid option.
 [[nodiscard]] inline std::vector<std::string> complaints(const options& o) {
   std::vector<std::string> found;
-  const auto* row = node_program::find_admin_request(o.command);
+  const auto* row = understudy::web::find_admin_request(o.command);
   if (o.addresses.empty() && (row || o.command == "top"))
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
   if (o.addresses.empty() && is_key_command(o.command))
     found.emplace_back("--http is missing; set it to the HOST:PORT of a node's HTTP API");
   for (const auto& at : o.addresses)
     check_address(at, o, found);
-  node_program::detail::check_file("--authority", o.authority, found);
+  understudy::web::check_file("--authority", o.authority, found);
   if (!(o.interval >= 0.1 && o.interval <= 3'600))
     found.push_back("--interval must be from 0.1 to 3600 seconds, but is "
                     + std::to_string(o.interval));
@@ -208,8 +208,9 @@ inline void check_address(const std::string& text, const options& o,
 }
 
 /// Adds the argument for a parameter of an admin request. Its values go to `o.query`.
-inline void add_parameter(CLI::App& command, const node_program::admin_parameter& p, options& o) {
-  using node_program::parameter_kind;
+inline void add_parameter(CLI::App& command, const understudy::web::admin_parameter& p,
+                          options& o) {
+  using understudy::web::parameter_kind;
   const auto add = [&](const std::string& value) { o.query.emplace_back(p.name, value); };
   const auto add_name = [add](const std::string& name) {
     if (!name.empty())
@@ -247,8 +248,8 @@ inline void add_file(CLI::App& command, const char* help, options& o) {
 
 /// Adds a command for each row of the table. A row with settings extends an earlier row's command.
 inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::string>& settings) {
-  using node_program::reply_view;
-  for (const auto& row : node_program::admin_table()) {
+  using understudy::web::reply_view;
+  for (const auto& row : understudy::web::admin_table()) {
     auto& command = row.takes_settings ? *app.get_subcommand(row.command_name())
                                        : *app.add_subcommand(row.command_name(), row.command.help);
     for (const auto& parameter : row.parameters)

@@ -34,7 +34,11 @@ namespace nodectl {
 /// `node --recover` restores or fails, whereas `node --restore` may resume from its directory.
 [[nodiscard]] inline understudy::failure become_founder(const options& told) {
   const auto names_directory = [](const std::string& word) {
-    return word.starts_with("--data") || word.starts_with("--config");
+    return word.starts_with("--data") || word.starts_with("--config")
+           || word.starts_with("--understudy.directory");
+  };
+  const auto is_for_service = [](const std::string& word) {
+    return word.starts_with("--understudy.") || word.starts_with("--config-file");
   };
   if (std::ranges::none_of(told.node_options, names_directory))
     return {
@@ -42,6 +46,8 @@ namespace nodectl {
         "add --data DIR or --config FILE; otherwise the restored data would end with the process"};
   std::vector<std::string> words{told.program.empty() ? node_program_path() : told.program,
                                  "--recover", told.file};
+  if (std::ranges::any_of(told.node_options, is_for_service))
+    words = {words.front(), "--understudy.recover=" + told.file};
   words.insert(words.end(), told.node_options.begin(), told.node_options.end());
   std::vector<char*> arguments;
   for (auto& word : words)

@@ -4,9 +4,9 @@
 /// \file
 /// Shows the table of nodes repeatedly, for `nodectl top`.
 
+#include <understudy/admin/event_log.hpp>
 #include <understudy/core/text_file.hpp>
 
-#include "../node/process/log.hpp"
 #include "admin_client.hpp"
 #include "options.hpp"
 #include "tables.hpp"
@@ -65,9 +65,9 @@ struct top_page {
       all.push_back(std::move(got.body));
     else
       complaints += complaint_about(told.addresses[i], got);
-  return {node_program::as_utc(std::chrono::system_clock::now()) + "  " + std::to_string(all.size())
-              + " of " + std::to_string(replies.size()) + " addresses reply\n" + status_table(all)
-              + complaints,
+  return {understudy::web::as_utc(std::chrono::system_clock::now()) + "  "
+              + std::to_string(all.size()) + " of " + std::to_string(replies.size())
+              + " addresses reply\n" + status_table(all) + complaints,
           !all.empty()};
 }
 

@@ -25,7 +25,7 @@ struct inventory {
   template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 using stock_changes = understudy::change_batch<inventory>;
-UNDERSTUDY_MESSAGES(shop_messages, inventory::restock, stock_changes)
+UNDERSTUDY_MESSAGES_OF(shop_messages, inventory)
 
 struct shop_config : understudy::networked_config {
   shop_config() { understudy::add_options(*this); }

@@ -362,7 +362,7 @@ template <class M, class Q>
     return machine.query(what);
 }
 
-// The next four functions take a request from the lists of `M` itself, and not of its members.
+// A function `..._in_list` takes a request of `M` itself, and not of its members.
 
 template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encoded) {
   constexpr auto all = commands_traits<M>::versions();
@@ -373,10 +373,9 @@ template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encode
                                  : std::numeric_limits<std::uint32_t>::max();
 }
 
-template <class M> [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
-  if (since_in_list<M>(encoded) > version_of<M>)
-    return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
-  const auto check = []<class C>(const C& what) -> expected<bool> {
+/// Calls the `check` of `M` for a command, if it has one.
+template <class M> struct command_checker {
+  template <class C> expected<void> operator()([[maybe_unused]] const C& what) const {
     if constexpr (requires { M::check(what); }) {
       try {
         if (std::optional<std::string> why = M::check(what))
@@ -387,13 +386,28 @@ template <class M> [[nodiscard]] expected<void> check_in_list(const bytes& encod
         return fail(errc::rejected, "check threw");
       }
     }
-    return true;
-  };
-  const typename M::commands list{};
-  if (auto checked = dispatch<bool>(list, encoded.view(), "command", version_of<M>, check);
-      !checked)
-    return tl::unexpected<failure>{std::move(checked.error())};
-  return {};
+    return {};
+  }
+};
+
+/// A caller that has encoded the command names its type `C`, and compiles no other command.
+template <class M, class C = void>
+[[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
+  if (since_in_list<M>(encoded) > version_of<M>)
+    return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
+  command_checker<M> check;
+  if constexpr (std::is_void_v<C>)
+    return dispatch<void>(typename M::commands{}, encoded.view(), "command", version_of<M>, check);
+  else
+    return read_and_use<void, C>(*wire::split_request(encoded.view()), "command", check);
+}
+
+/// `check_command` for the result of `encode_command<M, C>`.
+template <class M, class C> [[nodiscard]] expected<void> check_as(const bytes& encoded) {
+  if constexpr (combined_machine<M>)
+    return combination<M>::template check_as<C>(encoded);
+  else
+    return check_in_list<M, C>(encoded);
 }
 
 template <class M> [[nodiscard]] std::string name_in_list(const bytes& encoded) {

@@ -115,6 +115,12 @@ public:
         [](const node_body& body, auto then) { body.open_remains(std::move(then)); });
   }
 
+  /// See `node::backup`.
+  auto backup(interval limit = std::chrono::seconds{30}) const {
+    return this->template ask<remains>(
+        [limit](const node_body& body, auto then) { body.backup(limit, std::move(then)); });
+  }
+
   /// See `node::journal`.
   auto journal() const {
     return this->template ask<std::vector<journal_line>>(
@@ -246,6 +252,12 @@ public:
   /// Returns the same data as `look_at_remains`, but leaves it in the node's files. The files keep
   /// their disk space while the result exists. `save_remains` writes it with little memory.
   future_of<remains> open_remains() const { return this->body().open_remains(); }
+
+  /// Returns committed data with every write that was acknowledged before this call, as
+  /// `open_remains` does. It needs a leader, and waits up to `limit` for this node to catch up.
+  future_of<remains> backup(interval limit = std::chrono::seconds{30}) const {
+    return this->body().backup(limit);
+  }
 
   /// Returns this node's newest decisions about seats, with their reasons, oldest first.
   future_of<std::vector<journal_line>> journal() const { return this->body().journal(); }

@@ -13,6 +13,7 @@
 #include <understudy/node.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/recovery/survivors.hpp>
+#include <understudy/remote_client.hpp>
 #include <understudy/transport/config_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/version.hpp>

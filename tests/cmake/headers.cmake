@@ -20,6 +20,8 @@ add_custom_target(headers_alone)
 understudy_headers_alone(pure_headers_alone understudy::pure ${understudy_pure_headers})
 if(UNDERSTUDY_CAF)
   understudy_headers_alone(caf_headers_alone understudy::understudy ${understudy_caf_headers})
+  understudy_headers_alone(service_headers_alone understudy::service
+    ${understudy_http_headers} ${understudy_service_headers})
 endif()
 
 # Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's
@@ -48,4 +50,10 @@ if(UNDERSTUDY_CAF)
     "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
   set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
+
+  add_test(NAME headers.light_service COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -M
+    ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
+    "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
+  set_tests_properties(headers.light_service PROPERTIES
+    FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/")
 endif()

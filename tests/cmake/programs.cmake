@@ -44,11 +44,9 @@ function(understudy_tests program library)
 endfunction()
 
 # understudy_with_examples(<program>) lets tests include the headers of examples/, and the manual.
-include("${PROJECT_SOURCE_DIR}/examples/node/admin/admin_table.cmake")
-include("${PROJECT_SOURCE_DIR}/examples/node/http/http_server.cmake")
 function(understudy_with_examples program)
   target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
-  target_link_libraries(${program} PRIVATE node_admin_table node_http_server
+  target_link_libraries(${program} PRIVATE understudy::compiled_http
     understudy::httplib CLI11::CLI11)
   target_compile_definitions(${program} PRIVATE "UNDERSTUDY_DOCS=\"${PROJECT_SOURCE_DIR}/docs\"")
 endfunction()

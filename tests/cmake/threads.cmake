@@ -12,10 +12,10 @@ understudy_tests(test_threads understudy_compiled_pure
   transport/blocking_call_test.cpp)
 
 understudy_tests(test_http understudy_compiled_pure
-  examples/http_framing_test.cpp
-  examples/http_server_test.cpp
-  examples/in_workers_test.cpp
-  examples/io_loop_test.cpp
+  http/http_framing_test.cpp
+  http/http_server_test.cpp
+  admin/in_workers_test.cpp
+  http/io_loop_test.cpp
   examples/nodectl_test.cpp)
 understudy_with_examples(test_http)
 

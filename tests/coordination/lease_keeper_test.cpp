@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/singleton.hpp>
 

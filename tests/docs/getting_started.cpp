@@ -76,8 +76,8 @@ int main() {
     std::cout << now.value_or(0) << " apples\n";
   });
 
-  const auto client = understudy::spawn_client<inventory>(
-      system, {*seed}, {}, 0, understudy::over_tcp({.certificates = *ours}));
+  const auto client = understudy::connect_client<inventory>(
+      system, {.seeds = {"a.example:7000"}, .tcp = {.certificates = *ours}});
   if (!left || !roughly || !client)
     return 1;
 

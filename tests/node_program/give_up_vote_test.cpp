@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <doctest/doctest.h>
+#include <understudy/admin/give_up_vote.hpp>
 
-#include <node/admin/give_up_vote.hpp>
+#include <doctest/doctest.h>
 
 #include <chrono>
 #include <optional>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_faults.hpp>
+#include <understudy/http/http_server.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
 #include <httplib.h>
-#include <node/http/http_server.hpp>
 #include <node/process/node_options.hpp>
 #include <node/store/http_api.hpp>
 #include <node/store/node_service.hpp>

@@ -22,13 +22,19 @@ understudy_consumer(consume_pure pure)
 if(NOT UNDERSTUDY_CAF)
   return()
 endif()
-add_dependencies(system_tests understudy_compiled)
+add_dependencies(system_tests understudy_compiled_service)
 understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
 understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run" ${PROJECT_VERSION}
   -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
+if(TARGET node)
+  understudy_system_test(install.starter 600 "${tests}/install/starter" $<TARGET_FILE_DIR:node>
+    -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
+    "-DCMAKE_PREFIX_PATH=${stage}")
+  set_tests_properties(install.starter PROPERTIES FIXTURES_REQUIRED stage PROCESSORS 2)
+endif()
 
 if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
   return()

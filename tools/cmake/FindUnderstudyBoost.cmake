@@ -1,5 +1,4 @@
-# Finds the headers of Boost.Beast and Asio. Only the programs node and nodectl use them. This
-# module is never installed.
+# Finds the headers of Boost.Beast and Asio. Only the component `service` and the programs use them.
 #
 # Defines the target understudy::boost.
 

@@ -55,6 +55,15 @@ foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing un
   endif()
 endforeach()
 
+if(TARGET understudy_compiled_http)
+  target_link_libraries(understudy_compiled_http PRIVATE $<BUILD_INTERFACE:understudy_dev>)
+  understudy_reuse_code(understudy_compiled_http understudy_compiled_pure)
+endif()
+if(TARGET understudy_compiled_service)
+  target_link_libraries(understudy_compiled_service PRIVATE $<BUILD_INTERFACE:understudy_dev>)
+  understudy_reuse_code(understudy_compiled_service understudy_compiled)
+endif()
+
 # Examples share only the header that they all include, so that a missing include stays an error.
 if(UNDERSTUDY_CAF)
   understudy_shared_headers(understudy_public_code understudy/understudy.hpp)

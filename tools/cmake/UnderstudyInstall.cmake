@@ -14,6 +14,11 @@ if(UNDERSTUDY_CAF)
   install(TARGETS understudy understudy_compiled EXPORT understudyTargets FILE_SET HEADERS)
   install(EXPORT understudyTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
 endif()
+if(TARGET understudy_service) # and only the users of this set need Boost
+  install(TARGETS understudy_http understudy_compiled_http understudy_service
+    understudy_compiled_service EXPORT understudyServiceTargets FILE_SET HEADERS)
+  install(EXPORT understudyServiceTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
+endif()
 
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/understudyConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/understudyConfig.cmake" INSTALL_DESTINATION "${_package_dir}")
@@ -24,6 +29,7 @@ install(FILES
   "${PROJECT_BINARY_DIR}/understudyConfig.cmake"
   "${PROJECT_BINARY_DIR}/understudyConfigVersion.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyCAF.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyBoost.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyXxhash.cmake"
   DESTINATION "${_package_dir}")
 

@@ -1,4 +1,4 @@
-# Lists the headers without CAF in understudy_pure_headers, and the rest in understudy_caf_headers.
+# Lists the headers of each kind of module in understudy_<kind>_headers.
 # A header is named as in an #include, so that the project's location cannot affect a pattern.
 # Reads the modules from rooms.txt into understudy_rooms and understudy_<room>_kind.
 
@@ -10,21 +10,22 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
 
 set(understudy_rooms "")
 foreach(_row IN LISTS _rows)
-  if(NOT _row MATCHES "^([a-z_.]+) +(pure|caf)( |$)")
-    message(FATAL_ERROR "tools/cmake/rooms.txt: not 'module pure|caf modules...': ${_row}")
+  if(NOT _row MATCHES "^([a-z_.]+) +(pure|caf|http|service)( |$)")
+    message(FATAL_ERROR "tools/cmake/rooms.txt: not 'module kind modules...': ${_row}")
   endif()
   list(APPEND understudy_rooms ${CMAKE_MATCH_1})
   set(understudy_${CMAKE_MATCH_1}_kind ${CMAKE_MATCH_2})
 endforeach()
 
 understudy_glob(_headers "${_include}" RECURSE *.hpp)
-set(understudy_pure_headers "")
-set(understudy_caf_headers "")
+foreach(_kind IN ITEMS pure caf http service)
+  set(understudy_${_kind}_headers "")
+endforeach()
 foreach(_header IN LISTS _headers)
   string(REGEX REPLACE "/.*" "" _room "${_header}")
   # A module without a row counts as a CAF module. The style test reports the missing row.
-  if(understudy_${_room}_kind STREQUAL "pure")
-    list(APPEND understudy_pure_headers "understudy/${_header}")
+  if(understudy_${_room}_kind)
+    list(APPEND understudy_${understudy_${_room}_kind}_headers "understudy/${_header}")
   else()
     list(APPEND understudy_caf_headers "understudy/${_header}")
   endif()

@@ -4,7 +4,6 @@
 /// \file
 /// The node program's command line and configuration file.
 
-#include <understudy/core/nearest_name.hpp>
 #include <understudy/version.hpp>
 
 #include <CLI/CLI.hpp>
@@ -20,14 +19,6 @@
 #include <vector>
 
 namespace node_program {
-
-/// The exit codes. --help and docs/operating.md also list them.
-enum class exit_code : int {
-  left = 0,         ///< the node stopped or left as requested, or the program only printed text
-  undone = 1,       ///< the node stopped with an unfinished step, which the log names
-  bad_options = 2,  ///< the options are invalid, and nothing was started
-  cannot_start = 3, ///< a port, a directory or a similar resource is unusable
-};
 
 /// The parsed command line: options to run with, or a text to print before the program ends.
 struct command_line {
@@ -94,11 +85,6 @@ EXIT STATUS
 
 docs/operating.md is the complete manual.
 )";
-
-[[nodiscard]] inline std::string host_name() {
-  std::array<char, 256> name{};
-  return ::gethostname(name.data(), name.size() - 1) == 0 && name[0] != '\0' ? name.data() : "node";
-}
 
 inline void add_cluster_options(CLI::App& app, program_options& o) {
   const std::string group = "Cluster";
@@ -265,9 +251,7 @@ inline void add_service_options(CLI::App& app, program_options& o) {
 
 /// Returns the host at which other nodes reach this node, or the host name if they cannot.
 [[nodiscard]] inline std::string advertised_host(const program_options& o) {
-  const auto at
-      = understudy::protocol::parse_host_and_port(o.advertise.empty() ? o.listen : o.advertise);
-  return at ? at->host : detail::host_name();
+  return host_in(o.advertise.empty() ? o.listen : o.advertise);
 }
 
 /// Reads the command line, and the configuration file if `--config` is set.
@@ -312,7 +296,7 @@ inline void add_service_options(CLI::App& app, program_options& o) {
   if (result.over || result.metrics_help)
     return result;
   if (o.name.empty())
-    o.name = detail::host_name();
+    o.name = host_name();
   std::string text;
   for (const auto& complaint : complaints(o))
     text += "node: " + complaint + '\n';

@@ -4,9 +4,6 @@
 /// \file
 /// Sets options of the command line from a configuration file.
 
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/core/text_file.hpp>
-
 #include <CLI/CLI.hpp>
 
 #include "config_parser.hpp"
@@ -55,12 +52,11 @@ inline void read_config_file(CLI::App& app, const std::string& path) {
   const auto set = [&](const config_setting& setting) {
     const auto& key = setting.key;
     if (!is_set.contains(key))
-      throw CLI::ConfigError{"unknown key " + detail::in_quotes(key)
-                             + understudy::hint_at(key, names)};
+      throw CLI::ConfigError{"unknown key " + in_quotes(key) + understudy::hint_at(key, names)};
     auto& option = *app.get_option("--" + key);
     const auto [earlier, is_first] = lines.emplace(key, setting.line);
     if (!is_first && option.get_expected_max() <= 1)
-      throw CLI::ConfigError{detail::in_quotes(key) + " is already set in line "
+      throw CLI::ConfigError{in_quotes(key) + " is already set in line "
                              + std::to_string(earlier->second)};
     if (!is_set[key])
       detail::set_option(option, setting);

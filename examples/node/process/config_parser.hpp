@@ -65,7 +65,7 @@ private:
 
   [[noreturn]] void reject(const std::string& why) const { throw bad_config{line_, why}; }
 
-  static std::string shown(std::string_view text) { return detail::in_quotes(text); }
+  static std::string shown(std::string_view text) { return in_quotes(text); }
 
   [[nodiscard]] bool next_is_one_of(std::string_view characters) const {
     return !left_.empty() && characters.find(left_.front()) != std::string_view::npos;

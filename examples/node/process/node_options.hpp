@@ -2,18 +2,19 @@
 #pragma once
 
 /// \file
-/// Converts the program's options to the node's options.
+/// Converts the program's options to those of a service.
 
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/credentials.hpp>
+#include <understudy/service.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
 #include "../store/key_value.hpp"
 #include "../store/service.hpp"
-#include "program_options.hpp"
+#include "command_line.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -68,14 +69,11 @@ struct trust {
 
 /// Returns the node's options. `from` must be valid, as checked by `complaints`.
 [[nodiscard]] inline understudy::expected<understudy::node_options>
-make_node_options(const program_options& from, const trust& trusted,
-                  understudy::load_hook on_loading = {}) {
+make_node_options(const program_options& from, const trust& trusted) {
   understudy::node_options made{.name = from.name,
                                 .found = from.found,
                                 .expect = static_cast<std::uint32_t>(from.expect),
                                 .directory = from.data,
-                                .on_loading = std::move(on_loading),
-                                .log = {},
                                 .rejoin = true};
   made.zone = from.zone;
   made.listener = from.listener;
@@ -88,14 +86,6 @@ make_node_options(const program_options& from, const trust& trusted,
   made.watch_reserve_bytes = watch_backlog_bytes;
   if (from.leave_limit > 0)
     made.monitor.leave_limit = seconds(from.leave_limit);
-  if (from.expect > 0) { // the nodes choose the one that restores
-    made.restore = from.restore;
-  } else if (!from.recover.empty()) {
-    auto left = understudy::open_remains(from.recover, made.on_loading);
-    if (!left)
-      return tl::unexpected<understudy::failure>{std::move(left.error())};
-    made.recover = std::move(*left);
-  }
   if (from.listen.empty())
     return made;
   for (const auto& place : from.seeds) {
@@ -106,6 +96,33 @@ make_node_options(const program_options& from, const trust& trusted,
   }
   made.network = understudy::over_tcp(make_tcp_options(from, trusted));
   return made;
+}
+
+/// Reads the certificates of the node. `from` must be valid.
+[[nodiscard]] inline understudy::expected<understudy::service_options>
+make_service_options(const program_options& from) {
+  const auto trusted = read_trust(from);
+  auto node = trusted.and_then([&](const trust& read) { return make_node_options(from, read); });
+  if (!node)
+    return tl::unexpected{std::move(node.error())};
+  const http_limits limits{.connections_max = static_cast<std::size_t>(from.http_connections)};
+  return understudy::service_options{.node = std::move(*node),
+                                     .tcp = make_tcp_options(from, *trusted),
+                                     .admin = {.listen = from.admin,
+                                               .access = from.admin_port,
+                                               .insecure = from.insecure,
+                                               .probes = from.http,
+                                               .probe_access = from.http_port,
+                                               .probe_limits = limits,
+                                               .host = advertised_host(from)},
+                                     .restore = from.restore,
+                                     .recover = from.recover,
+                                     .drain = seconds(from.drain),
+                                     .leave_on_stop = from.leave_on_stop,
+                                     .leave_limit = seconds(from.leave_limit),
+                                     .log_level = level_named(from.log_level).value_or(level::info),
+                                     .directory_option = "--data",
+                                     .restore_option = "--restore"};
 }
 
 } // namespace node_program

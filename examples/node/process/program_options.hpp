@@ -4,15 +4,10 @@
 /// \file
 /// The node program's options, and their validation.
 
-#include <understudy/core/text_file.hpp>
 #include <understudy/core/timing.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/settings.hpp>
 
-#include "../http/port_options.hpp"
-#include "log.hpp"
+#include "../library.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -75,45 +70,11 @@ inline constexpr double seconds_limit = 3'600;
 
 namespace detail {
 
-using complaint_list = std::vector<std::string>;
-
-/// Returns user input in quotes, without control characters and cut after 80 bytes.
-[[nodiscard]] inline std::string in_quotes(std::string_view text) {
-  constexpr std::size_t shown_max = 80;
-  std::string result{"'"};
-  while (!text.empty() && result.size() <= shown_max) {
-    const auto length = std::max<std::size_t>(understudy::utf8_length(text), 1);
-    const auto first = static_cast<unsigned char>(text[0]);
-    const bool is_control = length == 1 ? first < ' ' || first > '~' : text < "\u00a0";
-    result += is_control ? "?" : text.substr(0, length);
-    text.remove_prefix(length);
-  }
-  return result + (text.empty() ? "'" : "...'");
-}
-
-/// Parses an address. Adds a complaint if it is invalid. Returns nothing if the option is not set.
-[[nodiscard]] inline std::optional<understudy::protocol::endpoint>
-address_of(std::string_view option, const std::string& text, complaint_list& found) {
-  if (text.empty())
-    return std::nullopt;
-  auto read = understudy::protocol::parse_host_and_port(text);
-  if (read)
-    return std::move(*read);
-  found.push_back(std::string{option} + ": " + read.error().detail);
-  return std::nullopt;
-}
-
 inline void check_seconds(std::string_view option, double value, complaint_list& found) {
   // The negation also rejects NaN.
   if (!(value >= 0 && value <= seconds_limit))
     found.push_back(std::string{option} + " must be from 0 to 3600 seconds, but is "
                     + std::to_string(value));
-}
-
-inline void check_file(std::string_view option, const std::string& path, complaint_list& found) {
-  std::error_code why;
-  if (!path.empty() && !std::filesystem::is_regular_file(path, why))
-    found.push_back(std::string{option} + ": the file " + in_quotes(path) + " does not exist");
 }
 
 /// Checks the options that found, enter or recover a cluster.
@@ -190,43 +151,6 @@ inline void check_links(const program_options& o, complaint_list& found) {
   check_file("--cluster-key", o.cluster_key, found);
 }
 
-/// Checks the options of a port, whose names begin with `prefix`.
-inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
-  if (port.certificate.empty() != port.key.empty())
-    found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
-  check_file(prefix + "-certificate", port.certificate, found);
-  check_file(prefix + "-key", port.key, found);
-  check_file(prefix + "-token-file", port.token_file, found);
-  check_file(prefix + "-read-token-file", port.read_token_file, found);
-  if (!port.read_token_file.empty() && port.token_file.empty())
-    found.push_back(prefix + "-read-token-file needs " + prefix
-                    + "-token-file, or callers without a token could write");
-  for (const auto& url : port.allowed_origins)
-    if (url != cors_rules::any && !origin_of(url))
-      found.push_back(
-          prefix + "-allow-origin must be http://HOST[:PORT], https://HOST[:PORT] or *, but is "
-          + in_quotes(url));
-  if (!port.url.empty() && !origin_of(port.url))
-    found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
-                    + in_quotes(port.url));
-}
-
-/// Checks that other hosts can only reach the admin API with TLS and a token.
-inline void check_admin(const program_options& o, complaint_list& found) {
-  const auto admin = address_of("--admin", o.admin, found);
-  check_port("--admin", o.admin_port, found);
-  if (o.admin.empty() && o.admin_port != port_options{})
-    found.emplace_back("the options that begin with --admin- need --admin");
-  if (!o.admin_port.allowed_origins.empty() && o.admin_port.token_file.empty())
-    found.emplace_back("--admin-allow-origin needs --admin-token-file");
-  const bool is_protected = !o.admin_port.certificate.empty() && !o.admin_port.token_file.empty();
-  if (admin && !understudy::protocol::is_loopback(admin->host) && !is_protected && !o.insecure)
-    found.push_back("--admin " + in_quotes(o.admin)
-                    + " is reachable from other hosts; set --admin-certificate, --admin-key and "
-                      "--admin-token-file, or use an address such as 127.0.0.1:9080 "
-                      "(--insecure admits all peers)");
-}
-
 } // namespace detail
 
 /// Returns one text for each invalid option, with its name and value. Empty if all are valid.
@@ -243,8 +167,7 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   if (o.name.size() > name_max)
     found.push_back("--name has " + std::to_string(o.name.size()) + " bytes; the maximum is 255");
   if (!understudy::timing_named(o.timing))
-    found.push_back("--timing must be fast, standard or slow, but is "
-                    + detail::in_quotes(o.timing));
+    found.push_back("--timing must be fast, standard or slow, but is " + in_quotes(o.timing));
   if (const auto good = understudy::validate_zone(o.zone); !good)
     found.push_back("--" + good.error().detail);
   detail::check_beginning(o, found);
@@ -253,9 +176,11 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   detail::check_links(o, found);
   if (o.http.empty())
     found.emplace_back("--http must not be empty");
-  static_cast<void>(detail::address_of("--http", o.http, found));
-  detail::check_port("--http", o.http_port, found);
-  detail::check_admin(o, found);
+  static_cast<void>(address_of("--http", o.http, found));
+  check_port("--http", o.http_port, found);
+  check_admin("--", o.admin, o.admin_port, o.insecure, found);
+  if (o.admin.empty() && o.admin_port != port_options{})
+    found.emplace_back("the options that begin with --admin- need --admin");
   within("--http-connections", o.http_connections, http_connections_limit);
   detail::check_seconds("--leave-limit", o.leave_limit, found);
   if (o.leave_on_stop && o.leave_limit == 0)
@@ -265,7 +190,7 @@ inline void check_admin(const program_options& o, complaint_list& found) {
   detail::check_seconds("--drain", o.drain, found);
   if (!level_named(o.log_level))
     found.push_back("--log-level must be debug, info, warning or error, but is "
-                    + detail::in_quotes(o.log_level));
+                    + in_quotes(o.log_level));
   return found;
 }
 

@@ -6,9 +6,8 @@
 
 #include <understudy/structures/lease_request.hpp>
 
+#include "../library.hpp"
 #include "http_call.hpp"
-#include "json_bodies.hpp"
-#include "json_bytes.hpp"
 #include "waiting_room.hpp"
 
 #include <algorithm>

@@ -7,7 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/revision.hpp>
 
-#include "../http/http_message.hpp"
+#include "../library.hpp"
 #include "table_transaction.hpp"
 
 #include <algorithm>

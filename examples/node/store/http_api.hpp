@@ -9,10 +9,7 @@
 /// api.answer(request, [](http_answer answer) { ... });
 /// \endcode
 
-#include "../http/error_answer.hpp"
-#include "../http/http_message.hpp"
-#include "../http/http_routes.hpp"
-#include "../http/openapi.hpp"
+#include "../library.hpp"
 #include "claim_handlers.hpp"
 #include "http_call.hpp"
 #include "key_handlers.hpp"

@@ -9,11 +9,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "../http/error_answer.hpp"
-#include "../http/http_limits.hpp"
-#include "../http/http_message.hpp"
-#include "call_parameters.hpp"
+#include "../library.hpp"
 #include "service.hpp"
+#include "session_token.hpp"
 #include "waiting_room.hpp"
 #include "watch_stream.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <understudy/change.hpp>
 
-#include "json_bytes.hpp"
+#include "../library.hpp"
 #include "key_value.hpp"
 
 #include <concepts>

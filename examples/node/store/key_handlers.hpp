@@ -6,11 +6,9 @@
 
 #include <understudy/structures/key_range.hpp>
 
-#include "../http/http_target.hpp"
+#include "../library.hpp"
 #include "entity_tags.hpp"
 #include "http_call.hpp"
-#include "json_bodies.hpp"
-#include "json_bytes.hpp"
 #include "transaction_json.hpp"
 
 #include <algorithm>
@@ -94,7 +92,7 @@ range_of(call_parameters& from) {
     add_entry_fields(text, entry, with_values);
     text += '}';
   }
-  text += page.next ? R"(],"more":true,"next":")" + detail::escaped(page.items.back().first) + '"'
+  text += page.next ? R"(],"more":true,"next":")" + escaped(page.items.back().first) + '"'
                     : R"(],"more":false)";
   return {.body = std::move(text) + "}\n"};
 }

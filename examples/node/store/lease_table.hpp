@@ -5,8 +5,8 @@
 #include <understudy/containers/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/machine.hpp>
 #include <understudy/structures/deadline_index.hpp>
-#include <understudy/wire/codec.hpp>
 
 #include <optional>
 #include <string>
@@ -87,8 +87,8 @@ public:
 
 private:
   understudy::cow_map<std::string, lease> by_key_;
-  understudy::structures::detail::deadline_index<std::string> by_deadline_;
-  understudy::structures::detail::deadline_index<std::string> locks_by_deadline_;
+  understudy::structures::deadline_index<std::string> by_deadline_;
+  understudy::structures::deadline_index<std::string> locks_by_deadline_;
   understudy::cow_set<std::pair<understudy::session_id, std::string>> by_holder_;
 };
 

@@ -193,7 +193,7 @@ private:
   };
 
   /// The holder of a lease is the waiting session.
-  using waiter_table = understudy::structures::detail::lease_table<std::string, wait_terms>;
+  using waiter_table = understudy::structures::lease_table<std::string, wait_terms>;
   using waiter = waiter_table::lease;
 
   [[nodiscard]] const waiter* find(const std::string& key, session_id session) const {

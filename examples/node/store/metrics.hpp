@@ -4,11 +4,10 @@
 /// \file
 /// The metrics that the node program adds to those of the library.
 
-#include <understudy/observe/metric_text.hpp>
 #include <understudy/status/node_metrics.hpp>
 #include <understudy/status/status.hpp>
 
-#include "../http/http_limits.hpp"
+#include "../library.hpp"
 #include "key_value.hpp"
 
 #include <cstdint>
@@ -19,18 +18,12 @@
 
 namespace node_program {
 
-namespace detail {
-using understudy::short_number;
-} // namespace detail
-
 /// The data for one response to /metrics.
 struct metrics_view {
   understudy::node_status status = {};
   std::optional<key_value::totals> table = {}; ///< empty if the table did not reply in time
   const http_counters* http = nullptr;
-  double uptime_seconds = 0;
-  double resident_bytes = 0;
-  std::uint64_t log_lines_dropped = 0;
+  process_measures process = {};
   bool draining = false;
 };
 
@@ -42,13 +35,7 @@ struct metrics_view {
   };
   const http_counters idle;
   const auto& http = v.http ? *v.http : idle;
-  return {
-      {"understudy_uptime_seconds", gauge, "seconds", "time since the process started to serve",
-       v.uptime_seconds},
-      {"process_resident_memory_bytes", gauge, "bytes", "resident memory of the process",
-       v.resident_bytes},
-      {"understudy_log_lines_dropped_total", counter, "lines",
-       "log lines dropped because standard error was not being read", v.log_lines_dropped},
+  const std::vector<understudy::metric> own{
       {"understudy_table_keys", gauge, "keys", "keys in the table on this node",
        of_table(&totals::keys)},
       {"understudy_table_bytes", gauge, "bytes", "size of all keys and values on this node",
@@ -79,6 +66,9 @@ struct metrics_view {
       {"understudy_http_connections", gauge, "connections",
        "open HTTP connections, including streams", http.connections.load()},
   };
+  auto all = process_metrics(v.process);
+  all.insert(all.end(), own.begin(), own.end());
+  return all;
 }
 
 /// Returns the body of /metrics.

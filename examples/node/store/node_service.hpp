@@ -7,7 +7,7 @@
 #include <understudy/node.hpp>
 #include <understudy/structures/lease_request.hpp>
 
-#include "../http/io_loop.hpp"
+#include "../library.hpp"
 #include "key_effects.hpp"
 #include "reply_budget.hpp"
 #include "service.hpp"

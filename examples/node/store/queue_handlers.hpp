@@ -5,11 +5,10 @@
 /// Handles the requests for job queues. Ids and tokens may be too large for a double, so they are
 /// strings in JSON.
 
+#include "../library.hpp"
 #include "claim_handlers.hpp"
 #include "http_call.hpp"
 #include "job_options.hpp"
-#include "json_bodies.hpp"
-#include "json_bytes.hpp"
 
 #include <algorithm>
 #include <array>

@@ -8,8 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "../library.hpp"
 #include "http_call.hpp"
-#include "json_bodies.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -6,8 +6,8 @@
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/machine.hpp>
 #include <understudy/structures/key_range.hpp>
-#include <understudy/wire/archive.hpp>
 
 #include "lease_table.hpp"
 #include "table_requests.hpp"

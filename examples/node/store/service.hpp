@@ -8,7 +8,6 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/change.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/status/status.hpp>
 
 #include "store_machine.hpp"

@@ -4,9 +4,6 @@
 /// \file
 /// Handles the requests that open, keep and close sessions.
 
-#include <understudy/core/entry.hpp>
-#include <understudy/core/protocol_version.hpp>
-
 #include "http_call.hpp"
 #include "session_token.hpp"
 

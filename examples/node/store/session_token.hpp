@@ -8,8 +8,9 @@
 /// error or a session of an earlier cluster could match another caller's session. Then the cluster
 /// could treat new writes as retries and skip them. The digest is not a secret.
 
-#include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
+
+#include "../library.hpp"
 
 #include <array>
 #include <charconv>
@@ -48,6 +49,55 @@ read_session_token(understudy::cluster_id cluster, std::string_view token) {
   if (read.ec != std::errc{} || !session || session_token(cluster, session) != token)
     return std::nullopt;
   return session;
+}
+
+/// Fails with `no_leader` while the node knows no cluster. Until then it can neither make nor check
+/// the token of a session.
+[[nodiscard]] inline understudy::expected<void> check_known(understudy::cluster_id cluster) {
+  if (cluster)
+    return {};
+  return understudy::fail(
+      understudy::errc::no_leader,
+      "this node does not know its cluster yet; try again, or use another node");
+}
+
+/// Returns the session of a token. Fails with `session_unknown` unless it is from `cluster`.
+[[nodiscard]] inline understudy::expected<understudy::session_id>
+session_of(const std::string& token, understudy::cluster_id cluster) {
+  if (auto known = check_known(cluster); !known)
+    return tl::unexpected{std::move(known.error())};
+  if (const auto session = read_session_token(cluster, token))
+    return *session;
+  return understudy::fail(understudy::errc::session_unknown,
+                          "'" + token.substr(0, 80) + "' is not a session of this cluster");
+}
+
+/// Reads the three headers that name a write.
+///
+/// A caller that sends one write of a session at a time can omit `Understudy-Answered-Below`.
+[[nodiscard]] inline understudy::expected<std::optional<understudy::command_id>>
+write_name_of(const http_request& asked, understudy::cluster_id cluster) {
+  const auto token = asked.header("Understudy-Session");
+  const auto number = asked.header("Understudy-Number");
+  const auto below = asked.header("Understudy-Answered-Below");
+  if (!token && !number && !below)
+    return std::optional<understudy::command_id>{};
+  if (!token || !number)
+    return bad_parameter("Understudy-Session and Understudy-Number must be sent together");
+  const auto session = session_of(*token, cluster);
+  if (!session)
+    return tl::unexpected{session.error()};
+  const auto own = number_of("Understudy-Number", *number);
+  if (!own)
+    return tl::unexpected{own.error()};
+  const auto answered = number_of("Understudy-Answered-Below", below.value_or(*number));
+  if (!answered)
+    return tl::unexpected{answered.error()};
+  if (*own == 0)
+    return bad_parameter("Understudy-Number must be at least 1");
+  if (*answered > *own)
+    return bad_parameter("Understudy-Answered-Below must not exceed Understudy-Number");
+  return std::optional{understudy::command_id{*session, {*own}, {*answered}}};
 }
 
 } // namespace node_program

@@ -6,10 +6,9 @@
 
 #include <understudy/structures/revision.hpp>
 
+#include "../library.hpp"
 #include "http_call.hpp"
 #include "job_options.hpp"
-#include "json_bodies.hpp"
-#include "json_bytes.hpp"
 
 #include <cstddef>
 #include <cstdint>

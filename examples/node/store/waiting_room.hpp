@@ -10,7 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/contender_pool.hpp>
 
-#include "../http/http_message.hpp"
+#include "../library.hpp"
 #include "lock_lines.hpp"
 #include "service.hpp"
 

@@ -11,9 +11,7 @@
 
 #include <understudy/core/errors.hpp>
 
-#include "../http/error_answer.hpp"
-#include "../http/event_stream.hpp"
-#include "../http/http_message.hpp"
+#include "../library.hpp"
 #include "key_effects.hpp"
 #include "service.hpp"
 #include "watch_channels.hpp"

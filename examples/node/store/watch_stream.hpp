@@ -4,9 +4,7 @@
 /// \file
 /// Serves `GET /watch` as server-sent events.
 
-#include "../http/error_answer.hpp"
-#include "../http/event_stream.hpp"
-#include "../http/http_parameters.hpp"
+#include "../library.hpp"
 #include "key_effects.hpp"
 #include "service.hpp"
 #include "watch_feed.hpp"
@@ -53,11 +51,11 @@ private:
   [[nodiscard]] static understudy::expected<std::optional<std::uint64_t>>
   first_index(const http_request& asked) {
     if (const auto last = asked.header("Last-Event-ID"))
-      return detail::number_of("Last-Event-ID", *last).map([](std::uint64_t i) {
+      return number_of("Last-Event-ID", *last).map([](std::uint64_t i) {
         return std::max(i, i + 1);
       });
     if (const auto from = asked.parameter("from"))
-      return detail::number_of("from", *from);
+      return number_of("from", *from);
     return std::nullopt;
   }
 

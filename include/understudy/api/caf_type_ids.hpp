@@ -45,42 +45,51 @@ namespace understudy::detail {
 
 /// The ids lie above those of `first_message_id`.
 template <std::uint16_t Number, class... Arguments>
-constexpr auto type_id_of(library_message<Number, Arguments...>) {
-  return static_cast<caf::type_id_t>(52'768 + message_block<Arguments...> * library_messages_max
-                                     + Number);
+constexpr std::size_t type_id_of(library_message<Number, Arguments...>) {
+  return std::size_t{52'768} + message_block<Arguments...> * library_messages_max + Number;
 }
 
-/// Ends the program if another type has the id. CAF would mix up two types with equal names.
-inline void claim_type_id(caf::type_id_t id, std::type_index type, const char* name) {
-  static std::map<caf::type_id_t, std::type_index> owners;
-  if (owners.try_emplace(id, type).first->second == type)
+/// Ends the program if two types have one id, or one type has two ids. CAF would mix up messages.
+inline void claim_type_id(std::size_t id, std::type_index type, const char* name) {
+  static std::map<std::size_t, std::type_index> types;
+  static std::map<std::type_index, std::size_t> ids;
+  const char* trouble = nullptr;
+  if (types.try_emplace(id, type).first->second != type)
+    trouble = "is taken: rename its list, or specialize message_block if it has a message_id";
+  if (ids.try_emplace(type, id).first->second != id)
+    trouble = "differs between files: give them the same UNDERSTUDY_MESSAGES_OF, in one order";
+  if (!trouble)
     return;
-  std::fprintf(stderr,
-               "understudy: the CAF type id of %s is taken: specialize understudy::message_block "
-               "for its template arguments\n",
-               name);
+  std::fprintf(stderr, "understudy: the CAF type id of %s %s\n", name, trouble);
   std::abort();
 }
 
 /// A program that uses this variable registers `T` before `main`.
-template <class T>
+template <class T, std::size_t Id>
 inline const bool is_registered = []() noexcept {
-  claim_type_id(type_id_of(typename T::message_id{}), typeid(T), text_with<T>());
+  claim_type_id(Id, typeid(T), text_with<T>());
   const auto meta = caf::detail::make_meta_object<T>(text_with<T>());
-  caf::detail::set_global_meta_objects(type_id_of(typename T::message_id{}), {&meta, 1});
+  caf::detail::set_global_meta_objects(static_cast<caf::type_id_t>(Id), {&meta, 1});
   return true;
 }();
 
+template <class T, std::size_t Id> struct registered_id {
+  static constexpr caf::type_id_t value
+      = (static_cast<void>(&is_registered<T, Id>), static_cast<caf::type_id_t>(Id));
+};
+
+template <class T> struct registered_name {
+  static constexpr std::string_view value = text_with<T>();
+};
+
 } // namespace understudy::detail
 
-template <understudy::detail::declared_by_library T> struct caf::type_id<T> {
-  static constexpr type_id_t value = (static_cast<void>(&understudy::detail::is_registered<T>),
-                                      understudy::detail::type_id_of(typename T::message_id{}));
-};
+template <understudy::detail::declared_by_library T>
+struct caf::type_id<T> : understudy::detail::registered_id<T, understudy::detail::type_id_of(
+                                                                  typename T::message_id{})> {};
 
-template <understudy::detail::declared_by_library T> struct caf::type_name<T> {
-  static constexpr std::string_view value = understudy::detail::text_with<T>();
-};
+template <understudy::detail::declared_by_library T>
+struct caf::type_name<T> : understudy::detail::registered_name<T> {};
 
 template <understudy::detail::declared_by_library T>
 struct caf::allowed_unsafe_message_type<T> : std::true_type {};

@@ -109,8 +109,11 @@ public:
   /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or
   /// with an exit message to the returned actor.
   caf::actor subscribe_to_changes(log_index from, const receiver_of<change_batch<M>>& who) const {
-    return body_->system.template spawn<detail::change_sender<M>>(
-        std::make_shared<watch_cursor>(body_, from, route_), who.actor());
+    if constexpr (!detail::are_messages<detail::message_list<change_batch<M>>>)
+      return {};
+    else
+      return body_->system.template spawn<detail::change_sender<M>>(
+          std::make_shared<watch_cursor>(body_, from, route_), who.actor());
   }
 
   /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set

@@ -15,7 +15,7 @@
 
 namespace understudy {
 
-/// The message of `caller::subscribe_to_changes`. List it in `UNDERSTUDY_MESSAGES`.
+/// The message of `caller::subscribe_to_changes`.
 template <state_machine M> struct change_batch {
   std::vector<change<M>> changes = {}; ///< in log order; empty only in the last message
   log_index next = {};                 ///< the index at which a new subscription continues

@@ -8,6 +8,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
+#include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/errors.hpp>
@@ -63,7 +64,7 @@ checked_command(request_encoder encode, expected<void> (*check)(const bytes&));
 /// Returns a command as a request, if it passes the state machine's `check`.
 template <class M, class C>
 [[nodiscard]] expected<request_body> command_request(const C& what, bytes_pool* pool = nullptr) {
-  return checked_command([&] { return encode_command<M>(what, pool); }, check_command<M>);
+  return checked_command([&] { return encode_command<M>(what, pool); }, check_as<M, C>);
 }
 
 template <class M, class Commands>
@@ -140,12 +141,16 @@ using machine_actor = typename decltype(detail::machine_signatures(
 
 /// Returns handlers for the commands and queries of `M`, which hand them to `to`.
 template <state_machine M> [[nodiscard]] caf::message_handler machine_handlers(request_taker& to) {
-  auto own = detail::command_handlers<M>(to, typename M::commands{})
-                 .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
-  if constexpr (combined_machine<M>)
-    return detail::member_handler(to).or_else(own);
-  else
-    return own;
+  if constexpr (detail::are_messages<decltype(detail::requests_and_replies<M>())>) {
+    auto own = detail::command_handlers<M>(to, typename M::commands{})
+                   .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
+    if constexpr (combined_machine<M>)
+      return detail::member_handler(to).or_else(own);
+    else
+      return own;
+  } else {
+    return {};
+  }
 }
 
 /// Checks and CAF handlers for the commands and queries of one state machine type.

@@ -63,7 +63,10 @@ template <class M> bool read_request(caf::mailbox_element& message, member_reque
   const auto read = [&]<template <class...> class List, class... Rs>(List<Rs...>) {
     return (read_request_as<M, Rs>(message, to) || ...);
   };
-  return read(typename M::commands{}) || read(typename queries_of<M>::type{});
+  if constexpr (are_messages<decltype(requests_and_replies<M>())>)
+    return read(typename M::commands{}) || read(typename queries_of<M>::type{});
+  else
+    return false;
 }
 
 } // namespace understudy::detail

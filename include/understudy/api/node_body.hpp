@@ -50,7 +50,7 @@ struct entry_points {
 /// destroyed. `node`, `caller` and `cluster_client` document the functions.
 ///
 /// The fields belong to the first incarnation, except `over`. The functions act on the newest one.
-struct node_body {
+struct node_body : std::enable_shared_from_this<node_body> {
   node_body(std::shared_ptr<node_context> node_context, const node_actors& all,
             caf::actor_system& in, const member_handles& started, any_actor keeper = nullptr,
             std::shared_ptr<incarnations> of_node = {});
@@ -99,6 +99,7 @@ struct node_body {
   std::future<expected<std::vector<journal_line>>>
   journal(result_taker<std::vector<journal_line>> then = {}) const;
   std::future<expected<remains>> open_remains(result_taker<remains> then = {}) const;
+  std::future<expected<remains>> backup(interval limit, result_taker<remains> then = {}) const;
 
   std::future<expected<void>> ping() const;
   std::future<expected<remains>> look_at_remains() const;

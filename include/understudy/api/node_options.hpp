@@ -17,12 +17,14 @@
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/load_progress.hpp>
+#include <understudy/timing/profiles.hpp>
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -100,10 +102,19 @@ struct node_options {
   std::string restore = {};
 
   /// Adapts the times of elections, heartbeats, pulls and connections to the network. Times that
-  /// differ from their defaults stay, and so do the cluster's `rules`.
+  /// differ from their defaults stay, and so do the cluster's `rules`. See also `set_timing`.
   understudy::timing timing = timing::standard;
   /// The node starts pinned, so it gets no seat until `unpin`. It cannot found a cluster.
   bool listener = false;
+  /// The profile whose times `set_timing` has written.
+  understudy::timing times_of = timing::standard;
 };
+
+/// Selects a profile, and writes its times now. Each time that you write afterwards stays, even if
+/// it equals its default.
+inline void set_timing(node_options& o, timing to) {
+  o.timing = to;
+  detail::adapt_node(o, o.monitor, {to, std::exchange(o.times_of, to)});
+}
 
 } // namespace understudy

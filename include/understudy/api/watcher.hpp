@@ -70,9 +70,6 @@ public:
   /// node or client of the cluster.
   [[nodiscard]] log_index position() const { return cursor_->position(); }
 
-  /// Returns the internal state that all copies share.
-  [[nodiscard]] watch_cursor& cursor() const { return *cursor_; }
-
 private:
   std::shared_ptr<const node_body> body_;
   std::shared_ptr<watch_cursor> cursor_;

@@ -4,7 +4,6 @@
 /// \file
 /// Sends the commands with which a `queue_client` claims jobs, and extends and ends their claims.
 
-#include <understudy/api/caller.hpp>
 #include <understudy/coordination/held_job.hpp>
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/coordination/lease_handler.hpp>
@@ -24,9 +23,8 @@ namespace understudy::structures::detail {
 /// Extends the claim of one `held_job`, and ends it.
 template <class Queue> class held_job_order final : public lease_order {
 public:
-  held_job_order(caller<Queue> from, const typename Queue::claimed_job& job,
-                 std::shared_ptr<job_news> news)
-      : caller_{std::move(from)}, key_{job.key}, token_{job.what.token}, news_{std::move(news)} {}
+  held_job_order(const typename Queue::claimed_job& job, std::shared_ptr<job_news> news)
+      : key_{job.key}, token_{job.what.token}, news_{std::move(news)} {}
 
   ~held_job_order() override { news_->close(); }
 
@@ -63,11 +61,15 @@ private:
   [[nodiscard]] static bool is_done(const job_reply& reply) { return reply.done; }
   [[nodiscard]] static bool is_done(const granted&) { return true; }
 
+  [[nodiscard]] auto taker(const lease_link& own) {
+    return [this, own](const auto& got) {
+      this->take(got ? expected<bool>{is_done(got->value)} : tl::unexpected{got.error()}, own);
+    };
+  }
+
   template <class Command>
   void submit(const Command& what, const lease_call& call, const lease_link& own) {
-    caller_.async(own.while_open()).submit(what, call.deadline).then([this, own](auto result) {
-      this->take(result.map([](const auto& reply) { return is_done(reply); }), own);
-    });
+    own.call<Queue>(what, call.deadline, taker(own));
   }
 
   void take(const expected<bool>& done, const lease_link& own) {
@@ -92,13 +94,51 @@ private:
     }
   }
 
-  caller<Queue> caller_;
   typename Queue::key_type key_;
   fencing_token token_;
   std::shared_ptr<job_news> news_;
   std::optional<job_ending> ending_;
   expected<void> verdict_;
   bool is_in_doubt_ = false;
+};
+
+/// Sends the commands of one wait for jobs.
+template <class Queue> class job_claim {
+public:
+  void send(const lease_call& call, const lease_link& own) {
+    const auto then = [this, call, own](auto got) {
+      if (got)
+        this->take(*got, call, own);
+      else if (got.error().code == errc::reply_too_large && call.what == lease_call::kind::ask)
+        this->fetch(call, own);
+      else
+        own.take_result(tl::unexpected{got.error()});
+    };
+    send_command<Queue>(request, call,
+                        [&](const auto& what) { own.call<Queue>(what, call.deadline, then); });
+  }
+
+  claim_request<typename Queue::key_type> request;
+  std::vector<typename Queue::claimed_job> jobs; ///< of the newest reply
+
+private:
+  template <class Reply>
+  void take(answered<Reply>& got, const lease_call& call, const lease_link& own) {
+    const auto position = as_lease_reply(got.value, got.receipt.index);
+    jobs = jobs_in<Queue>(std::move(got.value), request, call);
+    own.take_result(position);
+  }
+
+  /// Reads the jobs of a claim whose reply did not fit into the session. A query costs no entry.
+  void fetch(const lease_call& call, const lease_link& own) {
+    const typename Queue::claimed_by what{request.keys, call.holder};
+    own.call<Queue>(what, call.deadline, [this, call, own](auto got) {
+      if (got && !got->value.jobs.empty())
+        this->take(*got, call, own);
+      else
+        own.take_result(fail(errc::reply_too_large));
+    });
+  }
 };
 
 /// Waits for jobs, and hands over those of the claim that has made its contender a holder.
@@ -111,31 +151,19 @@ public:
   using request = Request;
   using result = Result;
 
-  job_order(caller<Queue> from, const Request& what, result_taker<Result> then)
-      : waiting_order<Result>{std::move(then)}, caller_{std::move(from)} {
+  job_order(const Request& what, result_taker<Result> then)
+      : waiting_order<Result>{std::move(then)} {
     adopt(what);
   }
 
-  [[nodiscard]] contender_terms terms() const { return {request_.lease, request_.wait}; }
+  [[nodiscard]] contender_terms terms() const {
+    return {claim_.request.lease, claim_.request.wait};
+  }
   [[nodiscard]] complaint check() const {
     return check_duration("limit", std::min(limit_, duration_max), Queue::timeout_min);
   }
 
-  void send(const lease_call& call, const lease_link& own) override {
-    send_command<Queue>(request_, call, [&](const auto& what) {
-      caller_.async(own.while_open())
-          .submit_with_receipt(what, call.deadline)
-          .then([this, call, own](auto got) {
-            if (got)
-              this->take(std::move(*got), call, own);
-            else if (got.error().code == errc::reply_too_large
-                     && call.what == lease_call::kind::ask)
-              this->fetch(call, own);
-            else
-              own.take_result(tl::unexpected{std::move(got.error())});
-          });
-    });
-  }
+  void send(const lease_call& call, const lease_link& own) override { claim_.send(call, own); }
 
   bool report(const contender& state, const lease_link& own) override {
     if (state.state() != contender::phase::holding) {
@@ -143,12 +171,12 @@ public:
       return true;
     }
     if constexpr (std::same_as<Result, typename Queue::job>) {
-      this->finish(std::move(claimed_.front().what));
+      this->finish(std::move(claim_.jobs.front().what));
     } else if constexpr (std::same_as<Result, handle>) {
-      this->finish(hold(std::move(claimed_.front()), state.granted_at(), own));
+      this->finish(hold(std::move(claim_.jobs.front()), state.granted_at(), own));
     } else {
       Result batch;
-      for (auto& one : claimed_)
+      for (auto& one : claim_.jobs)
         batch.jobs.push_back(hold(std::move(one), state.granted_at(), own));
       this->finish(std::move(batch));
     }
@@ -156,48 +184,26 @@ public:
   }
 
 private:
-  void adopt(const job_request<key>& r) { request_ = {{r.key}, r.timeout, r.wait, r.lease}; }
+  void adopt(const job_request<key>& r) { claim_.request = {{r.key}, r.timeout, r.wait, r.lease}; }
   void adopt(const batch_request<key>& r) { adopt(r.each, r.count); }
   void adopt(const work_request<key>& r, std::uint32_t count = 1) {
-    request_ = {r.keys, std::min(r.lease, r.limit), r.wait, r.lease, count};
+    claim_.request = {r.keys, std::min(r.lease, r.limit), r.wait, r.lease, count};
     limit_ = r.limit;
-  }
-
-  template <class Reply>
-  void take(answered<Reply> got, const lease_call& call, const lease_link& own) {
-    const auto position = as_lease_reply(got.value, got.receipt.index);
-    claimed_ = jobs_in<Queue>(std::move(got.value), request_, call);
-    own.take_result(position);
-  }
-
-  /// Reads the jobs of a claim whose reply did not fit into the session. A query costs no entry.
-  void fetch(const lease_call& call, const lease_link& own) {
-    const typename Queue::claimed_by what{request_.keys, call.holder};
-    caller_.async(own.while_open())
-        .query_with_receipt(what, {}, call.deadline)
-        .then([this, call, own](auto got) {
-          if (got && !got->value.jobs.empty())
-            this->take(std::move(*got), call, own);
-          else
-            own.take_result(fail(errc::reply_too_large));
-        });
   }
 
   [[nodiscard]] handle hold(typename Queue::claimed_job job, instant sent,
                             const lease_link& own) const {
-    const contender state{{job.worker, job.what.token, sent, request_.lease, limit_}};
+    const contender state{{job.worker, job.what.token, sent, claim_.request.lease, limit_}};
     const auto news = std::make_shared<job_news>();
     news->follow(state);
-    auto order = std::make_shared<held_job_order<Queue>>(caller_, job, news);
-    auto link = own.handler.lock()->keep(std::move(order), state);
+    auto order = std::make_shared<held_job_order<Queue>>(job, news);
+    auto link = own.keep(std::move(order), state);
     return {std::move(job), news,
             held_lock{std::make_shared<lock_owner>(state, news, std::move(link))}};
   }
 
-  caller<Queue> caller_;
-  claim_request<key> request_;
+  job_claim<Queue> claim_;
   interval limit_ = interval::max();
-  std::vector<typename Queue::claimed_job> claimed_; ///< of the newest reply
 };
 
 } // namespace understudy::structures::detail

@@ -8,7 +8,6 @@
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/coordination/lease_handler.hpp>
-#include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease_request.hpp>
@@ -35,10 +34,8 @@ template <class T, class Begin> [[nodiscard]] auto as_deferred(executor on, Begi
     begin([has_executor, shared = std::make_shared<Then>(std::move(then))](expected<T> value) {
       if (has_executor)
         return (*shared)(std::move(value));
-      lease_keeper::call_application(
-          [own = std::make_shared<Then>(std::move(*shared)), value = std::move(value)]() mutable {
-            (*own)(std::move(value));
-          });
+      call_application([own = std::make_shared<Then>(std::move(*shared)),
+                        value = std::move(value)]() mutable { (*own)(std::move(value)); });
     });
   };
   return deferred_call<expected<T>, decltype(adapted)>{
@@ -47,14 +44,16 @@ template <class T, class Begin> [[nodiscard]] auto as_deferred(executor on, Begi
 
 /// Implements `lease_order::send` for a lock.
 template <class Locks, class Key>
-void send_lock_call(const caller<Locks>& from, const lock_request<Key>& request,
-                    const lease_call& call, const lease_link& own) {
-  send_command<Locks>(request, call, [&](const auto& what) {
-    from.async(own.while_open()).submit_with_receipt(what, call.deadline).then([own](auto result) {
-      own.take_result(
-          result.map([](auto& got) { return as_lease_reply(got.value, got.receipt.index); }));
-    });
-  });
+void send_lock_call(const lock_request<Key>& request, const lease_call& call,
+                    const lease_link& own) {
+  const auto take = [own](const auto& got) {
+    if (got)
+      own.take_result(as_lease_reply(got->value, got->receipt.index));
+    else
+      own.take_result(tl::unexpected{got.error()});
+  };
+  send_command<Locks>(request, call,
+                      [&](const auto& what) { own.call<Locks>(what, call.deadline, take); });
 }
 
 /// The part of an order that ends the application's wait with a `Result`.
@@ -81,12 +80,12 @@ private:
 
 /// The calls of a `lock_client` or a `queue_client`.
 ///
-/// An `Order` derives from `waiting_order<Order::result>`, and is made from the caller, an
+/// An `Order` derives from `waiting_order<Order::result>`, and is made from an
 /// `Order::request` and the taker of its result. It has the functions `terms` and `check`.
-template <class Structure> class lease_calls {
+class lease_calls {
 public:
-  lease_calls(caf::actor_system& in, const caller<Structure>& from)
-      : system_{&in}, handler_{lease_handler::of(in, from)}, caller_{from} {}
+  lease_calls(caf::actor_system& in, const lease_source& from)
+      : system_{&in}, handler_{handler_for(in, from)} {}
 
   [[nodiscard]] caf::actor_system& system() const { return *system_; }
 
@@ -111,18 +110,17 @@ private:
   template <class Order>
   void begin(const typename Order::request& what, const std::stop_token& stop,
              result_taker<typename Order::result> then) const {
-    auto order = std::make_shared<Order>(caller_, what, std::move(then));
+    auto order = std::make_shared<Order>(what, std::move(then));
     const contender_terms terms = order->terms();
     if (auto bad = first_of(
             {check_duration("lease", terms.lease, std::chrono::milliseconds{1}), order->check()}))
       order->fail_wait({errc::rejected, std::move(*bad)});
     else
-      handler_->wait(std::move(order), terms, stop);
+      begin_wait(*handler_, std::move(order), terms, stop);
   }
 
   caf::actor_system* system_;
   std::shared_ptr<lease_handler> handler_;
-  caller<Structure> caller_;
 };
 
 } // namespace understudy::structures::detail

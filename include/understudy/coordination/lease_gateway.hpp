@@ -44,14 +44,18 @@ namespace understudy::structures::detail {
 }
 
 /// Takes the requests of `Orders` from actors. A wait ends with its sender, or with the gateway.
-template <class Structure, class... Orders>
-class lease_gateway final : public caf::event_based_actor {
+template <class... Orders> class lease_gateway final : public caf::event_based_actor {
 public:
-  lease_gateway(caf::actor_config& config, lease_calls<Structure> calls)
+  lease_gateway(caf::actor_config& config, lease_calls calls)
       : caf::event_based_actor(config), calls_{std::move(calls)} {}
 
   caf::behavior make_behavior() override {
-    return chain([](actor_task& task) { task.run(); }, handler_for<Orders>()...);
+    using types
+        = understudy::detail::message_list<typename Orders::request..., typename Orders::result...>;
+    if constexpr (!understudy::detail::are_messages<types>)
+      return {};
+    else
+      return chain([](actor_task& task) { task.run(); }, handler_for<Orders>()...);
   }
 
   void on_exit() override {
@@ -92,7 +96,7 @@ private:
       ended.mapped().reply.deliver(as_caf_error(result.error()));
   }
 
-  std::optional<lease_calls<Structure>> calls_;
+  std::optional<lease_calls> calls_;
   std::map<std::uint64_t, open_request> open_;
   std::uint64_t last_ = 0;
 };

@@ -33,8 +33,8 @@ public:
   using request = lock_request<Key>;
   using result = held_lock;
 
-  lock_order(caller<locks<Key>> from, request what, result_taker<result> then)
-      : waiting_order{std::move(then)}, caller_{std::move(from)}, request_{std::move(what)} {}
+  lock_order(request what, result_taker<result> then)
+      : waiting_order{std::move(then)}, request_{std::move(what)} {}
 
   ~lock_order() override { news_->close(); }
 
@@ -42,7 +42,7 @@ public:
   [[nodiscard]] complaint check() const { return std::nullopt; }
 
   void send(const lease_call& call, const lease_link& own) override {
-    send_lock_call(caller_, request_, call, own);
+    send_lock_call<locks<Key>>(request_, call, own);
   }
 
   bool report(const contender& state, const lease_link& own) override {
@@ -55,7 +55,6 @@ public:
   }
 
 private:
-  caller<locks<Key>> caller_;
   request request_;
   std::shared_ptr<lock_news> news_ = std::make_shared<lock_news>();
   bool was_granted_ = false;
@@ -76,7 +75,8 @@ public:
   using actor_type = caf::typed_actor<handles<held_lock, lock_request<Key>>>;
 
   /// `from` is a node or a client of `locks<Key>`, or such a member of a combined state machine.
-  lock_client(caf::actor_system& system, const caller<locks<Key>>& from) : calls_{system, from} {}
+  lock_client(caf::actor_system& system, const caller<locks<Key>>& from)
+      : calls_{system, detail::lease_source{from}} {}
 
   /// Waits in line for a permit, also through changes of the leader. Fails with `timed_out` after
   /// `request.wait`, with `stopped` after `stop` or at the end of the node, and with `rejected` for
@@ -94,12 +94,12 @@ public:
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
   [[nodiscard]] actor_type spawn_actor() const {
-    using gateway = detail::lease_gateway<locks<Key>, order>;
+    using gateway = detail::lease_gateway<order>;
     return caf::actor_cast<actor_type>(calls_.system().template spawn<gateway>(calls_));
   }
 
 private:
-  detail::lease_calls<locks<Key>> calls_;
+  detail::lease_calls calls_;
 };
 
 } // namespace understudy::structures

@@ -50,7 +50,7 @@ public:
 
   /// `from` is a node or a client of the queue, or such a member of a combined state machine.
   queue_client(caf::actor_system& system, const caller<queue<Payload, Key>>& from)
-      : calls_{system, from} {}
+      : calls_{system, detail::lease_source{from}} {}
 
   /// Waits in line for a job. Fails as `lock_client::acquire` does. After a failure the client
   /// returns a job that it may have got, and that attempt does not count.
@@ -92,12 +92,12 @@ public:
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
   [[nodiscard]] gateway_type spawn_actor() const {
-    using gateway = detail::lease_gateway<jobs, plain_order, work_order, batch_order>;
+    using gateway = detail::lease_gateway<plain_order, work_order, batch_order>;
     return caf::actor_cast<gateway_type>(calls_.system().template spawn<gateway>(calls_));
   }
 
 private:
-  detail::lease_calls<jobs> calls_;
+  detail::lease_calls calls_;
 };
 
 } // namespace understudy::structures

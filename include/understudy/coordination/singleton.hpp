@@ -13,17 +13,19 @@
 #include <understudy/api/public_messages.hpp>
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
-#include <understudy/coordination/singleton_manager.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/node.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
+#include <understudy/structures/singleton_runner.hpp>
 
 #include <chrono>
 #include <concepts>
+#include <functional>
 #include <future>
 #include <memory>
 #include <string>
@@ -47,26 +49,41 @@ template <class Key = std::string> struct singleton_options {
   log_sink log = log_to_stderr; ///< takes warnings, such as a failure of the actor; may be empty
 };
 
+namespace detail {
+
+class singleton_manager;
+
+/// The functions of the application. Each runs in a side thread of its own.
+struct singleton_functions {
+  std::function<caf::actor(singleton_lease)> spawn = {};
+  log_sink warn = {};
+};
+
+/// The lock of a singleton.
+struct singleton_lock {
+  std::shared_ptr<lease_handler> handler = nullptr;
+  interval lease{0};
+  std::function<void(const lease_call&, const lease_link&)> send = {}; ///< see `lease_order`
+};
+
+} // namespace detail
+
 /// One node's part in a singleton. Copies are handles of that part and of the node. The part stops
 /// when its last handle is destroyed. Thread-safe.
 class singleton {
 public:
   /// Made by `spawn_singleton`.
-  explicit singleton(const std::shared_ptr<detail::singleton_manager>& manager)
-      : manager_{manager.get(), [manager](detail::singleton_manager*) { manager->stop(); }} {}
+  explicit singleton(const std::shared_ptr<detail::singleton_manager>& manager);
 
   /// Stops the actor if it runs here, and then releases the lease. `leave` and `shut_down` of the
   /// node do that too. Waiting for the future is optional.
-  std::shared_future<expected<void>> stop() const {
-    manager_->stop();
-    return ended();
-  }
+  std::shared_future<expected<void>> stop() const;
 
   /// Returns the future that is set when this node's part has stopped. After a failure the lease
   /// passes on at its deadline, and the actor may still be in a handler: `timed_out` after
   /// `stop_limit`, `outcome_unknown` if the release got no reply, `stopped` if the node ended
   /// first.
-  [[nodiscard]] std::shared_future<expected<void>> ended() const { return manager_->ended(); }
+  [[nodiscard]] std::shared_future<expected<void>> ended() const;
 
 private:
   std::shared_ptr<detail::singleton_manager> manager_;
@@ -74,8 +91,10 @@ private:
 
 namespace detail {
 
-/// Time that a leave grants to the release, after `stop_limit`.
-inline constexpr interval release_limit = std::chrono::seconds{2};
+[[nodiscard]] UNDERSTUDY_SEAM singleton run_singleton(caf::actor_system& system,
+                                                      const node_body& host,
+                                                      const singleton_times& times,
+                                                      singleton_lock lock, singleton_functions own);
 
 template <class Key> [[nodiscard]] complaint check(const singleton_options<Key>& o) {
   using namespace std::chrono_literals;
@@ -104,9 +123,9 @@ template <class M, class Key, class Spawn>
   if constexpr (std::convertible_to<Key, std::string_view>)
     prefix.append(" ").append(options.key);
 
-  singleton_lock lock{lease_handler::of(system, calls), options.lease};
-  lock.send = [calls, request](const lease_call& call, const lease_link& own) {
-    send_lock_call(calls, request, call, own);
+  singleton_lock lock{handler_for(system, lease_source{calls}), options.lease};
+  lock.send = [request](const lease_call& call, const lease_link& own) {
+    send_lock_call<locks<Key>>(request, call, own);
   };
   singleton_functions own;
   own.spawn = [spawn = std::move(spawn)](singleton_lease lease) mutable {
@@ -117,11 +136,7 @@ template <class M, class Key, class Spawn>
       log(prefix + ": " + std::string{text});
   };
   const singleton_times times{options.stop_limit, options.pause_min, options.pause_max};
-  const auto manager
-      = std::make_shared<singleton_manager>(system, times, std::move(lock), std::move(own));
-  manager->start();
-  host.body().before_leave(manager->leave_task(), options.stop_limit + release_limit);
-  return singleton{manager};
+  return run_singleton(system, host.body(), times, std::move(lock), std::move(own));
 }
 
 } // namespace detail
@@ -148,3 +163,7 @@ spawn_singleton(caf::actor_system& system, const node<M>& host,
 }
 
 } // namespace understudy::structures
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/coordination/singleton_engine.hpp>
+#endif

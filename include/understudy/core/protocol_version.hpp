@@ -62,4 +62,7 @@ inline constexpr std::uint32_t voter_links_since = 7;
   return known < protocol_in_use_since ? 1 : known;
 }
 
+/// A backup names its service.
+inline constexpr std::uint32_t named_backups_since = 7;
+
 } // namespace understudy

@@ -33,6 +33,7 @@ struct remains {
   log_index committed = {};            ///< the highest known commit index, even after the log's end
   std::vector<stored_run> stored = {}; ///< the first run may begin within the snapshot
   std::chrono::sys_seconds taken = {}; ///< when a running node was read; the epoch: unknown
+  std::string service = {}; ///< see core/service_name.hpp. A file has it from protocol version 7 on
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
@@ -51,6 +52,14 @@ struct remains {
   /// Returns these remains with the image and all entries in memory. Waits for the disk.
   [[nodiscard]] expected<remains> loaded() const;
 };
+
+/// Fails with `service_mismatch` if `data` names another service.
+[[nodiscard]] inline expected<void> check_service(const remains& data, const std::string& service) {
+  if (data.service.empty() || data.service == service)
+    return {};
+  return fail(errc::service_mismatch, "the data belongs to the service '" + data.service
+                                          + "', but this program to '" + service + "'");
+}
 
 /// Reads the directory of a stopped node into memory, without changing it. Fails with the errors of
 /// `posix_directory::open` and `durable_store::open`, or with `storage_missing` if it has no store.

@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/recovery/entry_reader.hpp>
 #include <understudy/recovery/remains.hpp>
@@ -73,6 +74,9 @@ public:
       from(all_.node, all_.runs, all_.committed, all_.kept.vote);
       read_base(from);
       read_log(from);
+      if (const auto roster = all_.members().content;
+          roster && roster->protocol_version >= named_backups_since && from.left() > 0)
+        from(all_.service);
       meter_.finish();
     };
     return content_slice{content_, 0, content_->size()}.decode(read).map(

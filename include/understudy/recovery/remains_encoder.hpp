@@ -25,6 +25,12 @@
 
 namespace understudy {
 
+/// Returns the protocol version that a release must know to read `what`.
+[[nodiscard]] inline std::uint32_t protocol_of(const remains& what) {
+  const auto roster = what.members().content;
+  return roster ? roster->protocol_version : 1;
+}
+
 namespace detail {
 
 /// Encodes the content of a remains file, without checksums. A copy continues independently.
@@ -44,7 +50,8 @@ public:
         return piece;
       });
     if (std::exchange(has_counted_, true))
-      return log_.next().map(encoded);
+      return log_.next().map(
+          [this](const auto& some) { return some.empty() ? tail() : encoded(some); });
     wire::output_archive to;
     to(base_.digest);
     to.write_size(log_.count());
@@ -64,6 +71,14 @@ private:
        base_.members.content ? *base_.members.content : configuration{});
     to.write_size(base_.size());
     return to.take();
+  }
+
+  /// Returns the name of the service once, unless a release that lacks it must read the file.
+  [[nodiscard]] bytes tail() {
+    if (std::exchange(has_ended_, true) || what_->service.empty()
+        || protocol_of(*what_) < named_backups_since)
+      return {};
+    return wire::encode(what_->service);
   }
 
   [[nodiscard]] static bytes encoded(const std::vector<entry>& entries) {
@@ -86,6 +101,7 @@ private:
   bool has_begun_ = false;
   std::uint64_t image_read_ = 0;
   bool has_counted_ = false;
+  bool has_ended_ = false;
 };
 
 } // namespace detail
@@ -195,12 +211,6 @@ private:
   std::uint64_t chain_ = 0; ///< the digest of the last piece
   bool has_ended_ = false;
 };
-
-/// Returns the protocol version that a release must know to read `what`.
-[[nodiscard]] inline std::uint32_t protocol_of(const remains& what) {
-  const auto roster = what.members().content;
-  return roster ? roster->protocol_version : 1;
-}
 
 /// Returns the newest file version that all releases with the protocol version in use can read. So
 /// the previous release can restore a backup that was made during an update.

@@ -6,6 +6,7 @@
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/service_mark.hpp>
 #include <understudy/storage/store_recovery.hpp>
 
 #include <cstddef>
@@ -103,7 +104,8 @@ open_directory(const std::string& path, const load_hook& on_loading, bool leaves
   if (found->files.empty())
     return fail(errc::storage_missing, path + ": the directory does not contain a node's data");
   remains left{.node = found->ballots.owner.node,
-               .kept = {.vote = found->ballots.vote, .base = found->base.content}};
+               .kept = {.vote = found->ballots.vote, .base = found->base.content},
+               .service = storage::service_in(**held).value_or("")};
   if (left.kept.base)
     left.committed = left.kept.base->at.index;
   if (!found->segments.log.holds_base())

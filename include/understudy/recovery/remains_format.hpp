@@ -7,6 +7,7 @@
 /// The content is encoded as by wire/: node, runs, committed, the ballot, a flag for the snapshot,
 /// its position, log time, configuration index, configuration, image and digest, and the entries.
 /// Each entry has the bytes of its record in a log (storage/entry_record.hpp).
+/// If the cluster uses protocol version 7 or later, the name of its service may follow.
 ///
 /// | bytes | version 1 |
 /// | --- | --- |

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace understudy {
 
 /// Statistics of a replica.
 struct replica_counters {
-  std::size_t watchers = 0; ///< currently waiting for a change
+  std::size_t watchers = 0;          ///< currently waiting for a change
+  std::uint32_t machine_version = 1; ///< the newest version that this build supports
 };
 
 } // namespace understudy

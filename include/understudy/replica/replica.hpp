@@ -215,7 +215,9 @@ public:
   /// Returns the number of queries that wait for entries, at most `waiting_max`.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 
-  [[nodiscard]] replica_counters counters() const { return {.watchers = feed_.waiting()}; }
+  [[nodiscard]] replica_counters counters() const {
+    return {.watchers = feed_.waiting(), .machine_version = knows_};
+  }
 
   /// Returns the entry and the reason if the state machine has stopped.
   [[nodiscard]] const std::optional<machine_failed>& stopped() const { return failed_; }
@@ -559,6 +561,8 @@ private:
   void answer(const ask_replica& query, outbox& out) const {
     if (state_ == trust::lost)
       return refuse(query.id, {errc::machine_stopped, failed_->why}, out);
+    if (query.body.text() == wire::barrier_tag)
+      return out.tell(replica_answer{query.id, bytes{}, at_.index});
     const auto why = thrown_by([&] {
       out.tell(
           replica_answer{query.id, machine_->answer(query.body, {at_.index, stamp_}), at_.index});

@@ -11,12 +11,15 @@
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/raft/core.hpp>
+#include <understudy/recovery/backup.hpp>
 #include <understudy/recovery/core_remains.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <chrono>
 #include <functional>
 #include <future>
 #include <memory>
+#include <string>
 #include <utility>
 
 namespace understudy {
@@ -30,8 +33,10 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
   const auto slot = std::make_shared<result_slot<remains>>(
       failure{errc::stopped, "the node is stopped"}, std::move(then));
   auto result = slot->future();
-  const auto look = [slot, finish, system = &body.system, self = body.id()](const raft_core& core) {
+  const auto look = [slot, finish, system = &body.system, self = body.id(),
+                     service = body.shared->service](const raft_core& core) {
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
+    found->known.service = service;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
     system->spawn<caf::detached>([slot, finish, found = std::move(found)](caf::event_based_actor*) {
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
@@ -42,7 +47,80 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
   return result;
 }
 
+/// Takes one backup, in a thread that may block.
+class backup_taker {
+public:
+  backup_taker(const node_body& of, interval limit)
+      : node_{of}, end_{end_of_wait(std::chrono::steady_clock::now(), limit)} {}
+
+  [[nodiscard]] expected<remains> take() const {
+    const auto newest = read_barrier();
+    if (!newest)
+      return fail(newest.error().code,
+                  "a backup needs a leader that confirms the newest write (" + newest.error().detail
+                      + "); nodectl save copies this node's data without a leader");
+    if (!node_.wait_until([&](const node_status& now) { return now.applied >= *newest; }, left()))
+      return fail(errc::stale, "this node has not applied entry " + std::to_string(newest->value)
+                                   + " yet; take the backup from another node");
+    return await(node_.open_remains()).and_then([&](remains all) {
+      return backup_of(std::move(all), *newest);
+    });
+  }
+
+private:
+  /// Time after its deadline within which a running node ends a call.
+  static constexpr interval grace = std::chrono::milliseconds{300};
+
+  /// Returns an index that covers every acknowledged write. If an older leader or a gate refuses
+  /// the query, a new session takes an entry instead.
+  [[nodiscard]] expected<log_index> read_barrier() const {
+    if (auto read = index_of(query{.body = bytes{wire::barrier_tag}});
+        read || left() == interval{1})
+      return read;
+    return index_of(open_session{}).map([&](log_index opened) {
+      static_cast<void>(index_of(close_session{{opened.value}}));
+      return opened;
+    });
+  }
+
+  [[nodiscard]] expected<log_index> index_of(request_body what) const {
+    std::promise<expected<log_index>> promise;
+    auto result = promise.get_future();
+    node_.call(std::move(what), left(),
+               {false, [to = std::move(promise)](expected<reply>&& got) mutable {
+                  to.set_value(got.map(&reply::index));
+                }});
+    return await(std::move(result));
+  }
+
+  template <class T> [[nodiscard]] expected<T> await(std::future<expected<T>> result) const {
+    if (result.wait_for(left() + grace) != std::future_status::ready)
+      return fail(errc::timed_out, "the node did not reply in time");
+    return result.get();
+  }
+
+  [[nodiscard]] interval left() const {
+    return std::max<interval>(end_ - std::chrono::steady_clock::now(), interval{1});
+  }
+
+  const node_body& node_;
+  instant end_;
+};
+
 } // namespace detail
+
+UNDERSTUDY_SEAM std::future<expected<remains>> node_body::backup(interval limit,
+                                                                 result_taker<remains> then) const {
+  const auto slot = std::make_shared<result_slot<remains>>(
+      failure{errc::stopped, "the node is stopped"}, std::move(then));
+  auto result = slot->future();
+  if (!newest()->shared->closed)
+    system.spawn<caf::detached>([slot = slot, self = shared_from_this(), limit]() mutable {
+      std::exchange(slot, nullptr)
+          ->answer(detail::backup_taker{*std::exchange(self, nullptr), limit}.take());
+    });
+  return result;
+}
 
 UNDERSTUDY_SEAM std::future<expected<remains>> node_body::look_at_remains() const {
   return detail::ask_for_remains(*this, &unread_remains::read);

@@ -338,6 +338,8 @@ refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
                                                           caf::actor_system& system,
                                                           const machine_port& machine) {
   const auto& kind = machine.kind();
+  if (auto good = check_service(*o.recover, kind.service); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
   const auto [founder, cluster] = plan_recovery(draw_member(o, random, kind.version),
                                                 o.recover->node, o.recover->kept, random);
   node_start start{.self = founder, .service = kind.service};

@@ -26,12 +26,15 @@ namespace understudy::detail {
 
 /// Verifies the node's backup; none without `restore`. An unusable file never prevents the start,
 /// because the node may only have to enter the cluster.
-[[nodiscard]] inline std::optional<backup_offer> read_offer(const node_options& o) {
+[[nodiscard]] inline std::optional<backup_offer> read_offer(const node_options& o,
+                                                            const std::string& service) {
   if (o.restore.empty())
     return std::nullopt;
   if (std::error_code unknown; !std::filesystem::exists(o.restore, unknown) && !unknown)
     return backup_offer{};
-  const auto backup = open_remains(o.restore, o.on_loading).map(backup_id_of);
+  const auto backup = open_remains(o.restore, o.on_loading).and_then([&](const remains& data) {
+    return check_service(data, service).map([&] { return backup_id_of(data); });
+  });
   if (!backup)
     return backup_offer{.trouble = backup.error().detail};
   if (!*backup)

@@ -141,7 +141,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
                   const std::shared_ptr<incarnations>& lives, bool is_first) {
   const auto& kind = what.machine->kind();
   random_source random{draw_seed(options.random_seed)};
-  adapt_node(options, options.monitor, options.timing);
+  set_timing(options, options.timing);
   auto start = options.recover ? begin_recovered(options, random, system, *what.machine)
                                : begin_node(options, random, system, kind.version, kind.service);
   if (!start)
@@ -151,7 +151,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.core.asks_to_lead_alone = !options.recover;
   options.core.machine_freezes = kind.can_freeze;
   options.monitor.election_timeout = options.core.election_timeout_max;
-  options.monitor.restore = read_offer(options);
+  options.monitor.restore = read_offer(options, kind.service);
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
@@ -164,6 +164,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   const workplaces threads{options.placement, start->network.loop};
   shared->detaches = threads.detaches();
   shared->views = lives->views();
+  shared->service = kind.service;
   shared->board.begin(self.id, {.begun = system.clock().now(),
                                 .name = self.name,
                                 .pages = options.pages,

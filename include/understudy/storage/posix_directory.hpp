@@ -218,8 +218,10 @@ public:
                                                                        access how) {
     descriptor opened{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!opened && errno == ENOENT)
-      return fail(errc::storage_missing,
-                  path + ": the directory does not exist; create or mount it");
+      return fail(
+          errc::storage_missing,
+          path + ": the directory does not exist; mount its volume, or create it with: mkdir -p "
+              + path);
     if (!opened)
       return detail::system_failure("open", path, errno);
     if (how == access::hold) {

@@ -10,7 +10,7 @@
 #include <optional>
 #include <utility>
 
-namespace understudy::structures::detail {
+namespace understudy::structures {
 
 /// Keys with equal deadlines are ordered by key. The index is not part of a snapshot: its owner
 /// builds it again when it loads.
@@ -38,4 +38,4 @@ private:
   cow_set<std::pair<log_time, Key>> order_;
 };
 
-} // namespace understudy::structures::detail
+} // namespace understudy::structures

@@ -31,4 +31,8 @@ struct granted {
   template <class Archive> void serialize(Archive& archive) { archive(holders); }
 };
 
+// See lease_request.hpp.
+template <class Key> struct lock_request;
+template <class Key> struct job_request;
+
 } // namespace understudy::structures

@@ -10,6 +10,7 @@
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/lease.hpp>
 
+#include <array>
 #include <chrono>
 #include <concepts>
 #include <cstdint>
@@ -128,26 +129,54 @@ template <class Reply> [[nodiscard]] lease_reply as_lease_reply(const Reply& rep
     return {reply.token, reply.waits, at};
 }
 
+namespace detail {
+
+/// Takes a reply, a result of `expire`, or a list of those.
+template <class Result>
+void add_granted_in([[maybe_unused]] const Result& result,
+                    [[maybe_unused]] std::vector<holder_id>& to) {
+  if constexpr (std::same_as<Result, granted>)
+    to.insert(to.end(), result.holders.begin(), result.holders.end());
+  else if constexpr (requires { result.next; })
+    add_granted_in(result.next, to);
+  else if constexpr (requires { result.begin(); })
+    for (const auto& one : result)
+      add_granted_in(one, to);
+}
+
+template <class Result> void add_granted_by(const bytes& encoded, std::vector<holder_id>& to) {
+  if (const auto result = decode_reply_as<Result>(encoded))
+    add_granted_in(*result, to);
+}
+
+/// Adds the result of `granted_in` for an encoded change. It decodes only the reply, and skips the
+/// commands of later versions.
+template <class Structure>
+void add_granted(const applied_command& change, std::vector<holder_id>& to) {
+  constexpr auto readers = []<class... Cs>(commands<Cs...>) {
+    return std::array{&add_granted_by<typename Cs::reply>...};
+  }(typename Structure::commands{});
+  if (change.cause == change_cause::deadline)
+    add_granted_by<decltype(expired<Structure>::results)>(change.reply, to);
+  else if (const auto parts = wire::split_request(change.body.view());
+           parts && parts->tag < readers.size())
+    readers[parts->tag](change.reply, to);
+}
+
+} // namespace detail
+
 /// Returns the waiters whose turn has come with changes of locks or queues.
 template <class Structure>
 [[nodiscard]] std::vector<holder_id> granted_in(const std::vector<change<Structure>>& changes) {
   std::vector<holder_id> all;
-  const auto add = [&]<class Result>(const Result& result) {
-    if constexpr (std::same_as<Result, granted>)
-      all.insert(all.end(), result.holders.begin(), result.holders.end());
-    else if constexpr (requires { result.next; })
-      all.insert(all.end(), result.next.holders.begin(), result.next.holders.end());
-  };
-  const auto add_each = [&]<class What>(const What& what) {
-    if constexpr (std::same_as<What, expired<Structure>>) {
-      for (const auto& result : what.results)
-        add(result);
-    } else {
-      add(what.reply);
-    }
+  const auto add = [&]<class What>(const What& what) {
+    if constexpr (std::same_as<What, expired<Structure>>)
+      detail::add_granted_in(what.results, all);
+    else
+      detail::add_granted_in(what.reply, all);
   };
   for (const auto& one : changes)
-    std::visit(add_each, one.what);
+    std::visit(add, one.what);
   return all;
 }
 

@@ -22,7 +22,9 @@
 #include <utility>
 #include <vector>
 
-namespace understudy::structures::detail {
+namespace understudy::structures {
+
+namespace detail {
 
 [[nodiscard]] inline complaint check_holder(std::string_view name, holder_id id) {
   if (id)
@@ -45,6 +47,8 @@ public:
 private:
   std::uint64_t last_ = 0;
 };
+
+} // namespace detail
 
 /// The leases of holders and waiters. A holder has at most one lease for each key. `Terms` is the
 /// structure's own part of a lease. Copies share their memory.
@@ -213,8 +217,8 @@ private:
     counts_.insert_or_assign(key, sum);
   }
 
-  key_spelling<Key> spelling_;
-  rising_numbers numbers_;
+  detail::key_spelling<Key> spelling_;
+  detail::rising_numbers numbers_;
   cow_map<std::pair<Key, holder_id>, lease> leases_;
 
   // Derived from `leases_`.
@@ -223,4 +227,4 @@ private:
   cow_map<Key, counts> counts_;
 };
 
-} // namespace understudy::structures::detail
+} // namespace understudy::structures

@@ -149,6 +149,7 @@ public:
 
   using commands = understudy::commands<acquire, renew, release, set_limits>;
   using queries = understudy::queries<describe, get_usage>;
+  using client_messages = type_list<lock_request<Key>>; ///< for `UNDERSTUDY_MESSAGES_OF`
 
   // -- lookups ------------------------------------------------------------------------------------
 
@@ -272,7 +273,7 @@ private:
     template <class Archive> void serialize(Archive& archive) { archive(permits, label); }
   };
 
-  using table = detail::lease_table<Key, lock_terms>;
+  using table = lease_table<Key, lock_terms>;
 
   /// Returns 0 for an idle lock. A lock has waiters only while all of its permits are held.
   [[nodiscard]] std::uint32_t permits_of(const Key& key) const {

@@ -432,6 +432,7 @@ template <class Payload, class Key> struct queue_requests {
                                         acknowledge_many, withdraw_many, purge, revive_all>;
   using queries
       = understudy::queries<count, list, get_usage, claimed_by, list_details, list_queues>;
+  using client_messages = type_list<job_request<Key>, job>; ///< for `UNDERSTUDY_MESSAGES_OF`
 
   // -- checks -------------------------------------------------------------------------------------
 

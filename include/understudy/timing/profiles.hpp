@@ -25,23 +25,36 @@
 
 namespace understudy::detail {
 
+/// The new profile, and the profile whose times the options have so far.
+struct profile_change {
+  profile_change(timing next, timing previous = timing::standard) : to{next}, from{previous} {}
+
+  timing to;
+  timing from;
+};
+
 /// Sets the times of `Options`.
 template <class Options> class time_setter {
 public:
-  time_setter(Options& options, timing profile) : options_{options}, profile_{profile} {}
+  time_setter(Options& options, profile_change profile) : options_{options}, profile_{profile} {}
 
   /// Sets `field` to the milliseconds of the profile.
   void operator()(interval Options::* field, std::int64_t fast, std::int64_t slow) {
-    if (profile_ != timing::standard && options_.*field == Options{}.*field)
-      options_.*field = std::chrono::milliseconds{profile_ == timing::fast ? fast : slow};
+    const auto time_in = [&](timing profile) -> interval {
+      if (profile == timing::standard)
+        return Options{}.*field;
+      return std::chrono::milliseconds{profile == timing::fast ? fast : slow};
+    };
+    if (options_.*field == time_in(profile_.from))
+      options_.*field = time_in(profile_.to);
   }
 
 private:
   Options& options_;
-  timing profile_;
+  profile_change profile_;
 };
 
-inline void adapt(core_options& o, timing to) {
+inline void adapt(core_options& o, profile_change to) {
   time_setter set{o, to};
   set(&core_options::heartbeat, 10, 50);
   set(&core_options::suspect_after, 75, 1'200);
@@ -51,7 +64,7 @@ inline void adapt(core_options& o, timing to) {
   set(&core_options::transfer_limit, 50, 600);
 }
 
-inline void adapt(puller_options& o, timing to) {
+inline void adapt(puller_options& o, profile_change to) {
   time_setter set{o, to};
   set(&puller_options::wait, 10, 50);
   set(&puller_options::source_timeout, 200, 3'000);
@@ -59,12 +72,12 @@ inline void adapt(puller_options& o, timing to) {
   set(&puller_options::leaderless_after, 75, 1'200);
 }
 
-inline void adapt(forwarder_options& o, timing to) {
+inline void adapt(forwarder_options& o, profile_change to) {
   time_setter{o, to}(&forwarder_options::suspect_after, 150, 1'200);
   time_setter{o.calls, to}(&call_options::answer_grace, 50, 250);
 }
 
-inline void adapt(monitor_options& o, timing to) {
+inline void adapt(monitor_options& o, profile_change to) {
   time_setter set{o, to};
   set(&monitor_options::retry, 50, 400);
   set(&monitor_options::seat_retry, 25, 400);
@@ -72,13 +85,13 @@ inline void adapt(monitor_options& o, timing to) {
 
 /// A fast node waits as long for a silent connection as a standard node. Heartbeats detect a lost
 /// leader earlier, and closing a healthy connection would only lose messages.
-inline void adapt(protocol::connection_options& o, timing to) {
+inline void adapt(protocol::connection_options& o, profile_change to) {
   time_setter set{o, to};
   set(&protocol::connection_options::hello_patience, 2'000, 8'000);
   set(&protocol::connection_options::silence_max, 1'000, 4'000);
 }
 
-inline void adapt(protocol::dialing_options& o, timing to) {
+inline void adapt(protocol::dialing_options& o, profile_change to) {
   time_setter set{o, to};
   set(&protocol::dialing_options::retry, 5, 80);
   set(&protocol::dialing_options::retry_max, 125, 1'000);
@@ -87,7 +100,7 @@ inline void adapt(protocol::dialing_options& o, timing to) {
 
 /// Sets the times of a node's components. `monitor` is a separate argument, because the options of
 /// nodes and of simulations name it differently.
-template <class Options> void adapt_node(Options& o, monitor_options& monitor, timing to) {
+template <class Options> void adapt_node(Options& o, monitor_options& monitor, profile_change to) {
   adapt(o.core, to);
   adapt(o.puller, to);
   adapt(o.forwarder, to);

@@ -10,6 +10,9 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
+#include <string>
+#include <vector>
+
 namespace understudy {
 
 /// Adds the group `understudy` to the options of `config`. Call it before CAF parses them.
@@ -19,6 +22,21 @@ UNDERSTUDY_SEAM void add_options(caf::actor_system_config& config);
 /// Reads the files of the credentials. Fails with `invalid_option` and the names of the options.
 [[nodiscard]] UNDERSTUDY_SEAM expected<node_options>
 node_options_from(const caf::actor_system_config& config, node_options defaults = {});
+
+/// `node_options_from` with defaults for the network. `used` receives the options in use.
+[[nodiscard]] UNDERSTUDY_SEAM expected<node_options>
+node_options_from(const caf::actor_system_config& config, node_options defaults, tcp_options& used);
+
+/// The options of `connect_client`.
+struct remote_options {
+  std::vector<std::string> seeds = {}; ///< HOST:PORT of nodes, the preferred node first
+  tcp_options tcp = {};
+  client_options client = {};
+};
+
+/// Returns `defaults` with the seeds, credentials, timing and limits of calls that the group sets.
+[[nodiscard]] UNDERSTUDY_SEAM expected<remote_options>
+remote_options_from(const caf::actor_system_config& config, remote_options defaults = {});
 
 /// Returns only the network's options, for a program that changes them or renews certificates.
 [[nodiscard]] UNDERSTUDY_SEAM expected<tcp_options>

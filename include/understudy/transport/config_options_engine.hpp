@@ -60,7 +60,14 @@ struct configured {
   [[nodiscard]] expected<void> read(const caf::actor_system_config& from) {
     option_reader reader{from};
     each_option(reader);
-    return one_failure(reader.complaints());
+    auto found = reader.complaints();
+    if (const auto profile = timing_named(timing))
+      set_timing(node, *profile);
+    else
+      found.push_back(option_name("timing: ") + timing + " is not fast, standard or slow");
+    option_reader again{from}; // a written time wins over the profile
+    each_option(again);
+    return one_failure(found);
   }
 };
 
@@ -130,7 +137,10 @@ load_configured(const security::tls_files& files) {
 [[nodiscard]] inline expected<void> check_configured(const node_options& o) {
   if (struct stat about{};
       !o.directory.empty() && (::stat(o.directory.c_str(), &about) != 0 || !S_ISDIR(about.st_mode)))
-    return wrong_option("directory", o.directory + " is not a directory");
+    return wrong_option("directory",
+                        o.directory
+                            + " is not a directory; mount its volume, or create it with: mkdir -p "
+                            + o.directory);
   monitor_options entry;
   entry.self = {.id = {1}, .name = o.name, .zone = o.zone};
   entry.found = o.found;
@@ -139,9 +149,7 @@ load_configured(const security::tls_files& files) {
   if (!o.directory.empty() || o.store || o.recover) // it may need no seed
     entry.returning = own_record{.self = entry.self};
   auto found = complaints(entry);
-  auto core = o.core;
-  adapt(core, o.timing);
-  for (const auto& more : {complaints(core), complaints(o.forwarder.calls)})
+  for (const auto& more : {complaints(o.core), complaints(o.forwarder.calls)})
     found.insert(found.end(), more.begin(), more.end());
   return one_failure(found).map_error([](failure why) {
     return as_written(std::move(why), {{"self: name", "name"},
@@ -172,14 +180,30 @@ UNDERSTUDY_SEAM expected<tcp_options> tcp_options_from(const caf::actor_system_c
 
 UNDERSTUDY_SEAM expected<node_options> node_options_from(const caf::actor_system_config& config,
                                                          node_options defaults) {
-  detail::configured all{.node = std::move(defaults)};
+  tcp_options tcp;
+  return node_options_from(config, std::move(defaults), tcp);
+}
+
+UNDERSTUDY_SEAM expected<remote_options> remote_options_from(const caf::actor_system_config& config,
+                                                             remote_options defaults) {
+  detail::configured all{.tcp = defaults.tcp, .seeds = defaults.seeds};
+  all.node.forwarder.calls = defaults.client.calls;
+  return all.read(config)
+      .and_then([&] { return detail::network_of(all); })
+      .map([&](tcp_options tcp) {
+        tcp = detail::adapted(std::move(tcp), all.node.timing);
+        defaults.client.calls = all.node.forwarder.calls;
+        return remote_options{all.seeds, std::move(tcp), defaults.client};
+      });
+}
+
+UNDERSTUDY_SEAM expected<node_options> node_options_from(const caf::actor_system_config& config,
+                                                         node_options defaults, tcp_options& used) {
+  detail::configured all{.node = std::move(defaults), .tcp = used};
   auto tcp = all.read(config).and_then([&] { return detail::network_of(all); });
   if (!tcp)
     return tl::unexpected<failure>{std::move(tcp.error())};
-  const auto profile = timing_named(all.timing);
-  if (!profile)
-    return detail::wrong_option("timing", all.timing + " is not fast, standard or slow");
-  all.node.timing = *profile;
+  used = *tcp;
   if (!all.seeds.empty())
     all.node.seeds.clear();
   for (const auto& address : all.seeds) {

@@ -22,12 +22,27 @@ inline constexpr char option_group[] = "understudy";
   return std::string{option_group}.append(".").append(name);
 }
 
+#if !UNDERSTUDY_CAF_1
+struct open_config : caf::actor_system_config {
+  using caf::actor_system_config::custom_options_;
+};
+#endif
+
+/// Returns the options that the program has declared.
+template <class Config> [[nodiscard]] auto& declared_in(Config& config) {
+#if UNDERSTUDY_CAF_1
+  return config.custom_options();
+#else
+  return config.*&open_config::custom_options_;
+#endif
+}
+
 /// Adds each option that it is called with to a configuration.
 class option_declarer {
 public:
-#if UNDERSTUDY_CAF_1
-  explicit option_declarer(caf::actor_system_config& config) : all_{config.custom_options()} {}
+  explicit option_declarer(caf::actor_system_config& config) : all_{declared_in(config)} {}
 
+#if UNDERSTUDY_CAF_1
   /// CAF 1.x reads `a:1,b:2` as a dictionary. So the option keeps any value as it is, and
   /// `option_reader` converts it.
   template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
@@ -39,9 +54,6 @@ public:
     all_.add(caf::config_option{option_group, name, help, &lenient});
   }
 #else
-  explicit option_declarer(caf::actor_system_config& config)
-      : all_{config.*&open_config::custom_options_} {}
-
   /// CAF 0.17 drops a value of the wrong type from a file without an error. So the option takes any
   /// value, and `option_reader` checks it. `--help` shows only options with a `?`, hence the
   /// second.
@@ -58,19 +70,13 @@ public:
 #endif
 
 private:
-#if !UNDERSTUDY_CAF_1
-  struct open_config : caf::actor_system_config {
-    using caf::actor_system_config::custom_options_;
-  };
-#endif
-
   caf::config_option_set& all_;
 };
 
 /// Overwrites each value that it is called with, if the configuration sets its option.
 class option_reader {
 public:
-  explicit option_reader(const caf::actor_system_config& config) {
+  explicit option_reader(const caf::actor_system_config& config) : declared_{declared_in(config)} {
     if (const auto found = config.content.find(option_group); found != config.content.end())
       if (const auto* group = caf::get_if<caf::settings>(&found->second))
         unread_ = *group;
@@ -95,11 +101,12 @@ public:
     unread_.container().erase(found);
   }
 
-  /// Returns the errors, once all options are read.
+  /// Returns the errors, once all options are read. A declared option may be for another reader.
   [[nodiscard]] std::vector<std::string> complaints() const {
     auto found = wrong_;
     for (const auto& [name, value] : unread_)
-      found.push_back(option_name(name) + " is not an option");
+      if (!declared_.qualified_name_lookup(option_name(name)))
+        found.push_back(option_name(name) + " is not an option");
     return found;
   }
 
@@ -129,6 +136,7 @@ private:
       return "a list of texts";
   }
 
+  const caf::config_option_set& declared_;
   caf::settings unread_;
   std::vector<std::string> wrong_;
 };

@@ -6,11 +6,13 @@
 #include <understudy/protocol/switchboard_options.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/credentials.hpp>
+#include <understudy/timing/profiles.hpp>
 
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace understudy {
 
@@ -45,7 +47,16 @@ struct tcp_options {
   /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
   /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};
+  timing times_of = timing::standard; ///< the profile whose times `set_timing` has written
 };
+
+/// Writes the times of a profile now: see `set_timing` of `node_options`.
+inline void set_timing(tcp_options& o, timing to) {
+  const detail::profile_change change{to, std::exchange(o.times_of, to)};
+  detail::adapt(o.limits.connection, change);
+  detail::adapt(o.limits.dialing, change);
+  detail::time_setter{o, change}(&tcp_options::connect_limit, 500, 4'000);
+}
 
 } // namespace understudy
 

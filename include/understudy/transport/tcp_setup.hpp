@@ -43,9 +43,8 @@ inline void leave_room_for_files(protocol::switchboard_options& limits, std::siz
 
 /// Returns `o` with the times of a profile.
 [[nodiscard]] inline tcp_options adapted(tcp_options o, timing to) {
-  adapt(o.limits.connection, to);
-  adapt(o.limits.dialing, to);
-  time_setter{o, to}(&tcp_options::connect_limit, 500, 4'000);
+  if (to != timing::standard) // a client has no profile beside that of its options
+    set_timing(o, to);
   return o;
 }
 

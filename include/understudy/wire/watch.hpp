@@ -56,6 +56,10 @@ inline constexpr std::string_view watch_tag{"\x80\x00", 2};
   return body.text().starts_with(watch_tag);
 }
 
+/// The body of a query that only waits for its index, without the state machine. Like `watch_tag`,
+/// it is not a valid tag, so releases before protocol version 7 reply `undecodable`.
+inline constexpr std::string_view barrier_tag{"\x81\x00", 2};
+
 [[nodiscard]] inline query as_query(const watch_request& what) {
   return {.body = encode(watch_tag[0], watch_tag[1], what), .consistency = consistency::local};
 }

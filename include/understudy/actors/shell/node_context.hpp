@@ -38,6 +38,7 @@ struct node_context {
   const std::weak_ptr<incarnations> lives;   ///< empty for a client
   std::shared_ptr<detail::view_shelf> views; ///< null for a client; set before the actors start
   bool detaches = false; ///< the node avoids CAF's threads; set before the actors start
+  std::string service;
   call_intake calls;
   detail::reply_thread replies;         ///< ends with the request forwarder
   exit_latch exits;                     ///< counts the node's running actors

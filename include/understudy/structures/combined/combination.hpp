@@ -92,11 +92,16 @@ template <class M> struct combination {
     const auto part = wire::split_address(command);
     if (part.member == wire::whole_machine)
       return check_in_list<M>(part.body);
-    return route<void>(part.member, errc::version_not_in_use, [&]<class Tag>(Tag) {
-      using machine = typename Tag::machine;
-      return check_in_list<machine>(part.body).and_then(
-          [&] { return require<Tag>(since_in_list<machine>(part.body), version_of<M>); });
-    });
+    return route<void>(part.member, errc::version_not_in_use,
+                       [&]<class Tag>(Tag) { return check_for<Tag, void>(part.body); });
+  }
+
+  template <class C> [[nodiscard]] static expected<void> check_as(const bytes& command) {
+    const auto body = wire::split_address(command).body;
+    if constexpr (is_member_command<C, M>)
+      return check_for<typename C::tag, decltype(C::request)>(body);
+    else
+      return check_in_list<M, C>(body);
   }
 
   [[nodiscard]] static std::string name_of(const bytes& command) {
@@ -180,6 +185,13 @@ template <class M> struct combination {
   }
 
 private:
+  template <class Tag, class C> [[nodiscard]] static expected<void> check_for(const bytes& body) {
+    using machine = typename Tag::machine;
+    if (auto good = check_in_list<machine, C>(body); !good)
+      return good;
+    return require<Tag>(since_in_list<machine>(body), version_of<M>);
+  }
+
   [[nodiscard]] static std::vector<std::string> outdated_in(std::uint32_t version) {
     std::vector<std::string> lines;
     for_each_in(version, [&]<class Tag>(Tag) {

@@ -115,7 +115,7 @@ private:
       refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
     auto body = encode_command<machine>(what);
     require<Tag>(since_in<machine>(body));
-    if (const auto good = check_command<machine>(body); !good)
+    if (const auto good = detail::check_as<machine, C>(body); !good)
       refuse(good.error().detail);
     auto reply = detail::apply_to(machine_.template member<Tag>(), what, at_);
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);

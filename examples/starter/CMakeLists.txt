@@ -1,0 +1,16 @@
+# A service to copy: see docs/services.md of understudy.
+cmake_minimum_required(VERSION 3.25)
+project(guest_book LANGUAGES CXX)
+
+find_package(understudy 0.4 REQUIRED COMPONENTS service)
+
+add_executable(guest_service service.cpp)
+target_link_libraries(guest_service PRIVATE understudy::compiled_service)
+
+add_executable(guest_client client.cpp)
+target_link_libraries(guest_client PRIVATE understudy::compiled)
+
+enable_testing()
+add_executable(guest_test test.cpp)
+target_link_libraries(guest_test PRIVATE understudy::compiled_testing)
+add_test(NAME guest_test COMMAND guest_test)

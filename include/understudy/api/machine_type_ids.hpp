@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Declares all requests, replies and changes of state machines to CAF, in one line.
+///
+/// \code
+/// UNDERSTUDY_MESSAGES_OF(shop_messages, shop, tick)
+/// \endcode
+///
+/// `name` is a unique identifier. Each further argument is a state machine, a structure, or a
+/// single type. A combined machine stands for its members too. Types that already have an id keep
+/// it. So lines that share a type must have the same order in all files, and follow
+/// `UNDERSTUDY_MESSAGES`.
+
+#include <understudy/api/caf_type_ids.hpp>
+#include <understudy/api/caf_version.hpp>
+#include <understudy/core/type_list.hpp>
+#include <understudy/machine.hpp>
+
+#include <type_traits>
+
+namespace understudy {
+
+template <state_machine M> struct change_batch;
+
+namespace detail {
+
+template <class... Ts> struct message_list : type_list<Ts...> {
+  template <class... Us> constexpr message_list<Ts..., Us...> operator+(message_list<Us...>) const {
+    return {};
+  }
+};
+
+template <template <class...> class List, class... Rs> constexpr auto with_replies(List<Rs...>) {
+  return message_list<Rs..., typename Rs::reply...>{};
+}
+
+template <class M> constexpr auto requests_and_replies() {
+  return with_replies(typename M::commands{}) + with_replies(typename queries_of<M>::type{});
+}
+
+#if UNDERSTUDY_CAF_1
+
+/// Returns the types that an argument of the macro stands for. Some may occur twice.
+template <class T> constexpr auto messages_of() {
+  if constexpr (state_machine<T>) {
+    constexpr auto own = requests_and_replies<T>() + message_list<change_batch<T>>{};
+    if constexpr (combined_machine<T>)
+      return own + []<class... Tags>(type_list<Tags...>) {
+        return (messages_of<typename Tags::machine>() + ...);
+      }(typename T::combined_tags{});
+    else if constexpr (requires { typename T::client_messages; })
+      return own + []<class... Ts>(type_list<Ts...>) {
+        return message_list<Ts...>{};
+      }(typename T::client_messages{});
+    else
+      return own;
+  } else {
+    return message_list<T>{};
+  }
+}
+
+/// Returns true if `T` has an id so far. Each `Place` in a program asks the compiler again.
+template <class Place, class T>
+constexpr auto has_type_id(int) -> decltype(sizeof(caf::type_id<T>), true) {
+  return true;
+}
+template <class Place, class T> constexpr bool has_type_id(long) {
+  return std::is_arithmetic_v<T>;
+}
+
+template <class Place, class... Ts> constexpr auto without_ids(message_list<Ts...>) {
+  return (message_list<>{} + ...
+          + std::conditional_t<has_type_id<Place, Ts>(0), message_list<>, message_list<Ts>>{});
+}
+
+template <class Place, class... Arguments>
+using new_messages = decltype(without_ids<Place>((messages_of<Arguments>() + ...)));
+
+template <class... Missing> constexpr bool explain_missing_ids(message_list<Missing...>) {
+  static_assert(sizeof...(Missing) == 0,
+                "CAF 1.x needs an id for each message: write UNDERSTUDY_MESSAGES_OF(name, "
+                "YourStateMachine) after the state machine");
+  return sizeof...(Missing) == 0;
+}
+
+/// True if CAF knows the types of `List`. Otherwise it reports one error, and is false.
+template <class List>
+inline constexpr bool are_messages = explain_missing_ids(without_ids<List>(List{}));
+
+#else
+
+template <class List> inline constexpr bool are_messages = true;
+
+#endif
+
+} // namespace detail
+
+} // namespace understudy
+
+#if UNDERSTUDY_CAF_1
+#define UNDERSTUDY_MESSAGES_OF(name, ...)                                                          \
+  struct name##_place;                                                                             \
+  using name##_types = ::understudy::detail::new_messages<name##_place, __VA_ARGS__>;              \
+  template <class T>                                                                               \
+    requires(::understudy::is_listed<T, name##_types>)                                             \
+  struct caf::type_id<T>                                                                           \
+      : ::understudy::detail::registered_id<T, ::understudy::detail::first_message_id(#name)       \
+                                                   + ::understudy::index_in<T, name##_types>> {};  \
+  template <class T>                                                                               \
+    requires(::understudy::is_listed<T, name##_types>)                                             \
+  struct caf::type_name<T> : ::understudy::detail::registered_name<T> {};                          \
+  template <class T>                                                                               \
+    requires(::understudy::is_listed<T, name##_types>)                                             \
+  struct caf::allowed_unsafe_message_type<T> : std::true_type {};
+#else
+#define UNDERSTUDY_MESSAGES_OF(name, ...)                                                          \
+  namespace understudy_messages {                                                                  \
+  template <class T>                                                                               \
+    requires is_one_of<T, __VA_ARGS__>                                                             \
+  std::true_type listed(type_tag<T>);                                                              \
+  }
+
+namespace understudy_messages {
+
+template <class M> std::true_type listed(type_tag<understudy::change_batch<M>>);
+
+} // namespace understudy_messages
+#endif

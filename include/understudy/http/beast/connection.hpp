@@ -1,0 +1,433 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// One connection of the HTTP server. It reads a request, waits for its response, and sends it.
+///
+/// At most one read or one write is open at a time. So a caller that does not read its responses
+/// cannot make the server buffer more of them.
+
+#include <understudy/http/beast/port_state.hpp>
+#include <understudy/http/beast/request_reader.hpp>
+#include <understudy/http/beast/response_text.hpp>
+#include <understudy/http/beast/stream.hpp>
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/event_stream.hpp>
+#include <understudy/http/http_message.hpp>
+#include <understudy/security/tls_context.hpp>
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::web {
+
+class http_connection : public std::enable_shared_from_this<http_connection> {
+public:
+  http_connection(tcp::socket socket, port_state& port)
+      : port_{port}, stream_{std::move(socket)}, timer_{stream_.socket().get_executor()} {}
+
+  void start() {
+    list_ = port_.has_space() ? &port_.regular : &port_.extra;
+    place_ = list_->insert(list_->end(), shared_from_this());
+    ++port_.counters.connections;
+    reader_.emplace(port_.limits);
+    enter(phase::idle, port_.limits.idle_max); // a handshake counts as idle time
+    if (!port_.certificate)
+      return receive();
+    stream_.socket().async_receive(input_.prepare(1), tcp::socket::message_peek,
+                                   then(&http_connection::begin_tls));
+  }
+
+  /// Returns true while the connection produces or sends a response.
+  [[nodiscard]] bool is_responding() const {
+    return phase_ == phase::answering || phase_ == phase::sending;
+  }
+
+  /// Frees the place of an extra connection, without waiting for its caller.
+  void displace() {
+    move_to(port_.displaced);
+    expire();
+  }
+
+  /// Call it when the port begins to drain or closes.
+  void wind_down() {
+    if (list_ == &port_.streams && phase_ == phase::awaiting_part)
+      end_stream(streamed_.is_event_stream());
+    else if (list_ == &port_.streams && phase_ == phase::sending)
+      set_deadline(clock::now() + grace);
+    else if (port_.closed && phase_ == phase::idle)
+      set_deadline(std::min(deadline_, deadline_ - port_.limits.idle_max + grace));
+  }
+
+private:
+  using clock = std::chrono::steady_clock;
+  using step = void (http_connection::*)();
+
+  enum class phase : std::uint8_t {
+    idle,          ///< waiting for the first byte of a request
+    reading,       ///< waiting for the rest of a request
+    answering,     ///< waiting for the API
+    sending,       ///< waiting until the socket has taken `output_`
+    awaiting_part, ///< waiting for the next part of a stream, or for its period
+    ending,
+    closed,
+  };
+
+  /// Time that a caller has for a step that it may have begun, before the server closes.
+  static constexpr std::chrono::milliseconds grace{500};
+  static constexpr std::size_t small_read_bytes = 2 << 10;
+  static constexpr std::size_t large_read_bytes = 16 << 10;
+  /// Size up to which `buffered_bytes_max` refuses no request and no response.
+  static constexpr std::size_t small_bytes = 16 << 10;
+
+  /// Calls a function with the result of an operation, unless the connection is closed by then.
+  struct continuation {
+    std::shared_ptr<http_connection> self;
+    void (http_connection::*next)(error_code, std::size_t);
+
+    void operator()(error_code failed, std::size_t size = 0) const {
+      try {
+        if (self->phase_ != phase::closed)
+          (*self.*next)(failed, size);
+      } catch (const std::exception&) { // such as out of memory
+        self->close();
+      }
+    }
+  };
+
+  [[nodiscard]] continuation then(decltype(continuation::next) next) {
+    return {shared_from_this(), next};
+  }
+
+  [[nodiscard]] const http_request& request() const { return reader_->request(); }
+
+  // -- TLS ----------------------------------------------------------------------------------------
+
+  /// An HTTP request begins with a letter, and a TLS record with a control character.
+  void begin_tls(error_code failed, std::size_t) {
+    if (failed)
+      return close();
+    if (std::isalpha(*static_cast<const unsigned char*>(input_.prepare(1).data())) != 0)
+      return refuse(error_answer("undecodable", "this port needs TLS; use https://"));
+    stream_.use_tls(*port_.certificate()->native());
+    stream_.handshake(asio::ssl::stream_base::server, then(&http_connection::on_handshake));
+  }
+
+  void on_handshake(error_code failed, std::size_t) { failed ? close() : receive(); }
+
+  // -- requests -----------------------------------------------------------------------------------
+
+  void await_request() {
+    reader_.emplace(port_.limits);
+    account(0);
+    if (input_.capacity() > small_read_bytes)
+      input_.shrink_to_fit();
+    enter(phase::idle, port_.limits.idle_max);
+    wind_down();
+    input_.size() == 0 ? receive() : parse();
+  }
+
+  void receive() {
+    const auto size = phase_ == phase::idle ? small_read_bytes : large_read_bytes;
+    stream_.read_some(input_.prepare(size), then(&http_connection::on_received));
+  }
+
+  void on_received(error_code failed, std::size_t size) {
+    input_.commit(size);
+    failed ? on_end_of_input() : parse();
+  }
+
+  void on_end_of_input() {
+    if (list_ == &port_.displaced) // the missing headers may name a session
+      refuse(port_.refusal(http_shortage::connections, true));
+    else if (input_.size() > 0 || reader_->has_head())
+      refuse(error_answer("undecodable", "the request is incomplete", may_be_retry(request())));
+    else
+      end();
+  }
+
+  void parse() {
+    const bool had_head = reader_->has_head();
+    while (!reader_->is_complete() && !reader_->refusal()) {
+      const auto used
+          = reader_->read({static_cast<const char*>(input_.data().data()), input_.size()});
+      input_.consume(used);
+      if (used == 0 || reader_->has_head() != had_head)
+        break;
+    }
+    if (phase_ == phase::idle && (input_.size() > 0 || reader_->has_head()))
+      enter(phase::reading, port_.limits.request_max);
+    if (reader_->refusal())
+      return refuse(*reader_->refusal());
+    if (!account(input_.size() + reader_->size()))
+      return refuse(
+          port_.refusal(http_shortage::memory, !reader_->has_head() || may_be_retry(request())));
+    if (reader_->has_head() != had_head)
+      return on_head();
+    if (reader_->is_complete())
+      return ask();
+    input_ended_ ? on_end_of_input() : receive();
+  }
+
+  void on_head() {
+    if (list_ == &port_.extra && port_.has_space())
+      move_to(port_.regular);
+    if (list_ != &port_.regular && !(is_probe(request()) && reader_->is_complete()))
+      return refuse(port_.refusal(http_shortage::connections, may_be_retry(request())));
+    if (reader_->wants_continue())
+      return send("HTTP/1.1 100 Continue\r\n\r\n", &http_connection::await_body);
+    parse();
+  }
+
+  void await_body() {
+    enter(phase::reading, port_.limits.request_max);
+    parse();
+  }
+
+  void ask() {
+    phase_ = phase::answering;
+    deadline_ = clock::time_point::max(); // the API has its own limits
+    const auto reply = [self = shared_from_this()](http_answer answer) {
+      if (self->phase_ == phase::answering)
+        self->respond(std::move(answer));
+    };
+    try {
+      port_.answer(request(), reply);
+    } catch (const std::exception& e) {
+      reply(error_answer("internal", e.what()));
+    }
+    if (phase_ == phase::answering && request().on_hang_up)
+      stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
+  }
+
+  /// Reports a caller that has hung up. Unread input keeps the socket readable, so the timer
+  /// continues the watch.
+  void check_caller(error_code, std::size_t) {
+    if (phase_ != phase::answering || !request().on_hang_up)
+      return;
+    if (stream_.has_peer_ended())
+      std::exchange(request().on_hang_up, nullptr)();
+    else
+      set_deadline(clock::now() + grace);
+  }
+
+  // -- responses ----------------------------------------------------------------------------------
+
+  void respond(http_answer answer) {
+    if (answer.more && port_.streams.size() >= port_.limits.streams_max)
+      return refuse(port_.refusal(http_shortage::streams, false));
+    // The response to a write is never replaced, because the write is applied.
+    if (!account(reader_->size() + answer.body.size()) && request().method == "GET"
+        && !is_probe(request()))
+      answer = port_.refusal(http_shortage::memory, false);
+    if (answer.more)
+      return begin_stream(std::move(answer));
+    send_whole(answer, !reader_->wants_close() && list_ == &port_.regular && !port_.draining
+                           && !input_ended_);
+  }
+
+  /// Sends the last response. The input may continue in the middle of a request.
+  void refuse(const http_answer& answer) { send_whole(answer, false); }
+
+  void send_whole(const http_answer& given, bool keep_alive) {
+    const auto event = as_retry_event(request(), given);
+    const auto& answer = event ? *event : given;
+    auto text = head_of(
+        answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt},
+        port_.origins.headers_for(request(), answer));
+    if (request().method != "HEAD")
+      text += answer.body;
+    send(std::move(text), keep_alive ? &http_connection::await_request : &http_connection::end);
+  }
+
+  void send(std::string text, step next) {
+    output_ = std::move(text);
+    sent_ = 0;
+    after_output_ = next;
+    enter(phase::sending, time_to_send());
+    stream_.write_some(asio::buffer(output_), then(&http_connection::on_sent));
+  }
+
+  [[nodiscard]] clock::duration time_to_send() const {
+    const bool must_end = list_ == &port_.displaced || (list_ == &port_.streams && port_.draining);
+    return must_end ? clock::duration{grace} : port_.limits.answer_max;
+  }
+
+  void on_sent(error_code failed, std::size_t size) {
+    if (failed)
+      return close();
+    sent_ += size;
+    if (sent_ == output_.size()) {
+      std::string{}.swap(output_);
+      return (this->*after_output_)();
+    }
+    if (list_ == &port_.streams && !port_.draining) // a reader of a stream only has to progress
+      set_deadline(clock::now() + port_.limits.answer_max);
+    stream_.write_some(asio::buffer(output_) + sent_, then(&http_connection::on_sent));
+  }
+
+  // -- streams ------------------------------------------------------------------------------------
+
+  void begin_stream(http_answer answer) {
+    // Some clients hold back a body without chunks until their buffer is full.
+    chunked_ = reader_->is_http_11() && answer.header("Content-Length").empty();
+    auto text
+        = head_of(answer, {.chunked = chunked_}, port_.origins.headers_for(request(), answer));
+    if (request().method == "HEAD")
+      return send(std::move(text), &http_connection::end);
+    text += framed(std::exchange(answer.body, {}));
+    streamed_ = std::move(answer);
+    next_part_at_ = clock::now() + streamed_.period;
+    move_to(port_.streams);
+    send(std::move(text), &http_connection::await_part);
+  }
+
+  [[nodiscard]] std::string framed(std::string part) const {
+    return chunked_ && !part.empty() ? chunk_of(part) : std::move(part);
+  }
+
+  void await_part() {
+    account(reader_->size());
+    phase_ = phase::awaiting_part;
+    if (port_.draining)
+      return wind_down();
+    if (clock::now() < next_part_at_)
+      return set_deadline(next_part_at_);
+    next_part_at_ = clock::now() + streamed_.period;
+    deadline_ = clock::time_point::max();
+    streamed_.more([weak = weak_from_this()](std::optional<std::string> part) {
+      const auto self = weak.lock();
+      if (!self || self->phase_ != phase::awaiting_part)
+        return;
+      if (part)
+        self->send(self->framed(std::move(*part)), &http_connection::await_part);
+      else
+        self->end_stream(true);
+    });
+  }
+
+  /// Without the last chunk, a reader can tell that the body is incomplete.
+  void end_stream(bool is_complete) {
+    send(chunked_ && is_complete ? chunk_of({}) : "", &http_connection::end);
+  }
+
+  // -- the end ------------------------------------------------------------------------------------
+
+  void end() {
+    enter(phase::ending, 2 * grace);
+    stream_.end_session(then(&http_connection::on_session_ended));
+  }
+
+  void on_session_ended(error_code failed, std::size_t) {
+    const bool caller_is_done = reader_->is_complete() && reader_->wants_close();
+    if (caller_is_done || input_ended_ || list_ == &port_.streams)
+      return close();
+    stream_.shut_down(tcp::socket::shutdown_send);
+    discard_input(failed, 0);
+  }
+
+  /// The kernel resets a closed connection that has input, and the caller may lose the response.
+  void discard_input(error_code failed, std::size_t) {
+    if (failed)
+      return close();
+    input_.clear();
+    stream_.socket().async_read_some(input_.prepare(large_read_bytes),
+                                     then(&http_connection::discard_input));
+  }
+
+  void close() {
+    if (std::exchange(phase_, phase::closed) == phase::closed)
+      return;
+    stream_.close();
+    timer_.cancel();
+    streamed_ = {};
+    account(0);
+    --port_.counters.connections;
+    std::exchange(list_, nullptr)->erase(place_); // the caller of this function is another owner
+    port_.check_for_end();
+  }
+
+  // -- time and space -----------------------------------------------------------------------------
+
+  void enter(phase next, clock::duration limit) {
+    phase_ = next;
+    set_deadline(clock::now() + limit);
+  }
+
+  /// A later deadline leaves the timer alone. So a busy connection seldom sets it.
+  void set_deadline(clock::time_point when) {
+    deadline_ = when;
+    if (when >= alarm_at_)
+      return;
+    alarm_at_ = when;
+    timer_.expires_at(when);
+    timer_.async_wait(then(&http_connection::on_alarm));
+  }
+
+  void on_alarm(error_code replaced, std::size_t) {
+    if (replaced)
+      return;
+    alarm_at_ = clock::time_point::max();
+    clock::now() < deadline_ ? set_deadline(deadline_) : expire();
+  }
+
+  void expire() {
+    if (phase_ == phase::answering)
+      return check_caller({}, 0);
+    if (phase_ == phase::awaiting_part)
+      return await_part();
+    if (phase_ > phase::reading || std::exchange(input_ended_, true))
+      return close();
+    // The open read ends, but still returns input that has just arrived.
+    stream_.shut_down(tcp::socket::shutdown_receive);
+    set_deadline(clock::now() + grace);
+  }
+
+  void move_to(port_state::connection_list& other) {
+    other.splice(other.end(), *list_, place_);
+    list_ = &other;
+  }
+
+  /// Records that the connection buffers `size` bytes. Returns false if the port has no space.
+  bool account(std::size_t size) {
+    port_.buffered_bytes = port_.buffered_bytes - std::exchange(accounted_, size) + size;
+    return size <= small_bytes || port_.buffered_bytes <= port_.limits.buffered_bytes_max;
+  }
+
+  port_state& port_; ///< may be gone once the connection is closed
+  port_state::connection_list* list_ = nullptr;
+  port_state::connection_list::iterator place_;
+  std::size_t accounted_ = 0;
+  phase phase_ = phase::idle;
+  http_stream stream_;
+
+  asio::steady_timer timer_;
+  clock::time_point deadline_ = clock::time_point::max(); ///< of the phase
+  clock::time_point alarm_at_ = clock::time_point::max(); ///< at most `deadline_`
+
+  beast::flat_buffer input_;
+  std::optional<request_reader> reader_;
+  bool input_ended_ = false; ///< the server has stopped waiting for input
+
+  std::string output_;
+  std::size_t sent_ = 0; ///< bytes of `output_`
+  step after_output_ = nullptr;
+
+  http_answer streamed_;
+  clock::time_point next_part_at_ = {};
+  bool chunked_ = false;
+};
+
+} // namespace understudy::web

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The state that the connections of one port share. Only the thread of the loop uses it.
+
+#include <understudy/http/cors_rules.hpp>
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/http_limits.hpp>
+#include <understudy/http/http_server.hpp>
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <future>
+#include <list>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace understudy::web {
+
+class http_connection;
+
+struct port_state {
+  using clock = std::chrono::steady_clock;
+  using connection_list = std::list<std::shared_ptr<http_connection>>;
+
+  /// Minimum time between two log lines about the same trouble.
+  static constexpr std::chrono::seconds complaint_interval{10};
+
+  const http_limits limits;
+  http_counters& counters;
+  http_server::answerer answer = {};
+  http_server::trouble_listener trouble = {};
+  http_server::certificate_source certificate = {};
+  cors_rules origins = {};
+
+  // Each open connection is in one of these lists, oldest first.
+  connection_list regular = {};
+  connection_list streams = {};
+  connection_list extra = {};     ///< beyond `connections_max`
+  connection_list displaced = {}; ///< beyond `extra_max`; they close without waiting for the caller
+
+  std::size_t buffered_bytes = 0;
+  bool draining = false;
+  bool closed = false;
+  std::promise<void> ended = {};                     ///< the port is closed, and has no connection
+  std::array<clock::time_point, 3> complain_at = {}; ///< by `http_shortage`
+
+  [[nodiscard]] bool has_space() const { return regular.size() < limits.connections_max; }
+
+  /// Call it when the port closes, and after each connection that ends.
+  void check_for_end() {
+    if (closed && regular.empty() && streams.empty() && extra.empty() && displaced.empty())
+      std::exchange(ended, {}).set_value(); // another thread may now destroy this object
+  }
+
+  /// Counts and logs a refusal, and returns its response. See `error_answer` for `retry`.
+  [[nodiscard]] http_answer refusal(http_shortage of, bool retry) {
+    const auto which = static_cast<std::size_t>(of);
+    const auto count = ++counters.refusals[which];
+    ++counters.answers[5];
+    if (clock::now() >= complain_at[which] && trouble) {
+      complain_at[which] = clock::now() + complaint_interval;
+      trouble("refuses requests (" + std::to_string(count) + " so far): " + reason(of), false);
+    }
+    return error_answer("overloaded", reason(of) + "; try again later", retry);
+  }
+
+  [[nodiscard]] std::string reason(http_shortage of) const {
+    if (of == http_shortage::connections)
+      return "the port already serves " + std::to_string(limits.connections_max) + " connections";
+    if (of == http_shortage::streams)
+      return "the node already serves " + std::to_string(limits.streams_max) + " streams";
+    return "open requests and responses already use " + std::to_string(limits.buffered_bytes_max)
+           + " bytes";
+  }
+};
+
+} // namespace understudy::web

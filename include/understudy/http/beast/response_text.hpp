@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Writes the head of a response, and the chunks of a stream.
+
+#include <understudy/http/http_message.hpp>
+
+#include <boost/beast/http/status.hpp>
+
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <ctime>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace understudy::web {
+
+/// The properties of a connection that the head of a response announces.
+struct response_framing {
+  std::optional<std::chrono::seconds> idle_max = {}; ///< none: the connection closes
+  bool chunked = false;
+};
+
+/// Returns the current time for the header `Date`.
+[[nodiscard]] inline std::string_view http_date() {
+  thread_local std::time_t second = -1;
+  thread_local std::array<char, 32> text{};
+  if (const auto now = std::time(nullptr); now != second) {
+    second = now;
+    std::tm parts{};
+    std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", ::gmtime_r(&now, &parts));
+  }
+  return text.data();
+}
+
+[[nodiscard]] inline std::string head_of(const http_answer& what, const response_framing& how,
+                                         const std::vector<name_value>& extra) {
+  namespace http = boost::beast::http;
+  const auto reason = http::obsolete_reason(static_cast<http::status>(what.status));
+  std::string text;
+  text.reserve(256 + what.body.size());
+  text.append("HTTP/1.1 ").append(std::to_string(what.status)).append(" ");
+  text.append(reason.data(), reason.size()).append("\r\n");
+  const auto add = [&](std::string_view name, std::string_view value) {
+    text.append(name).append(": ").append(value).append("\r\n");
+  };
+  add("Date", http_date());
+  add("Connection", how.idle_max ? "keep-alive" : "close");
+  if (how.idle_max)
+    add("Keep-Alive", "timeout=" + std::to_string(how.idle_max->count()));
+  if (!what.type.empty())
+    add("Content-Type", what.type);
+  if (how.chunked)
+    add("Transfer-Encoding", "chunked");
+  if (!what.more && what.status != 204 && what.status != 304)
+    add("Content-Length", std::to_string(what.body.size()));
+  for (const auto& [name, value] : what.headers)
+    add(name, value);
+  for (const auto& [name, value] : extra)
+    add(name, value);
+  text += "\r\n";
+  return text;
+}
+
+/// Returns one chunk of a body. An empty chunk ends the body.
+[[nodiscard]] inline std::string chunk_of(std::string_view part) {
+  std::array<char, 16> digits{};
+  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), part.size(), 16).ptr;
+  std::string text{digits.data(), end};
+  text.append("\r\n").append(part).append("\r\n");
+  return text;
+}
+
+} // namespace understudy::web

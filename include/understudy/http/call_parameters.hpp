@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Reads the parts of a request one after the other, and keeps the first failure for the end.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/http/http_parameters.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+class first_failure {
+public:
+  /// Returns the value of `result`, or an empty value after a failure.
+  template <class T> T take(expected<T> result) {
+    if (result)
+      return std::move(*result);
+    note(std::move(result.error()));
+    return {};
+  }
+
+  void note(failure why) {
+    if (status_)
+      status_ = tl::unexpected{std::move(why)};
+  }
+
+  [[nodiscard]] const expected<void>& status() const { return status_; }
+
+private:
+  expected<void> status_;
+};
+
+/// The parameters of a request. A parameter that no function has read is unknown.
+class call_parameters : public first_failure {
+public:
+  explicit call_parameters(const http_request& asked) : asked_{asked} {}
+
+  [[nodiscard]] std::optional<std::string> text(const std::string& name) {
+    known_.push_back(name);
+    return asked_.parameter(name);
+  }
+
+  /// Returns a time above 0 and up to `most`.
+  [[nodiscard]] interval seconds(const std::string& name, std::chrono::seconds most,
+                                 interval otherwise = {}) {
+    known_.push_back(name);
+    return take(seconds_of(asked_, name, static_cast<double>(most.count()), otherwise));
+  }
+
+  /// Returns a time from 0 up to `most`.
+  [[nodiscard]] interval pause(const std::string& name, std::chrono::seconds most,
+                               interval otherwise = {}) {
+    return text(name) == "0" ? interval{0} : seconds(name, most, otherwise);
+  }
+
+  /// Returns a number from 1 to `most`. Without `otherwise`, the parameter is required.
+  [[nodiscard]] std::uint64_t number(const std::string& name,
+                                     std::optional<std::uint64_t> otherwise = {},
+                                     std::uint64_t most = UINT64_MAX) {
+    const auto given = text(name);
+    if (!given && !otherwise)
+      refuse("the parameter '" + name + "' is missing");
+    if (!given)
+      return otherwise.value_or(0);
+    const auto value = take(number_of(name, *given));
+    if (value == 0 || value > most)
+      refuse(name + " must be from 1 to " + std::to_string(most) + ", but is " + *given);
+    return value;
+  }
+
+  [[nodiscard]] bool flag(const std::string& name, bool otherwise) {
+    const auto given = text(name);
+    if (given && given != "true" && given != "false")
+      refuse(name + " must be true or false, but is '" + given->substr(0, 80) + "'");
+    return given ? given == "true" : otherwise;
+  }
+
+  /// Returns the parameter `timeout`.
+  [[nodiscard]] interval limit() {
+    known_.emplace_back("timeout");
+    return take(limit_of(asked_));
+  }
+
+  [[nodiscard]] read_options freshness() {
+    known_.insert(known_.end(), {"consistency", "max_age", "at_least"});
+    return take(freshness_of(asked_));
+  }
+
+  void refuse(std::string why) { note({errc::invalid_option, std::move(why)}); }
+
+  /// Fails for an unknown parameter, or else with the first failure.
+  [[nodiscard]] expected<void> finish() const {
+    return only_parameters(asked_, known_).and_then([&] { return status(); });
+  }
+
+private:
+  const http_request& asked_;
+  std::vector<std::string> known_;
+};
+
+} // namespace understudy::web

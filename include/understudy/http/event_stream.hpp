@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Responses with server-sent events, in the form that proxies and browsers need.
+
+#include <understudy/http/http_message.hpp>
+
+#include <nlohmann/json.hpp>
+
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::web {
+
+/// Returns a response that begins with the events in `body`.
+[[nodiscard]] inline http_answer event_answer(std::string body = {}) {
+  return {.type = "text/event-stream",
+          .body = std::move(body),
+          // Without the second header, nginx holds events back until its buffer is full.
+          .headers = {{"Cache-Control", "no-store"}, {"X-Accel-Buffering", "no"}}};
+}
+
+/// Returns an event with the body of an error response.
+[[nodiscard]] inline std::string failure_event(const http_answer& error) {
+  return "event: failure\ndata: " + nlohmann::ordered_json::parse(error.body).dump() + "\n\n";
+}
+
+/// Returns a replacement for a passing error at the start of a stream, if the caller accepts
+/// events. A browser's `EventSource` ends for good at any status but 200.
+[[nodiscard]] inline std::optional<http_answer> as_retry_event(const http_request& asked,
+                                                               const http_answer& answer) {
+  const bool is_passing = answer.status == 503 || answer.status == 504;
+  if (!is_passing || asked.method != "GET"
+      || (asked.path != "/watch" && asked.path != "/ui/events" && asked.path != "/admin/events")
+      || asked.header("Accept").value_or("").find("text/event-stream") == std::string::npos)
+    return std::nullopt;
+  return event_answer("retry: 1000\n" + failure_event(answer));
+}
+
+} // namespace understudy::web

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The limits and the counters of an HTTP server.
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace understudy::web {
+
+struct http_limits {
+  std::size_t connections_max = 10'000; ///< without streams; further requests receive 503
+  std::size_t extra_max = 256;          ///< further connections, for a probe or a refusal each
+  std::size_t streams_max = 2'048;      ///< responses that stream; further requests receive 503
+  /// Maximum size of all requests and responses in memory. Beyond it, large ones receive 503.
+  std::size_t buffered_bytes_max = std::size_t{256} << 20;
+  std::size_t body_bytes_max = (2 << 20) + (64 << 10); ///< two values in JSON
+  std::size_t header_bytes_max = 64 << 10;             ///< request line and headers together
+  std::size_t line_bytes_max = 8'192;                  ///< the request line, or one header
+  std::size_t path_bytes_max = 1'024;                  ///< decoded; longer than any path of the API
+  std::chrono::seconds idle_max{30};                   ///< between two requests of a connection
+  std::chrono::seconds request_max{30};                ///< from its first byte to its last
+  std::chrono::seconds answer_max{30};                 ///< maximum time to send a response
+
+  /// Returns limits that leave descriptors to the node, in a process that can have `files`.
+  [[nodiscard]] http_limits for_descriptors(std::size_t files) const {
+    auto fitted = *this;
+    fitted.connections_max = std::min(connections_max, files / 2 + 1);
+    fitted.streams_max = std::min(streams_max, files / 8 + 1);
+    fitted.extra_max = std::min(extra_max, files / 16 + 1);
+    return fitted;
+  }
+};
+
+/// The limit for which a server refuses a request.
+enum class http_shortage : std::uint8_t { connections = 0, streams = 1, memory = 2 };
+
+/// Counters of the HTTP server. Safe from any thread.
+struct http_counters {
+  std::array<std::atomic<std::uint64_t>, 6> answers = {};  ///< by the first digit of the status
+  std::array<std::atomic<std::uint64_t>, 3> refusals = {}; ///< by `http_shortage`
+  std::atomic<std::uint64_t> microseconds = 0;             ///< total time from request to response
+  std::atomic<std::uint64_t> open = 0;                     ///< requests
+  std::atomic<std::uint64_t> connections = 0;
+  const std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
+
+  [[nodiscard]] std::uint64_t refused_for(http_shortage what) const {
+    return refusals[static_cast<std::size_t>(what)];
+  }
+};
+
+} // namespace understudy::web

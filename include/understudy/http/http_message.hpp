@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// An HTTP request and its response, independent of the HTTP library.
+///
+/// An API takes a request and a callback for its response. So tests can call it without a server.
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+/// Returns true if two header names are equal, ignoring case.
+[[nodiscard]] inline bool same_header(std::string_view a, std::string_view b) {
+  return std::ranges::equal(
+      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
+}
+
+using name_value = std::pair<std::string, std::string>;
+
+struct http_request {
+  std::string method = {};
+  std::string path = {}; ///< decoded, without the query
+  std::vector<name_value> query = {};
+  std::vector<name_value> headers = {};
+  std::string body = {};
+  /// An API whose response may take long sets this before it returns. The server calls it if the
+  /// caller closes its connection before the response. The API must still reply.
+  mutable std::function<void()> on_hang_up = {};
+
+  [[nodiscard]] std::optional<std::string> parameter(std::string_view name) const {
+    const auto found = std::ranges::find(query, name, &name_value::first);
+    return found == query.end() ? std::nullopt : std::optional{found->second};
+  }
+  [[nodiscard]] std::optional<std::string> header(std::string_view name) const {
+    const auto found = std::ranges::find_if(
+        headers, [&](const name_value& h) { return same_header(h.first, name); });
+    return found == headers.end() ? std::nullopt : std::optional{found->second};
+  }
+};
+
+/// Receives the next part of a stream, or none at its end. A part may be empty.
+using part_taker = std::function<void(std::optional<std::string>)>;
+
+struct http_answer {
+  int status = 200;
+  std::string type = "application/json";
+  std::string body = {};
+  std::vector<name_value> headers = {};
+  /// Makes the response a stream. The server calls it when it has sent the previous part. The
+  /// server notices a lost reader only when it sends, so a part should follow within seconds.
+  std::function<void(part_taker)> more = {};
+  std::chrono::milliseconds period = {}; ///< minimum time between two calls of `more`
+
+  [[nodiscard]] std::string header(std::string_view name) const {
+    const auto found = std::ranges::find_if(
+        headers, [&](const name_value& h) { return same_header(h.first, name); });
+    return found == headers.end() ? std::string{} : found->second;
+  }
+
+  [[nodiscard]] bool is_event_stream() const { return type == "text/event-stream"; }
+};
+
+/// Receives the response to a request, once. The request stays valid until then.
+using http_reply = std::function<void(http_answer)>;
+
+} // namespace understudy::web

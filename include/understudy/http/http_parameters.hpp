@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Parses the parameters of a request: numbers, times and the consistency.
+///
+/// Unknown parameters are errors. If a misspelt name were ignored, the caller would get a weaker
+/// guarantee than requested.
+
+#include <understudy/api/calls.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/core/time.hpp>
+#include <understudy/http/http_message.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+inline constexpr interval limit_default = std::chrono::seconds{10};
+inline constexpr double limit_seconds_max = 60;
+inline constexpr double age_seconds_max = 86'400;
+
+[[nodiscard]] inline tl::unexpected<failure> bad_parameter(std::string why) {
+  return fail(errc::invalid_option, std::move(why));
+}
+
+/// Returns the parameter `name`, above 0 and at most `most` seconds. The default is `otherwise`.
+[[nodiscard]] inline expected<interval>
+seconds_of(const http_request& asked, const std::string& name, double most, interval otherwise) {
+  const auto text = asked.parameter(name);
+  if (!text)
+    return otherwise;
+  double seconds = 0;
+  const auto* end = text->data() + text->size();
+  const auto read = std::from_chars(text->data(), end, seconds);
+  if (read.ec != std::errc{} || read.ptr != end || !(seconds > 0 && seconds <= most))
+    return bad_parameter(name + " must be above 0 and at most "
+                         + std::to_string(static_cast<std::int64_t>(most)) + " seconds, but is '"
+                         + text->substr(0, 80) + "'");
+  const auto wanted = std::chrono::duration_cast<interval>(std::chrono::duration<double>{seconds});
+  return std::max(wanted, interval{1}); // 0 would mean no limit
+}
+
+[[nodiscard]] inline expected<std::uint64_t> number_of(const std::string& name,
+                                                       const std::string& text) {
+  std::uint64_t number = 0;
+  const auto* end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, number);
+  if (text.empty() || read.ec != std::errc{} || read.ptr != end)
+    return bad_parameter(name + " must be an unsigned 64-bit integer, but is '" + text.substr(0, 80)
+                         + "'");
+  return number;
+}
+
+/// Fails if a parameter is not among `known`, or is given twice.
+[[nodiscard]] inline expected<void> only_parameters(const http_request& asked,
+                                                    const std::vector<std::string>& known) {
+  for (const auto& [name, value] : asked.query) {
+    if (std::ranges::find(known, name) == known.end())
+      return bad_parameter("unknown parameter '" + name.substr(0, 80) + "'"
+                           + understudy::hint_at(name, known));
+    if (std::ranges::count(asked.query, name, &name_value::first) > 1)
+      return bad_parameter("the parameter '" + name + "' is given twice");
+  }
+  return {};
+}
+
+/// Returns the parameter `timeout`: how long the caller waits.
+[[nodiscard]] inline expected<interval> limit_of(const http_request& asked) {
+  return seconds_of(asked, "timeout", limit_seconds_max, limit_default);
+}
+
+/// Parses the text of the parameter `name`, which must be a positive 32-bit integer.
+[[nodiscard]] inline expected<std::uint32_t> positive_number_of(const std::string& name,
+                                                                const std::string& text) {
+  const auto number = number_of(name, text);
+  if (!number)
+    return tl::unexpected{number.error()};
+  if (*number == 0 || !std::in_range<std::uint32_t>(*number))
+    return bad_parameter(name + " must be from 1 to 4294967295, but is " + std::to_string(*number));
+  return static_cast<std::uint32_t>(*number);
+}
+
+/// Reads `consistency`, `at_least` and `max_age`.
+[[nodiscard]] inline expected<read_options> freshness_of(const http_request& asked) {
+  using understudy::consistency;
+  read_options how;
+  const auto wanted = asked.parameter("consistency").value_or("linearizable");
+  const auto at_least = asked.parameter("at_least");
+  if (wanted == "local")
+    how.consistency = consistency::local;
+  else if (wanted == "session")
+    how.consistency = consistency::session;
+  else if (wanted != "linearizable")
+    return bad_parameter("consistency must be linearizable, session or local, but is '"
+                         + wanted.substr(0, 80) + "'");
+  if (asked.parameter("max_age") && how.consistency != consistency::local)
+    return bad_parameter("max_age needs consistency=local");
+  if (at_least.has_value() != (how.consistency == consistency::session))
+    return bad_parameter("consistency=session and at_least must be used together");
+  if (at_least) {
+    const auto index = number_of("at_least", *at_least);
+    if (!index)
+      return tl::unexpected{index.error()};
+    how.at_least = {*index};
+  }
+  return seconds_of(asked, "max_age", age_seconds_max, interval{0}).map([&](interval age) {
+    how.age_max = age;
+    return how;
+  });
+}
+
+} // namespace understudy::web

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// A table of routes. It dispatches requests and generates the documentation.
+
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/http_message.hpp>
+#include <understudy/http/write_headers.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+enum class body_kind : std::uint8_t { none, json, bytes, text, events };
+
+/// The properties of a route that only `/openapi.json` needs.
+struct route_shape {
+  body_kind takes = body_kind::none; ///< a route whose help begins with JSON always takes JSON
+  body_kind gives = body_kind::json;
+  std::vector<std::string> headers = {};  ///< the request headers that the route honors
+  std::vector<std::string> required = {}; ///< the parameters that a request must have
+};
+
+/// One line of the table of an API.
+template <class Handler> struct http_route {
+  std::string_view method;
+  std::string path;
+  bool prefix = false;        ///< the route takes any text after `path`
+  std::string_view rest = {}; ///< name of that text in the documentation
+  Handler serve = nullptr;
+  std::string parameters = {};
+  std::string_view help = {};
+  route_shape shape = {};
+};
+
+/// Returns the route of a request, or the response that refuses it.
+template <class Routes>
+[[nodiscard]] tl::expected<const typename Routes::value_type*, http_answer>
+find_route(const Routes& routes, const http_request& asked) {
+  std::string allowed;
+  const auto method = asked.method == "HEAD" ? std::string{"GET"} : asked.method;
+  for (const auto& r : routes) {
+    if (r.prefix ? !asked.path.starts_with(r.path) : asked.path != r.path)
+      continue;
+    if (r.method != method) {
+      allowed += (allowed.empty() ? "" : ", ") + std::string{r.method};
+      continue;
+    }
+    if (method != "GET")
+      if (const auto good = check_write_headers(asked); !good)
+        return tl::unexpected{error_answer(good.error())};
+    return &r;
+  }
+  if (allowed.empty())
+    return tl::unexpected{
+        error_answer("no_such_route", "the path '" + asked.path.substr(0, 80)
+                                          + "' does not exist; GET / lists all paths")};
+  auto refused = error_answer("method_not_allowed", "this path only supports " + allowed);
+  refused.headers.emplace_back("Allow", allowed);
+  return tl::unexpected{std::move(refused)};
+}
+
+/// Returns the routes as a table for the manual.
+template <class Routes> [[nodiscard]] std::string as_markdown(const Routes& routes) {
+  std::string text = "| request | parameters | what it does |\n| --- | --- | --- |\n";
+  for (const auto& r : routes)
+    text += "| `" + std::string{r.method} + ' ' + r.path + std::string{r.rest} + "` | "
+            + r.parameters + " | " + std::string{r.help} + " |\n";
+  return text;
+}
+
+/// Returns the response to `GET /`: one line for each route.
+template <class Routes> [[nodiscard]] http_answer list_of(const Routes& routes) {
+  std::string text;
+  for (const auto& r : routes) {
+    auto line = std::string{r.method} + ' ' + r.path + std::string{r.rest};
+    line.resize(std::max<std::size_t>(line.size(), 26), ' ');
+    text += line + ' ' + std::string{r.help} + '\n';
+  }
+  std::erase(text, '`');
+  return {.type = "text/plain", .body = text};
+}
+
+} // namespace understudy::web

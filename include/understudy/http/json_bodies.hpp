@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Parses JSON request bodies. An unknown field is an error that names the field.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/http/call_parameters.hpp>
+#include <understudy/http/json_bytes.hpp>
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+/// Returns the place of the byte at `offset`, such as `line 2, column 7`. Both count from 1.
+[[nodiscard]] inline std::string place_in(std::string_view text, std::size_t offset) {
+  const auto before = text.substr(0, std::min(offset, text.size()));
+  const auto line = 1 + std::ranges::count(before, '\n');
+  const auto begin = before.rfind('\n');
+  const auto column = begin == std::string_view::npos ? before.size() : before.size() - begin - 1;
+  return "line " + std::to_string(line) + ", column " + std::to_string(column + 1);
+}
+
+namespace detail {
+
+/// Returns the reason for a parse error, without the prefix and the place that nlohmann adds.
+///
+/// The reason may quote the input, so it is cut after 200 bytes.
+[[nodiscard]] inline std::string reason_of(const nlohmann::json::exception& e) {
+  std::string_view said = e.what();
+  for (const std::string_view until : {"] ", "column ", ": "})
+    if (const auto at = said.find(until); at != std::string_view::npos)
+      said.remove_prefix(at + until.size());
+  constexpr std::size_t length_max = 200;
+  return std::string{said.substr(0, length_max)};
+}
+
+} // namespace detail
+
+/// The fields of a JSON object. A function that fails returns an empty value, and notes the failure
+/// `undecodable`.
+class json_fields {
+public:
+  /// Parses a body with the fields `known`. A syntax error has its line and column.
+  [[nodiscard]] static json_fields read(const std::string& text, first_failure& failure,
+                                        const std::vector<std::string>& known) {
+    json_fields fields{failure};
+    try {
+      fields.adopt(nlohmann::json::parse(text), "the body ");
+    } catch (const nlohmann::json::parse_error& e) {
+      fields.refuse(place_in(text, std::max<std::size_t>(e.byte, 1) - 1) + ": "
+                    + detail::reason_of(e));
+    } catch (const nlohmann::json::exception& e) {
+      fields.refuse(detail::reason_of(e)); // a number too large for any type
+    }
+    fields.only(known);
+    return fields;
+  }
+
+  void refuse(const std::string& why) { failure_->note({errc::undecodable, place_ + why}); }
+
+  /// Fails if a field is not among `known`.
+  void only(const std::vector<std::string>& known) {
+    for (const auto& item : object_.items())
+      if (std::ranges::find(known, item.key()) == known.end())
+        return refuse("unknown field '" + item.key().substr(0, 80) + "'"
+                      + understudy::hint_at(item.key(), known));
+  }
+
+  [[nodiscard]] std::size_t size() const { return object_.size(); }
+  [[nodiscard]] bool has(std::string_view name) const { return object_.contains(name); }
+
+  [[nodiscard]] std::string text(std::string_view name) {
+    const auto* found = find(name, "a string", &nlohmann::json::is_string);
+    return found ? found->get<std::string>() : "";
+  }
+
+  /// Returns a string, or nothing if the value is null. The field must exist.
+  [[nodiscard]] std::optional<std::string> text_or_null(std::string_view name) {
+    if (has(name) && object_.at(name).is_null())
+      return std::nullopt;
+    const auto* found = find(name, "a string or null", &nlohmann::json::is_string);
+    return found ? found->get<std::string>() : "";
+  }
+
+  /// Returns the field `name`, or the decoded field `NAME_base64`.
+  [[nodiscard]] std::string bytes(const std::string& name) {
+    const auto encoded = name + "_base64";
+    if (!has(encoded))
+      return text(name);
+    auto data = from_base64(text(encoded));
+    if (has(name))
+      refuse("'" + name + "' and '" + encoded + "' exclude each other");
+    if (!data)
+      refuse("'" + encoded + "' must be base64 with padding");
+    return std::move(data).value_or("");
+  }
+
+  [[nodiscard]] bool flag(std::string_view name) {
+    const auto* found = find(name, "true or false", &nlohmann::json::is_boolean);
+    return found && found->get<bool>();
+  }
+
+  template <class Number> [[nodiscard]] Number number(std::string_view name) {
+    const auto* found = find(name, "an integer", &nlohmann::json::is_number_integer);
+    if (!found)
+      return 0;
+    const bool fits = found->is_number_unsigned()
+                          ? std::in_range<Number>(found->get<std::uint64_t>())
+                          : std::in_range<Number>(found->get<std::int64_t>());
+    if (!fits)
+      refuse("'" + std::string{name} + "' must be from "
+             + std::to_string(std::numeric_limits<Number>::min()) + " to "
+             + std::to_string(std::numeric_limits<Number>::max()) + ", but is " + found->dump());
+    return found->get<Number>();
+  }
+
+  /// Returns an unsigned integer, which may be in a string.
+  [[nodiscard]] std::uint64_t decimal(const std::string& name) {
+    if (!has(name) || !object_.at(name).is_string())
+      return number<std::uint64_t>(name);
+    const auto parsed = number_of("'" + name + "'", text(name));
+    if (!parsed)
+      refuse(parsed.error().detail);
+    return parsed.value_or(0);
+  }
+
+  /// Returns a time above 0 and up to `most`, or 0 if the field is missing.
+  [[nodiscard]] interval seconds(const std::string& name, std::chrono::seconds most) {
+    const auto* found = has(name) ? find(name, "a number", &nlohmann::json::is_number) : nullptr;
+    if (!found)
+      return {};
+    const std::chrono::duration<double> time{found->get<double>()};
+    if (time.count() > 0 && time <= most)
+      return std::max(std::chrono::round<interval>(time), interval{1});
+    refuse("'" + name + "' must be above 0 and at most " + std::to_string(most.count())
+           + " seconds, but is " + found->dump());
+    return {};
+  }
+
+  /// Returns a time from 0 up to `most`.
+  [[nodiscard]] interval pause(const std::string& name, std::chrono::seconds most,
+                               interval otherwise) {
+    if (!has(name))
+      return otherwise;
+    return object_.at(name) == 0 ? interval{0} : seconds(name, most);
+  }
+
+  /// Moves up to `most` objects out of an array. A missing array is empty.
+  [[nodiscard]] std::vector<json_fields> objects(const std::string& name, std::size_t most) {
+    std::vector<json_fields> all;
+    for (auto& item : take_array(name, most)) {
+      all.push_back(json_fields{*failure_, name + '[' + std::to_string(all.size()) + "]: "});
+      all.back().adopt(std::move(item), "");
+    }
+    return all;
+  }
+
+  /// Returns up to `most` items of an array, each read by a function such as `text`.
+  template <class Item, class Name>
+  [[nodiscard]] std::vector<Item> items(const std::string& name, std::size_t most,
+                                        Item (json_fields::*read_item)(Name)) {
+    std::vector<Item> all;
+    if (!has(name))
+      refuse("'" + name + "' is missing");
+    for (auto& item : take_array(name, most)) {
+      const auto place = name + '[' + std::to_string(all.size()) + ']';
+      json_fields one{*failure_, place_};
+      one.object_[place] = std::move(item);
+      all.push_back((one.*read_item)(place));
+    }
+    return all;
+  }
+
+private:
+  [[nodiscard]] nlohmann::json take_array(const std::string& name, std::size_t most) {
+    auto* found = has(name) ? find(name, "an array", &nlohmann::json::is_array) : nullptr;
+    if (found && found->size() <= most)
+      return std::move(*found);
+    if (found)
+      failure_->note({errc::too_large, "'" + name + "' has " + std::to_string(found->size())
+                                           + " items; the maximum is " + std::to_string(most)});
+    return nlohmann::json::array();
+  }
+
+  explicit json_fields(first_failure& failure, std::string place = {})
+      : failure_{&failure}, place_{std::move(place)} {}
+
+  void adopt(nlohmann::json&& value, const std::string& subject) {
+    if (value.is_object())
+      object_ = std::move(value);
+    else
+      refuse(subject + "must be a JSON object, but is of type " + value.type_name());
+  }
+
+  /// Returns null, and fails, unless the field exists and has the wanted type.
+  nlohmann::json* find(std::string_view name, std::string_view wanted,
+                       bool (nlohmann::json::*is_wanted)() const noexcept) {
+    const auto found = object_.find(name);
+    if (found != object_.end() && ((*found).*is_wanted)())
+      return &*found;
+    refuse("'" + std::string{name}
+           + (found == object_.end()
+                  ? "' is missing"
+                  : "' must be " + std::string{wanted} + ", but is of type " + found->type_name()));
+    return nullptr;
+  }
+
+  first_failure* failure_;
+  std::string place_; ///< begins each error text, such as `then[2]: `
+  nlohmann::json object_ = nlohmann::json::object();
+};
+
+} // namespace understudy::web

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks the options of a port, and names each invalid option as its user has written it.
+
+#include <understudy/core/text_file.hpp>
+#include <understudy/http/port_options.hpp>
+#include <understudy/protocol/endpoint.hpp>
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace understudy::web {
+
+using complaint_list = std::vector<std::string>;
+
+/// Returns user input in quotes, without control characters and cut after 80 bytes.
+[[nodiscard]] inline std::string in_quotes(std::string_view text) {
+  constexpr std::size_t shown_max = 80;
+  std::string result{"'"};
+  while (!text.empty() && result.size() <= shown_max) {
+    const auto length = std::max<std::size_t>(utf8_length(text), 1);
+    const auto first = static_cast<unsigned char>(text[0]);
+    const bool is_control = length == 1 ? first < ' ' || first > '~' : text < "\u00a0";
+    result += is_control ? "?" : text.substr(0, length);
+    text.remove_prefix(length);
+  }
+  return result + (text.empty() ? "'" : "...'");
+}
+
+/// Parses an address. Adds a complaint if it is invalid. Returns nothing if the option is not set.
+[[nodiscard]] inline std::optional<protocol::endpoint>
+address_of(std::string_view option, const std::string& text, complaint_list& found) {
+  if (text.empty())
+    return std::nullopt;
+  auto read = protocol::parse_host_and_port(text);
+  if (read)
+    return std::move(*read);
+  found.push_back(std::string{option} + ": " + read.error().detail);
+  return std::nullopt;
+}
+
+inline void check_file(std::string_view option, const std::string& path, complaint_list& found) {
+  std::error_code why;
+  if (!path.empty() && !std::filesystem::is_regular_file(path, why))
+    found.push_back(std::string{option} + ": the file " + in_quotes(path) + " does not exist");
+}
+
+/// Checks the options of a port, whose names begin with `prefix`.
+inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
+  if (port.certificate.empty() != port.key.empty())
+    found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
+  check_file(prefix + "-certificate", port.certificate, found);
+  check_file(prefix + "-key", port.key, found);
+  check_file(prefix + "-token-file", port.token_file, found);
+  check_file(prefix + "-read-token-file", port.read_token_file, found);
+  if (!port.read_token_file.empty() && port.token_file.empty())
+    found.push_back(prefix + "-read-token-file needs " + prefix
+                    + "-token-file, or callers without a token could write");
+  for (const auto& url : port.allowed_origins)
+    if (url != cors_rules::any && !origin_of(url))
+      found.push_back(
+          prefix + "-allow-origin must be http://HOST[:PORT], https://HOST[:PORT] or *, but is "
+          + in_quotes(url));
+  if (!port.url.empty() && !origin_of(port.url))
+    found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
+                    + in_quotes(port.url));
+}
+
+/// `prefix` begins the name of each option, such as `--`.
+inline void check_admin(const std::string& prefix, const std::string& address,
+                        const port_options& port, bool insecure, complaint_list& found) {
+  const auto name = prefix + "admin";
+  const auto at = address_of(name, address, found);
+  check_port(name, port, found);
+  if (!port.allowed_origins.empty() && port.token_file.empty())
+    found.push_back(name + "-allow-origin needs " + name + "-token-file");
+  const bool is_protected = !port.certificate.empty() && !port.token_file.empty();
+  if (at && !protocol::is_loopback(at->host) && !is_protected && !insecure)
+    found.push_back(name + ' ' + in_quotes(address) + " is reachable from other hosts; set " + name
+                    + "-certificate, " + name + "-key and " + name
+                    + "-token-file, or use an address such as 127.0.0.1:9080 (" + prefix
+                    + "insecure admits all peers)");
+}
+
+} // namespace understudy::web

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The options that both the HTTP port and the admin port have, and the URL of a port.
+
+#include <understudy/http/cors_rules.hpp>
+#include <understudy/protocol/endpoint.hpp>
+
+#include <unistd.h>
+
+#include <array>
+#include <cctype>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+struct port_options {
+  std::string certificate = {}; ///< empty: plain HTTP
+  std::string key = {};
+  std::string token_file = {};      ///< empty: requests need no token
+  std::string url = {};             ///< empty: derived from the address of the port
+  std::string read_token_file = {}; ///< with the tokens that only read
+  std::vector<std::string> allowed_origins = {};
+
+  friend bool operator==(const port_options&, const port_options&) = default;
+};
+
+/// Returns a URL as browsers write it in `Origin`: in lower case, without a default port or a final
+/// slash. Returns none unless the URL has the form `http[s]://HOST[:PORT][/]`.
+[[nodiscard]] inline std::optional<std::string> origin_of(std::string url) {
+  for (auto& c : url)
+    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (url.ends_with('/'))
+    url.pop_back();
+  const bool is_tls = url.starts_with("https://");
+  const std::string scheme = is_tls ? "https://" : "http://";
+  const std::string default_port = is_tls ? ":443" : ":80";
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789-._:[]";
+  if (!url.starts_with(scheme) || url.find_first_not_of(allowed, scheme.size()) != url.npos)
+    return std::nullopt;
+  auto place = url.substr(scheme.size());
+  if (place.ends_with(']') || place.find(':') == place.npos)
+    place += default_port;
+  const auto at = protocol::parse_host_and_port(place);
+  if (!at || at->port == 0)
+    return std::nullopt;
+  place = host_and_port(*at);
+  if (place.ends_with(default_port))
+    place.resize(place.size() - default_port.size());
+  return scheme + place;
+}
+
+/// Returns the origins whose web pages may use a port.
+[[nodiscard]] inline cors_rules origins_of(const port_options& port) {
+  std::vector<std::string> all;
+  for (const auto& url : port.allowed_origins)
+    all.push_back(origin_of(url).value_or(url));
+  return cors_rules{std::move(all)};
+}
+
+/// Returns the URL at which browsers reach a port, in the form of `origin_of`. `own_host` replaces
+/// an address such as 0.0.0.0.
+[[nodiscard]] inline std::string url_of(const port_options& port, protocol::endpoint bound,
+                                        const std::string& own_host) {
+  if (protocol::is_any_address(bound.host))
+    bound.host = own_host;
+  const auto derived = (port.certificate.empty() ? "http://" : "https://") + host_and_port(bound);
+  return origin_of(port.url.empty() ? derived : port.url).value_or(derived);
+}
+
+[[nodiscard]] inline std::string host_name() {
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 && name[0] != '\0' ? name.data() : "node";
+}
+
+/// Returns the host of an address such as `a.example:7000`, or else the name of this host.
+[[nodiscard]] inline std::string host_in(const std::string& address) {
+  const auto at = protocol::parse_host_and_port(address);
+  return at ? at->host : host_name();
+}
+
+} // namespace understudy::web

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Keeps the certificate and the tokens of a port, and renews them from their files.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/http/port_options.hpp>
+#include <understudy/http/token_file.hpp>
+#include <understudy/security/tls_context.hpp>
+
+#include <openssl/crypto.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::web {
+
+/// The requests that a token admits. Each right includes the previous ones.
+enum class access_right : std::uint8_t { none, read, full };
+
+/// The certificate and the tokens of one port. Safe from any thread.
+class port_secrets {
+public:
+  using tls_context = security::tls_context;
+
+  /// Call `load` before the port serves.
+  explicit port_secrets(port_options from) : from_{std::move(from)} {}
+
+  /// Reads the files. If a file is invalid, its previous content stays in use. An invalid file
+  /// never prevents the change of another file.
+  [[nodiscard]] expected<void> load() {
+    expected<void> all;
+    for (const auto& one : {load_tokens(from_.read_token_file, read_tokens_),
+                            load_tokens(from_.token_file, full_tokens_), load_certificate()})
+      if (all)
+        all = one;
+      else if (!one)
+        all.error().detail += "; " + one.error().detail;
+    return all;
+  }
+
+  [[nodiscard]] const port_options& options() const { return from_; }
+  [[nodiscard]] bool demands_tls() const { return !from_.certificate.empty(); }
+  [[nodiscard]] bool demands_token() const { return !from_.token_file.empty(); }
+  [[nodiscard]] bool has_files() const { return demands_tls() || demands_token(); }
+
+  /// Returns the certificate for a connection that begins now.
+  [[nodiscard]] std::shared_ptr<const tls_context> certificate() const {
+    const std::lock_guard lock{mutex_};
+    return certificate_;
+  }
+
+  /// Adds the dates of the port's certificate that expires first, if the port has TLS.
+  void add_dates(std::string_view use, std::vector<understudy::certificate_dates>& to) const {
+    if (const auto now = certificate())
+      to.emplace_back(std::ranges::min(now->dates(), {}, &understudy::certificate_dates::not_after))
+          .use
+          = use;
+  }
+
+  /// Returns the right of a token. A token that is in both files only reads.
+  [[nodiscard]] access_right right_of(std::string_view claimed) const {
+    // The time is independent of where two tokens differ.
+    const auto is_claimed = [&](const std::string& token) {
+      return claimed.size() == token.size()
+             && CRYPTO_memcmp(claimed.data(), token.data(), token.size()) == 0;
+    };
+    const std::lock_guard lock{mutex_};
+    if (std::ranges::any_of(read_tokens_, is_claimed))
+      return access_right::read;
+    return std::ranges::any_of(full_tokens_, is_claimed) ? access_right::full : access_right::none;
+  }
+
+private:
+  expected<void> load_tokens(const std::string& path, std::vector<std::string>& to) {
+    if (path.empty())
+      return {};
+    return read_token_file(path).map([&](std::vector<std::string> next) {
+      const std::lock_guard lock{mutex_};
+      to = std::move(next);
+    });
+  }
+
+  expected<void> load_certificate() {
+    if (!demands_tls())
+      return {};
+    auto next = tls_context::load_for_server(from_.certificate, from_.key);
+    if (!next)
+      return tl::unexpected{std::move(next.error())};
+    const std::lock_guard lock{mutex_};
+    if (certificate_ && next->has_expired()) // a node can start without a correct clock
+      return security::detail::file_failure("certificate", from_.certificate,
+                                            "has expired; renew it");
+    certificate_ = std::make_shared<const tls_context>(std::move(*next));
+    return {};
+  }
+
+  const port_options from_;
+  mutable std::mutex mutex_;
+  std::shared_ptr<const tls_context> certificate_;
+  std::vector<std::string> read_tokens_;
+  std::vector<std::string> full_tokens_;
+};
+
+} // namespace understudy::web

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides the parts from which an application builds its own HTTP routes, as the node program
+/// does: see `admin_options::routes`. They need nlohmann/json, but not CAF.
+
+// Helpers for options, tokens and metrics.
+#include <understudy/core/digest.hpp>
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/core/text_file.hpp>
+#include <understudy/observe/metric_text.hpp>
+#include <understudy/protocol/endpoint.hpp>
+#include <understudy/roster/roster.hpp>
+#include <understudy/roster/settings.hpp>
+
+// Requests and responses.
+#include <understudy/admin/event_log.hpp>
+#include <understudy/admin/exit_code.hpp>
+#include <understudy/admin/probes.hpp>
+#include <understudy/admin/process_metrics.hpp>
+#include <understudy/admin/status_json.hpp>
+#include <understudy/http/call_parameters.hpp>
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/event_stream.hpp>
+#include <understudy/http/http_limits.hpp>
+#include <understudy/http/http_parameters.hpp>
+#include <understudy/http/http_routes.hpp>
+#include <understudy/http/http_target.hpp>
+#include <understudy/http/io_loop.hpp>
+#include <understudy/http/json_bodies.hpp>
+#include <understudy/http/json_bytes.hpp>
+#include <understudy/http/openapi.hpp>
+#include <understudy/http/port_checks.hpp>

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs an application as a complete service. docs/services.md is the manual.
+///
+/// \code
+///   int main(int argc, char** argv) {
+///     return understudy::run_service<shop>(argc, argv, [](understudy::service<shop>& here) {
+///       here.spawn(visitor, here.node());
+///     });
+///   }
+/// \endcode
+///
+/// Link `understudy::compiled_service`, or `understudy::service` for headers only.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/service/admin_port.hpp>
+#include <understudy/service/application.hpp>
+#include <understudy/service/service_options.hpp>
+#include <understudy/understudy.hpp>
+
+#include <functional>
+#include <memory>
+#include <type_traits>
+#include <utility>
+
+namespace understudy {
+
+/// A node that is ready. It is valid during the function that `run_service` calls with it.
+template <state_machine M> class service {
+public:
+  explicit service(detail::application_run& run) : run_{&run} {}
+
+  [[nodiscard]] understudy::node<M> node() const { return understudy::node<M>{run_->body}; }
+  [[nodiscard]] caf::actor_system& system() const { return run_->body->system; }
+
+  /// Starts an actor from a function, and adopts it.
+  template <class Function, class... Arguments>
+  auto spawn(Function what, Arguments&&... arguments) {
+    return adopt(system().spawn(std::move(what), std::forward<Arguments>(arguments)...));
+  }
+
+  /// The actor receives the exit message `user_shutdown` before the node leaves or shuts down.
+  template <class Handle> Handle adopt(Handle actor) {
+    run_->actors.push_back(caf::actor_cast<caf::actor>(actor));
+    return actor;
+  }
+
+  /// Keeps an object, such as a `singleton`, until the node has stopped.
+  template <class T> T& keep(T object) {
+    const auto kept = std::make_shared<T>(std::move(object));
+    run_->kept.push_back(kept);
+    return *kept;
+  }
+
+  /// Returns a function that stops the service as SIGTERM does. Any thread may call it until
+  /// `run_service` returns.
+  [[nodiscard]] std::function<void()> stopper() const { return run_->stop; }
+
+private:
+  detail::application_run* run_;
+};
+
+/// Starts the application's actors. It should return soon, because its thread handles the signals.
+/// An exception stops the service with a log line, so `value()` suffices for an `expected`.
+template <class M> using service_starter = std::type_identity_t<std::function<void(service<M>&)>>;
+
+namespace detail {
+
+[[nodiscard]] UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config,
+                                                  service_options options, const application& what);
+[[nodiscard]] UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defaults,
+                                                  const application& what);
+
+template <class M>
+[[nodiscard]] application application_of(const M& first, const service_starter<M>& start) {
+  return {[&first] {
+            return hosted_machine{make_port(first), machine_handlers<M>,
+                                  spawn_keeper<machine_keeper<M>>};
+          },
+          [&start](application_run& run) {
+            if (service<M> here{run}; start)
+              start(here);
+          }};
+}
+
+} // namespace detail
+
+/// Reads CAF's command line and configuration file, and runs a node of `M` with its admin port
+/// until SIGTERM or SIGINT. Calls `start` once the node is ready. Returns the exit status for
+/// `main`.
+///
+/// Call it before the process has other threads, because they must inherit its blocked signals.
+template <state_machine M>
+[[nodiscard]] int run_service(int argc, char** argv, const service_starter<M>& start = {},
+                              service_options defaults = {}) {
+  return detail::run_application(argc, argv, std::move(defaults),
+                                 detail::application_of(M{}, start));
+}
+
+/// `run_service` for a program that reads its options itself. `config` is a `networked_config`.
+/// `first` is the state with which each node starts.
+template <state_machine M>
+[[nodiscard]] int run_service(caf::actor_system_config& config, service_options options,
+                              const service_starter<M>& start = {}, const M& first = {}) {
+  return detail::run_application(config, std::move(options), detail::application_of(first, start));
+}
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/service/application_engine.hpp>
+#endif

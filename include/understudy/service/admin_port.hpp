@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Serves probes, metrics, the live page and the admin API for a node of any state machine.
+///
+/// \code
+///   auto port = admin_port::open({.listen = "127.0.0.1:9080"}).value();
+///   port.prepare(options);
+///   port.serve(spawn_node<shop>(system, options).value());
+/// \endcode
+///
+/// `run_service` does this for you. docs/services.md is the manual.
+
+#include <understudy/api/node_options.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/http/http_message.hpp>
+#include <understudy/node.hpp>
+#include <understudy/service/admin_options.hpp>
+
+#include <memory>
+#include <string>
+
+namespace understudy {
+
+/// Has one thread for both ports. It is a handle of its node, so destroy it before the actor
+/// system. Its destructor waits for the open requests. Call its functions from one thread.
+class admin_port {
+public:
+  /// Fails if an option or one of its files is invalid.
+  [[nodiscard]] static expected<void> check(const admin_options& options);
+
+  /// Listens at once. Until `serve`, it reports that the node is starting.
+  [[nodiscard]] static expected<admin_port> open(admin_options options);
+
+  admin_port(admin_port&&) noexcept;
+  ~admin_port();
+
+  /// Makes a node report its events and its loading to this port, and sets the URLs of its page.
+  void prepare(node_options& of) const;
+
+  template <state_machine M> void serve(const node<M>& of) {
+    serve_body(of.body().shared_from_this());
+  }
+  /// Releases the node, for a process that starts another node.
+  void detach() { serve_body(nullptr); }
+
+  /// Handles a request that the application's own server has received, with the tokens of `access`.
+  /// Any thread may call it, and the `more` of a response. The callbacks must not block. Destroy
+  /// all responses before this object.
+  void answer(web::http_request asked, web::http_reply reply) const;
+
+  /// These return HOST:PORT with the actual port, or an empty text.
+  [[nodiscard]] std::string address() const;
+  [[nodiscard]] std::string probe_address() const;
+
+  /// Makes `/readyz` fail. With `for_good`, the second port also closes each connection after its
+  /// next response.
+  void begin_to_drain(bool for_good = true);
+  void close_probes();
+
+  /// Replies to the operators that have asked the node to leave.
+  void report_leave(const expected<leave_result>& how);
+
+  /// Reads the certificates and the tokens again, and logs the results. An invalid file changes
+  /// nothing. Returns false if the ports have no files.
+  bool reload();
+
+private:
+  struct parts;
+
+  explicit admin_port(std::unique_ptr<parts> all);
+  void serve_body(std::shared_ptr<const node_body> of);
+
+  std::unique_ptr<parts> parts_;
+};
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/service/admin_port_engine.hpp>
+#endif

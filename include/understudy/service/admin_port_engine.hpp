@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Implements `admin_port`.
+
+#include <understudy/admin/current_api.hpp>
+#include <understudy/admin/leave_wish.hpp>
+#include <understudy/api/result_slot.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/http/guarded_port.hpp>
+#include <understudy/http/port_checks.hpp>
+#include <understudy/service/admin_port.hpp>
+#include <understudy/service/served_node.hpp>
+
+#include <sys/resource.h>
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+struct admin_port::parts {
+  using port_api = web::current_api<web::served_node::port>;
+
+  /// The node's threads write them, and may outlive the port.
+  struct reports {
+    web::event_history events;
+    web::load_state loading;
+  };
+
+  explicit parts(admin_options from) : options{std::move(from)} {}
+  parts(const parts&) = delete;
+  parts& operator=(const parts&) = delete;
+
+  ~parts() {
+    wish.answer(fail(errc::stopped, "the node is stopping without leaving the cluster"));
+    probes.server.reset();
+    admin.server.reset();
+    loop.finish();
+  }
+
+  [[nodiscard]] static std::size_t file_limit() {
+    ::rlimit files{};
+    return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? static_cast<std::size_t>(files.rlim_cur)
+                                                   : 1'024;
+  }
+
+  [[nodiscard]] expected<void> bind() {
+    constexpr web::http_limits admin_limits{.connections_max = 256, .extra_max = 64};
+    const auto limits = options.probe_limits.for_descriptors(file_limit());
+    if (limits.connections_max < options.probe_limits.connections_max)
+      options.log.line(
+          web::level::info, "http_connections_lowered",
+          {{"connections", std::to_string(limits.connections_max)},
+           {"detail", "the process can open only " + std::to_string(file_limit()) + " files"}});
+    return probes.bind(loop, options.probes, limits, options.host).and_then([&] {
+      return admin.bind(loop, options.listen, admin_limits.for_descriptors(file_limit() / 8),
+                        options.host);
+    });
+  }
+
+  void start(web::guarded_port& port, const port_api& api, std::optional<web::admin_rules> rules) {
+    const auto trouble = [this, &port](const std::string& why, bool for_good) {
+      options.log.line(for_good ? web::level::error : web::level::warning, "http_trouble",
+                       {{"at", port.address}, {"detail", why}});
+      if (for_good && options.on_failure)
+        options.on_failure();
+    };
+    port.start(
+        std::move(rules),
+        [&api](const auto& asked, auto reply) { api.answer(asked, std::move(reply)); }, trouble);
+  }
+
+  void leave() {
+    if (options.on_leave)
+      return options.on_leave();
+    if (!served)
+      return report(fail(errc::stopped, "the node has stopped"));
+    served->begin_to_drain();
+    served->node.async(loop.executor()).leave().then([this](const auto& how) { report(how); });
+  }
+
+  void report(const expected<leave_result>& how) {
+    wish.answer(how.map([](const leave_result& end) { return leave_ended{end.how, end.detail}; }));
+  }
+
+  const admin_options options;
+  const std::shared_ptr<reports> news = std::make_shared<reports>();
+  web::io_loop loop;
+  web::leave_wish wish{[this] { leave(); }};
+  web::guarded_port probes{options.probe_access};
+  web::guarded_port admin{options.access};
+  std::shared_ptr<web::served_node> served; ///< changes only while the owner waits for the loop
+  port_api probe_api{news->loading};
+  port_api admin_api{news->loading};
+};
+
+UNDERSTUDY_SEAM admin_port::admin_port(std::unique_ptr<parts> all) : parts_{std::move(all)} {}
+UNDERSTUDY_SEAM admin_port::admin_port(admin_port&&) noexcept = default;
+UNDERSTUDY_SEAM admin_port::~admin_port() = default;
+
+UNDERSTUDY_SEAM expected<void> admin_port::check(const admin_options& options) {
+  web::complaint_list found;
+  web::check_admin("understudy.", options.listen, options.access, options.insecure, found);
+  web::check_port("understudy.probes", options.probe_access, found);
+  static_cast<void>(web::address_of("understudy.probes", options.probes, found));
+  return detail::one_failure(found)
+      .and_then([&] { return web::port_secrets{options.probe_access}.load(); })
+      .and_then([&] { return web::port_secrets{options.access}.load(); });
+}
+
+UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
+  auto all = std::make_unique<parts>(std::move(options));
+  if (auto done = check(all->options).and_then([&] { return all->bind(); }); !done)
+    return tl::unexpected{std::move(done.error())};
+  all->start(all->probes, all->probe_api, {});
+  all->start(all->admin, all->admin_api, {{all->admin.url, web::is_open_to_readers}});
+  return admin_port{std::move(all)};
+}
+
+UNDERSTUDY_SEAM void admin_port::prepare(node_options& of) const {
+  const auto page_at = [](const std::string& url) { return url.empty() ? url : url + "/ui"; };
+  of.pages
+      = {parts_->options.routes ? page_at(parts_->probes.url) : "", page_at(parts_->admin.url)};
+  of.on_event = [news = parts_->news, next = std::move(of.on_event)](const node_event& what) {
+    news->events.add(what);
+    if (next)
+      next(what);
+  };
+  of.on_loading = [news = parts_->news, next = std::move(of.on_loading)](const load_progress& now) {
+    news->loading.report(now);
+    if (next)
+      next(now);
+  };
+}
+
+UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of) {
+  using port = std::shared_ptr<web::served_node::port>;
+  auto& all = *parts_;
+  const auto add_dates = [&all](std::vector<certificate_dates>& to) {
+    all.probes.secrets.add_dates("http", to);
+    all.admin.secrets.add_dates("admin", to);
+  };
+  const web::route_context in{std::move(of), all.loop, all.probes.counters, add_dates};
+  all.loop.call([&] { // only the loop knows that none of its tasks is using the previous node
+    all.wish.reset();
+    all.served
+        = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish, all.news->events)
+                  : nullptr;
+    all.probe_api.set(all.served ? port{all.served, &all.served->at_probes} : nullptr);
+    all.admin_api.set(all.served ? port{all.served, &all.served->at_admin} : nullptr);
+  });
+}
+
+UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply reply) const {
+  using namespace web;
+  if (!parts_->admin.secrets.demands_token() && !parts_->options.insecure && !is_probe(asked))
+    return reply(error_answer("forbidden", "a request from the application's server needs "
+                                           "admin_options::access.token_file, or insecure"));
+  // A slot also reports a task that the loop has dropped at its end.
+  const failure closed{errc::stopped, "the admin port is closed"};
+  const auto from_any_thread = [closed, post = parts_->loop.executor()](http_answer got) {
+    if (got.more)
+      got.more = [=, more = std::make_shared<decltype(got.more)>(got.more)](part_taker take) {
+        const auto part = std::make_shared<result_slot<std::optional<std::string>>>(
+            closed,
+            [take = std::move(take)](auto next) { take(std::move(next).value_or(std::nullopt)); });
+        post([more, part] { (*more)([part](auto next) { part->answer(std::move(next)); }); });
+      };
+    return got;
+  };
+  const auto slot
+      = std::make_shared<result_slot<http_answer>>(closed, [=, reply = std::move(reply)](auto got) {
+          reply(got ? from_any_thread(std::move(*got)) : error_answer(got.error()));
+        });
+  parts_->loop.post(
+      [&port = parts_->admin, slot, kept = std::make_shared<http_request>(std::move(asked))] {
+        port.answer(*kept, [kept, slot](http_answer got) { slot->answer(std::move(got)); });
+      });
+}
+
+UNDERSTUDY_SEAM std::string admin_port::address() const {
+  return parts_->admin.address;
+}
+
+UNDERSTUDY_SEAM std::string admin_port::probe_address() const {
+  return parts_->probes.address;
+}
+
+UNDERSTUDY_SEAM void admin_port::begin_to_drain(bool for_good) {
+  if (parts_->served)
+    parts_->served->begin_to_drain();
+  if (for_good && parts_->probes.server)
+    parts_->probes.server->begin_to_drain();
+}
+
+UNDERSTUDY_SEAM void admin_port::close_probes() {
+  if (parts_->probes.server)
+    parts_->probes.server->close();
+}
+
+UNDERSTUDY_SEAM void admin_port::report_leave(const expected<leave_result>& how) {
+  parts_->report(how);
+}
+
+UNDERSTUDY_SEAM bool admin_port::reload() {
+  for (const auto& [name, port] : {std::pair{"http", &parts_->probes}, {"admin", &parts_->admin}})
+    if (port->secrets.has_files())
+      log_reload(parts_->options.log, "port_reloaded", name, port->secrets.load());
+  return parts_->probes.secrets.has_files() || parts_->admin.secrets.has_files();
+}
+
+} // namespace understudy

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The options of `run_service`, and their names in CAF's configuration.
+
+#include <understudy/admin/event_log.hpp>
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/node_options.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/service/admin_options.hpp>
+#include <understudy/transport/tcp_options.hpp>
+
+#include <chrono>
+#include <string>
+
+namespace understudy {
+
+struct service_options {
+  /// The service logs the node's events, so it ignores `node.log`.
+  node_options node = {};
+  bool rejoin = true; ///< replaces `node.rejoin`
+  /// The defaults from which `service_options_from` makes `node.network`. SIGHUP reloads its
+  /// certificates.
+  tcp_options tcp = {};
+  admin_options admin = {}; ///< the service sets `on_leave`, `on_failure` and `log`
+
+  /// The path of a backup, from which an empty directory founds a cluster. A restart resumes that
+  /// cluster. With `node.expect`, the nodes choose the node that restores.
+  std::string restore = {};
+  /// The path of a backup or of a node's remains, from which this start founds a cluster.
+  std::string recover = {};
+  /// The path of a backup. The program only rebuilds its state, and starts no node.
+  std::string verify = {};
+
+  /// Time for which `/readyz` fails before the node stops. A service without a port skips it.
+  interval drain = std::chrono::seconds{5};
+  /// Time for the actors of `service::spawn` to end after their exit message. Then they are killed.
+  interval stop_limit = std::chrono::seconds{5};
+  /// At a signal, a node with a directory leaves instead of keeping its seat.
+  bool leave_on_stop = false;
+  interval leave_limit = std::chrono::seconds{10}; ///< 0: the node never leaves at a signal
+  web::level log_level = web::level::info;
+
+  /// The names of two options in messages, for a program with its own command line.
+  std::string directory_option = "understudy.directory";
+  std::string restore_option = "understudy.restore";
+};
+
+/// Adds the options of `add_options` and those of a service. Call it before CAF parses them.
+UNDERSTUDY_SEAM void add_service_options(caf::actor_system_config& config);
+
+/// Returns `defaults` with the values that the group `understudy` sets: see `node_options_from`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<service_options>
+service_options_from(const caf::actor_system_config& config, service_options defaults = {});
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/service/service_options_engine.hpp>
+#endif

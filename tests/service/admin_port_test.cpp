@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/service.hpp>
+#include <understudy/structures/counters.hpp>
+
+#include <doctest/doctest.h>
+
+#include "coordination/support/small_cluster.hpp"
+#include "support/scratch.hpp"
+#include <httplib.h>
+
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <string>
+
+// Both structures have `key_usage`.
+UNDERSTUDY_MESSAGES_OF(port_numbers, understudy::structures::counters<int>)
+UNDERSTUDY_MESSAGES_OF(port_letters, understudy::structures::counters<char>)
+
+namespace admin_port_test {
+
+using namespace coordination_support;
+using numbers = structures::counters<int>;
+using cluster = small_cluster<numbers>;
+
+web::http_answer answer_of(const admin_port& port, web::http_request asked) {
+  const auto result = std::make_shared<std::promise<web::http_answer>>();
+  port.answer(std::move(asked),
+              [result](web::http_answer one) { result->set_value(std::move(one)); });
+  return got(result->get_future());
+}
+
+int status_at(const std::string& address, const std::string& path) {
+  httplib::Client caller{"http://" + address};
+  caller.set_read_timeout(patience);
+  const auto response = caller.Get(path);
+  return response ? response->status : 0;
+}
+
+TEST_CASE_FIXTURE(cluster, "the port of the probes has no admin routes, and follows the node") {
+  auto port = admin_port::open({.listen = "127.0.0.1:0", .probes = "127.0.0.1:0"}).value();
+  CHECK(status_at(port.probe_address(), "/livez") == 200);
+  CHECK(status_at(port.probe_address(), "/readyz") == 503);
+  port.serve(first);
+  for (const auto* path : {"/livez", "/readyz", "/metrics"}) {
+    CHECK(status_at(port.address(), path) == 200);
+    CHECK(status_at(port.probe_address(), path) == 200);
+  }
+  for (const auto* path : {"/status", "/ui", "/admin/status"}) {
+    CHECK(status_at(port.address(), path) == 200);
+    CHECK(status_at(port.probe_address(), path) == 404);
+  }
+  CHECK(answer_of(port, {"GET", "/admin/status"}).status == 403);
+  port.begin_to_drain();
+  CHECK(status_at(port.probe_address(), "/readyz") == 503);
+}
+
+TEST_CASE("an unprotected admin port beyond localhost is refused") {
+  CHECK(admin_port::check({.listen = "0.0.0.0:0"}).error().detail.find("other hosts")
+        != std::string::npos);
+  CHECK(admin_port::check({.listen = "0.0.0.0:0", .insecure = true}));
+}
+
+TEST_CASE_FIXTURE(cluster, "an application's own server passes on requests, with their tokens") {
+  const test_support::scratch files;
+  const std::string token(32, 't');
+  std::ofstream{files.path("token")} << token;
+  std::filesystem::permissions(files.path("token"), std::filesystem::perms::owner_read);
+  const auto own = [] {
+    return std::vector<metric>{{.name = "shop_open", .help = "1 if open", .samples = 1}};
+  };
+  auto port
+      = admin_port::open({.access = {.token_file = files.path("token")}, .metrics = own}).value();
+  const auto second = add_node({.name = "b"});
+  port.serve(second);
+  const auto send = [&](const char* method, const char* path) {
+    return answer_of(port, {method, path, {}, {{"Authorization", "Bearer " + token}}});
+  };
+  CHECK(answer_of(port, {"GET", "/metrics"}).status == 401);
+  CHECK(send("GET", "/metrics").body.find("\nshop_open 1\n") != std::string::npos);
+  const auto part = std::make_shared<std::promise<std::string>>();
+  send("GET", "/admin/backup").more([part](const auto& text) {
+    part->set_value(text.value_or(""));
+  });
+  CHECK(got(part->get_future()).starts_with("understudy rem"));
+  CHECK(send("POST", "/admin/leave").status == 200);
+  second.ended().wait();
+}
+
+TEST_CASE_FIXTURE(cluster, "a backup has the newest write, and another service refuses it") {
+  const auto listener = add_node({.name = "b"});
+  const auto written = got(first.submit_with_receipt(numbers::add{1})).value().receipt.index;
+  const test_support::scratch files;
+  REQUIRE(save_remains(got(listener.backup(patience)).value(), files.path("backup")));
+  const auto backup = open_remains(files.path("backup")).value();
+  CHECK(backup.committed >= written);
+  CHECK(spawn_node<structures::counters<char>>(system, {.recover = backup}).error().code
+        == errc::service_mismatch);
+  const auto restored = spawn_node<numbers>(system, {.recover = backup, .watch_bytes = 0}).value();
+  CHECK(got(restored.query(numbers::get{1}, {}, patience)) == 1);
+  CHECK(got(restored.backup(patience)));
+}
+
+} // namespace admin_port_test
