@@ -16,7 +16,8 @@ if(UNDERSTUDY_CAF)
 endif()
 if(TARGET understudy_service) # and only the users of this set need Boost
   install(TARGETS understudy_http understudy_compiled_http understudy_service
-    understudy_compiled_service EXPORT understudyServiceTargets FILE_SET HEADERS)
+    understudy_compiled_service EXPORT understudyServiceTargets FILE_SET HEADERS
+    ARCHIVE OPTIONAL) # other users need not build them
   install(EXPORT understudyServiceTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
 endif()
 
