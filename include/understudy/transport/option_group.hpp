@@ -22,19 +22,13 @@ inline constexpr char option_group[] = "understudy";
   return std::string{option_group}.append(".").append(name);
 }
 
-#if !UNDERSTUDY_CAF_1
 struct open_config : caf::actor_system_config {
   using caf::actor_system_config::custom_options_;
 };
-#endif
 
 /// Returns the options that the program has declared.
 template <class Config> [[nodiscard]] auto& declared_in(Config& config) {
-#if UNDERSTUDY_CAF_1
-  return config.custom_options();
-#else
   return config.*&open_config::custom_options_;
-#endif
 }
 
 /// Adds each option that it is called with to a configuration.
