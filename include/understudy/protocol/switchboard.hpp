@@ -92,14 +92,18 @@ public:
 
   /// A peer has opened the connection `id`.
   void accepted(line_id id, instant now, switchboard_outbox& out) {
+    if (lines_.is_full())
+      return refuse(id, "connections_max is reached", out);
     ++lines_.counters.accepted;
-    if (lines_.is_full()) {
-      ++lines_.counters.refused;
-      lines_.complain(out, "refused a connection, because connections_max is reached");
-      out.close.push_back(id);
-      return;
-    }
     lines_.add(id, std::nullopt, own_, register_.own(), now, out);
+  }
+
+  /// Closes the connection `id`, which a peer has just opened.
+  void refuse(line_id id, const std::string& why, switchboard_outbox& out) {
+    ++lines_.counters.accepted;
+    ++lines_.counters.refused;
+    lines_.complain(out, "refused a connection, because " + why);
+    out.close.push_back(id);
   }
 
   /// The driver has opened the connection `id` to `where`.

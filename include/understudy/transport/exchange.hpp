@@ -15,6 +15,7 @@
 #include <understudy/actors/shell/post.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/file_budget.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
@@ -205,7 +206,12 @@ private:
   void accepted(caf::io::connection_handle at) {
     learn_cluster();
     const auto id = sockets_.add(at, parts_.stall_max);
-    use([&](auto& switchboard, outbox& out) { switchboard.accepted(id, now(), out); });
+    use([&](auto& switchboard, outbox& out) {
+      if (std::cmp_less(at.id(), detail::file_budget{}.end_for_peers()))
+        switchboard.accepted(id, now(), out);
+      else
+        switchboard.refuse(id, "the process is near its limit of open files", out);
+    });
   }
 
   void take(const dial_ended& m) {

@@ -3,6 +3,7 @@
 
 #include <understudy/actors/shell/network.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/file_budget.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/protocol/endpoint.hpp>

@@ -14,23 +14,13 @@
 #include <understudy/timing/profiles.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <limits>
 #include <string>
 #include <utility>
 
 namespace understudy::detail {
-
-/// Returns how many files the process can have open at a time.
-[[nodiscard]] inline std::size_t files_max() {
-  rlimit found{};
-  return ::getrlimit(RLIMIT_NOFILE, &found) == 0 ? static_cast<std::size_t>(found.rlim_cur)
-                                                 : std::numeric_limits<std::size_t>::max();
-}
 
 /// Limits connections to half of the files that the process can open. The other half stays free,
 /// because a node stops if it cannot open its log. Unidentified connections can use half of the

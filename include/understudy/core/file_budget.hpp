@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Divides the files that a process can open between HTTP callers, peers and the storage.
+///
+/// The kernel gives each new file the lowest free number. So the number of an accepted socket
+/// counts all other files, including those of the application and sockets that wait to be closed.
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <cstddef>
+
+namespace understudy::detail {
+
+/// Returns how many files the process can have open at a time.
+[[nodiscard]] inline std::size_t files_max() {
+  ::rlimit found{};
+  return ::getrlimit(RLIMIT_NOFILE, &found) == 0 ? static_cast<std::size_t>(found.rlim_cur) : 1'024;
+}
+
+struct file_budget {
+  std::size_t files = files_max();
+
+  /// Returns the number of descriptors for the storage, outgoing connections, probes and operators.
+  [[nodiscard]] std::size_t reserve() const { return std::min(files / 4, files / 8 + 16); }
+
+  /// Returns the descriptor from which on a node refuses the connections of nodes and clients.
+  [[nodiscard]] std::size_t end_for_peers() const { return files - reserve(); }
+
+  /// Returns the descriptor from which on an HTTP connection only serves probes.
+  [[nodiscard]] std::size_t end_for_callers() const { return end_for_peers() - reserve(); }
+};
+
+} // namespace understudy::detail
