@@ -182,8 +182,9 @@ TEST_CASE("a frozen table keeps the bytes of the releases, while the table chang
     released(version, std::uint64_t{7}, std::uint64_t{900},
              std::map<std::string, std::string>{{"a", "1"}, {"b", "2"}});
     if (version == 3)
-      released(std::map<std::string, node_program::lease>{{"a", {5s, {1s}}}});
-    CHECK(understudy::wire::encode(frozen) == released.take());
+      released(std::vector<std::string>{"a"}, understudy::interval{5s}, understudy::log_time{1s},
+               understudy::session_id{}, understudy::log_index{});
+    CHECK(understudy::wire::encode_in({.used = version}, frozen) == released.take());
   }
 }
 

@@ -68,7 +68,8 @@ TEST_CASE("leases survive a snapshot, and each ends only its own key") {
   before.apply(kv::put_for{"late", "", 9s}, {});
   before.apply(kv::lock{"brief", "", 2s}, {.session = {1}});
   before.apply(kv::lock{"long"}, {.session = {1}});
-  auto table = wire::decode<kv>(wire::encode(before).view()).value();
+  kv table;
+  REQUIRE(wire::decode_in(3, wire::encode_in({.used = 3}, before).view(), "snapshot", table));
   CHECK(table.expire({}).key == "brief");
   table.apply(kv::lock{"brief"}, {.session = {2}});
   CHECK(table.end_session({1}, {}).keys == std::vector<std::string>{"long"});

@@ -48,6 +48,12 @@ struct fixture {
     return place;
   }
 
+  void reload(std::uint32_t version) {
+    const auto image = understudy::wire::encode_in({.used = version}, table);
+    table = {};
+    REQUIRE(understudy::wire::decode_in(version, image.view(), "snapshot", table));
+  }
+
   verdict attend(const line_place& place) { return apply(key_value::attend{place}).what; }
   void leave(const line_place& place) { apply(key_value::leave_line{place}); }
 
@@ -68,7 +74,7 @@ TEST_CASE_FIXTURE(fixture, "each kind of release grants the lock in order, with 
   for (const std::uint64_t session : {9U, 3U, 7U, 4U, 8U})
     places.push_back(enter(session, 60s, 1s));
   places[1] = enter(3, 60s, 1s); // keeps its place
-  table = understudy::wire::decode<key_value>(understudy::wire::encode(table).view()).value();
+  reload(4);
   const auto check_turn = [&](std::size_t place, const line_moves& moves) {
     const auto released_at = static_cast<std::int64_t>(at.index.value);
     CHECK(moves.handed.at(0).attendant == places[place].attendant);
@@ -193,6 +199,32 @@ TEST_CASE_FIXTURE(fixture, "from version 5 on, an expired lock belongs to its fi
   CHECK(apply(key_value::lock{"job"}, 3).what == verdict::locked);
   CHECK(table.expire(next()).key == "job");
   CHECK(attend(place) == verdict::created);
+}
+
+TEST_CASE_FIXTURE(fixture, "from version 5 on, only one request of a session gets a lock") {
+  table.use_version(5);
+  const auto replaced = enter(2);
+  const auto newest = enter(2);
+  apply(key_value::unlock{"job"}, 1);
+  CHECK(attend(newest) == verdict::created);
+  CHECK(apply(key_value::lock{"job"}, 2).what == verdict::done);
+  CHECK(attend(with_attendant(newest, 20)) == verdict::created);
+  CHECK(attend(replaced) == verdict::locked);
+}
+
+TEST_CASE_FIXTURE(fixture, "the owners of a session wait in turn, also after a snapshot") {
+  table.use_version(5);
+  for (const owner_id owner : {7U, 3U, 5U})
+    apply(key_value::enter_line{"job", std::to_string(owner), {}, 60s, owner}, 1);
+  apply(key_value::unlock{"job"}, 1);
+  reload(5);
+  CHECK(apply(key_value::unlock{"job"}, 1).what == verdict::locked);
+  CHECK(apply(key_value::unlock{"job", 7}, 2).what == verdict::locked);
+  CHECK(apply(key_value::unlock{"job", 7}, 1).what == verdict::done);
+  CHECK(holder() == "3");
+  CHECK(table.end_session({1}, next()).moves.dismissed.size() == 1);
+  CHECK(holder() == "none");
+  CHECK_FALSE(table.due());
 }
 
 } // namespace lock_lines_test

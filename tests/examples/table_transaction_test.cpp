@@ -30,9 +30,9 @@ struct fixture {
 
   /// Checks that the steps fail, and that they leave no trace.
   verdict failure_of(const std::vector<key_step>& steps) {
-    const auto before = understudy::wire::encode(table);
+    const auto before = understudy::wire::encode_in({}, table);
     const auto reply = run(steps);
-    CHECK(understudy::wire::encode(table) == before);
+    CHECK(understudy::wire::encode_in({}, table) == before);
     CHECK(reply.results.empty());
     CHECK(reply.moves.handed.empty());
     return reply.what;

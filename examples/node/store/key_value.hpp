@@ -116,23 +116,26 @@ struct key_value : table_checks {
     if (!before.holder && rows_.find(c.key, at.stamp))
       return {.what = verdict::key_exists};
     const auto token = before.holder ? before.token : at.index;
-    const auto how = store(c.key, c.value, lease{c.ttl, at.stamp, at.session, token}, at);
+    const auto ticket = before.holder ? before.ticket : stored_ticket(at.index);
+    const auto how
+        = store(c.key, c.value, lease{c.ttl, at.stamp, at.session, token, c.owner, ticket}, at);
     if (is_done(how))
       lines_.settle(c.key);
     return {how, as_number(token)};
   }
 
   freed apply(const unlock& c, const applied_at& at) {
-    const auto holder = rows_.lease_of(c.key, at.stamp).holder;
-    if (holder != at.session)
-      return {{.what = holder ? verdict::locked : verdict::key_missing}};
+    const auto held = rows_.lease_of(c.key, at.stamp);
+    if (!held.belongs_to(at.session, c.owner))
+      return {{.what = held.holder ? verdict::locked : verdict::key_missing}};
     return apply(erase{c.key}, at);
   }
 
   written apply(const enter_line& c, const applied_at& at) {
-    if (const auto tried = apply(lock{c.key, c.value, c.ttl}, at); tried.what != verdict::locked)
+    if (const auto tried = apply(lock{c.key, c.value, c.ttl, c.owner}, at);
+        tried.what != verdict::locked)
       return tried;
-    if (lines_.size() >= waiters_max && !lines_.has(c.key, at.session))
+    if (lines_.size() >= waiters_max && !lines_.has(c.key, at.session, c.owner))
       return {.what = verdict::too_many_waiters};
     lines_.enter(c, at);
     return {verdict::waiting, as_number(at.index)};
@@ -140,10 +143,13 @@ struct key_value : table_checks {
 
   written apply(const attend& c, const applied_at& at) {
     const auto held = rows_.lease_of(c.place.key, at.stamp);
-    if (held.holder != c.place.session || lines_.awaits_other(c.place))
+    const bool is_for_other
+        = held.ticket.value > 0 ? held.ticket != c.place.ticket : lines_.awaits_other(c.place);
+    if (!held.belongs_to(c.place.session, c.place.owner) || is_for_other)
       return {.what = lines_.renew(c.place, at.stamp) ? verdict::waiting : verdict::locked};
     if (const auto ttl = lines_.confirm(c.place))
-      rows_.set_lease(c.place.key, {*ttl, at.stamp, held.holder, held.token});
+      rows_.set_lease(c.place.key,
+                      {*ttl, at.stamp, held.holder, held.token, held.owner, held.ticket});
     return {verdict::created, as_number(held.token)};
   }
 
@@ -152,7 +158,8 @@ struct key_value : table_checks {
     if (lines_.can_return(c.place))
       return apply(erase{c.place.key}, at);
     lines_.leave(c.place);
-    const bool holds = rows_.lease_of(c.place.key, at.stamp).holder == c.place.session;
+    const bool holds
+        = rows_.lease_of(c.place.key, at.stamp).belongs_to(c.place.session, c.place.owner);
     return {{.what = holds ? verdict::key_exists : verdict::key_missing}};
   }
 
@@ -239,11 +246,16 @@ private:
     return {how, has_it ? as_number(at.index) : 0};
   }
 
+  /// Returns the ticket for a lease. Snapshots before version 5 have none.
+  [[nodiscard]] understudy::log_index stored_ticket(understudy::log_index ticket) const {
+    return rows_.version() >= 5 ? ticket : understudy::log_index{};
+  }
+
   /// Stores a value unless a limit is reached. Without `terms` the key keeps its lease.
   verdict store(const std::string& key, const std::string& value, const std::optional<lease>& terms,
                 const applied_at& at) {
-    const auto holder = rows_.lease_of(key, at.stamp).holder;
-    if (holder && (!terms || terms->holder != holder))
+    const auto held = rows_.lease_of(key, at.stamp);
+    if (held.holder && !(terms && terms->belongs_to(held.holder, held.owner)))
       return verdict::locked;
     const bool has_expired = rows_.has_expired(key, at.stamp);
     if (has_expired && lines_.size_of(key) > 0)
@@ -271,7 +283,8 @@ private:
       return verdict::key_missing;
     if (auto next = lines_.grant(key, at.stamp)) {
       rows_.put(key, next->what.value, at.index);
-      rows_.set_lease(key, {next->deadline - at.stamp, at.stamp, next->session, at.index});
+      rows_.set_lease(key, {next->deadline - at.stamp, at.stamp, next->session, at.index,
+                            next->owner, stored_ticket(next->ticket)});
       moves.handed.push_back(std::move(next->what));
     }
     return verdict::done;

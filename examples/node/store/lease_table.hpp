@@ -8,6 +8,8 @@
 #include <understudy/machine.hpp>
 #include <understudy/structures/deadline_index.hpp>
 
+#include "table_values.hpp"
+
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,6 +23,12 @@ struct lease {
   understudy::log_time since = {};    ///< time of the last refresh
   understudy::session_id holder = {}; ///< of a lock
   understudy::log_index token = {};   ///< entry at which the holder took the lock
+  owner_id owner = 0;
+  understudy::log_index ticket = {}; ///< of the request that got the lock, from version 5 on
+
+  [[nodiscard]] bool belongs_to(understudy::session_id session, owner_id within) const {
+    return holder == session && owner == within;
+  }
 
   [[nodiscard]] bool expires() const { return ttl > understudy::interval{0}; }
 
@@ -28,7 +36,10 @@ struct lease {
     return expires() ? std::optional{since + ttl} : std::nullopt;
   }
 
-  template <class Archive> void serialize(Archive& archive) { archive(ttl, since, holder, token); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(ttl, since, holder, token);
+    serialize_from_5(archive, owner, ticket);
+  }
 };
 
 /// The leases of keys, ordered by key, by deadline and by holder.

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -42,7 +43,8 @@ public:
     if (newest_.what == verdict::key_exists)
       return error_answer("outcome_unknown", "another request of the session has got the lock");
     return with_index(
-        error_answer("locked", "the wait or the session has ended before the lock was free"),
+        error_answer("locked", "the wait or the session has ended before the lock was free, or a "
+                               "later request of the session has taken its place"),
         at_.index);
   }
 
@@ -73,6 +75,12 @@ inline void require_session(http_call& c) {
         "a lock needs the header Understudy-Session; POST /sessions opens a session");
 }
 
+/// Returns the digest of the parameter `owner`, or 0. Locks store it, so it never changes.
+[[nodiscard]] inline owner_id owner_of(http_call& c) {
+  const auto name = c.parameters.text("owner");
+  return name ? understudy::digest_of(std::as_bytes(std::span{*name})) : 0;
+}
+
 inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
   c.refuse_if(key_value::check(what), understudy::errc::too_large);
   const auto terms = c.begin_write();
@@ -85,7 +93,7 @@ inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
     if (done->value.what != verdict::waiting)
       return to(with_index(lock_answer(done->value, done->receipt), done->receipt.index));
     const line_place place{
-        what.key, session, {static_cast<std::uint64_t>(done->value.number)}, who.id};
+        what.key, session, {static_cast<std::uint64_t>(done->value.number)}, who.id, what.owner};
     if (*who.has_hung_up) // attending would take the place from a retry at another node
       return api.store.submit(key_value::leave_line{place}, {}, lock_lines::place_lease,
                               [to](const auto&) { to(error_answer("outcome_unknown")); });
@@ -101,16 +109,17 @@ inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
 
 inline void lock(http_call& c) {
   require_session(c);
-  key_value::lock what{c.key(), c.asked.body, c.ttl()};
+  key_value::lock what{c.key(), c.asked.body, c.ttl(), owner_of(c)};
   if (const auto wait = c.parameters.pause("wait", key_value::wait_max); wait.count() > 0)
-    return wait_in_line(c, {std::move(what.key), std::move(what.value), what.ttl, wait});
+    return wait_in_line(c,
+                        {std::move(what.key), std::move(what.value), what.ttl, wait, what.owner});
   c.refuse_if(key_value::check(what), understudy::errc::too_large);
   c.write(std::move(what), lock_answer);
 }
 
 inline void unlock(http_call& c) {
   require_session(c);
-  c.write(key_value::unlock{c.key()},
+  c.write(key_value::unlock{c.key(), owner_of(c)},
           [](const auto& done, const auto& at) { return write_answer(done.what, at); });
 }
 

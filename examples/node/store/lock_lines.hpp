@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Stores the sessions that wait for locks, in the order of their arrival.
+/// Stores the sessions and owners that wait for locks, in the order of their arrival.
 ///
 /// A caller must not come to hold a lock after it has stopped waiting. So its open request, the
 /// attendant, renews the place in line. The entry that releases a lock grants it to the first
@@ -22,7 +22,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <compare>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -44,6 +46,8 @@ public:
     session_id session = {};
     log_time deadline = {}; ///< for the confirmation
     handover what = {};
+    owner_id owner = 0;
+    understudy::log_index ticket = {};
   };
 
   [[nodiscard]] std::size_t size() const { return waiters_.size(); }
@@ -52,20 +56,22 @@ public:
   }
   [[nodiscard]] std::optional<log_time> due() const { return waiters_.due(); }
 
-  [[nodiscard]] bool has(const std::string& key, session_id session) const {
-    return find(key, session) != nullptr;
+  [[nodiscard]] bool has(const std::string& key, session_id session, owner_id owner) const {
+    return find({session, key, owner}) != nullptr;
   }
 
   // -- places in line -----------------------------------------------------------------------------
 
   /// Puts the session of `at` in line, with the ticket `at.index`.
   void enter(const table_requests::enter_line& c, const understudy::applied_at& at) {
-    waiter added{.holder = {at.session.value},
+    const waiter_name name{at.session, c.key, c.owner};
+    waiter added{.holder = name.holder(),
                  .waits = true,
                  .deadline = at.stamp + std::min(c.wait, place_lease),
-                 .terms = {c.value, at.stamp + c.wait, {.ttl = c.ttl, .ticket = at.index}}};
-    const auto before = has(c.key, at.session) ? take(c.key, at.session) : waiter{};
-    by_session_.emplace(at.session, c.key);
+                 .terms
+                 = {c.value, at.stamp + c.wait, {.ttl = c.ttl, .ticket = at.index}, c.owner}};
+    const auto before = find(name) ? take(name) : waiter{};
+    by_session_.insert(name);
     added.number = before.number;
     if (before.lasts(at.stamp))
       waiters_.put(c.key, std::move(added));
@@ -75,7 +81,7 @@ public:
 
   /// Returns false if the place has ended.
   bool renew(const line_place& place, log_time now) {
-    const auto* found = find(place.key, place.session);
+    const auto* found = find(name_of(place));
     if (!found || found->terms.wish.ticket != place.ticket || !found->lasts(now))
       return false;
     auto renewed = waiters_.take(place.key, found->holder);
@@ -86,32 +92,32 @@ public:
   }
 
   void leave(const line_place& place) {
-    if (const auto* found = find(place.key, place.session); found && found->terms.wish.is_at(place))
-      take(place.key, place.session);
+    if (const auto* found = find(name_of(place)); found && found->terms.wish.is_at(place))
+      take(name_of(place));
   }
 
   /// Removes the waiter with the deadline `due()`, and returns its attendant.
   attendant_id expire() {
     const auto [key, holder] = waiters_.earliest();
-    return take(key, {holder.value}).terms.wish.attendant;
+    return take(name_of(key, *waiters_.find(key, holder))).terms.wish.attendant;
   }
 
   /// Removes a session from all lines, and returns its attendants.
   std::vector<attendant_id> dismiss(session_id session) {
     std::vector<attendant_id> all;
-    while (const auto key = first_key_of(session))
-      all.push_back(take(*key, session).terms.wish.attendant);
+    while (const auto name = first_of(session))
+      all.push_back(take(*name).terms.wish.attendant);
     return all;
   }
 
   /// Removes the waiters and the grants of all keys that begin with `prefix`.
   void clear(const std::string& prefix) {
-    std::vector<std::pair<session_id, std::string>> places;
+    std::vector<waiter_name> places;
     for (const auto& place : std::as_const(by_session_))
-      if (place.second.starts_with(prefix))
+      if (place.key.starts_with(prefix))
         places.push_back(place);
-    for (const auto& [session, key] : places)
-      take(key, session);
+    for (const auto& place : places)
+      take(place);
     for (auto i = std::as_const(grants_).lower_bound(prefix);
          i != grants_.cend() && i->first.starts_with(prefix);)
       i = grants_.erase(i);
@@ -123,14 +129,16 @@ public:
   [[nodiscard]] std::optional<successor> grant(const std::string& key, log_time now) {
     settle(key);
     while (auto first = waiters_.take_first_waiter(key, log_time{})) {
-      const session_id session{first->holder.value};
-      by_session_.erase({session, key});
+      const auto name = name_of(key, *first);
+      by_session_.erase(name);
       if (!first->lasts(now))
         continue;
       grants_.emplace(key, first->terms.wish);
-      return successor{session,
+      return successor{name.session,
                        first->deadline,
-                       {key, std::move(first->terms.value), first->terms.wish.attendant}};
+                       {key, std::move(first->terms.value), first->terms.wish.attendant},
+                       name.owner,
+                       first->terms.wish.ticket};
     }
     return std::nullopt;
   }
@@ -188,32 +196,65 @@ private:
     std::string value = {};
     log_time until = {}; ///< the end of the wait
     lock_wish wish = {};
+    owner_id owner = 0;
 
-    template <class Archive> void serialize(Archive& archive) { archive(value, until, wish); }
+    template <class Archive> void serialize(Archive& archive) {
+      archive(value, until, wish);
+      serialize_from_5(archive, owner);
+    }
   };
 
-  /// The holder of a lease is the waiting session.
+  struct waiter_name {
+    session_id session = {};
+    std::string key = {};
+    owner_id owner = 0;
+
+    [[nodiscard]] understudy::structures::holder_id holder() const {
+      return {session.value ^ spread(owner)};
+    }
+    friend auto operator<=>(const waiter_name&, const waiter_name&) = default;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(session, key);
+      serialize_from_5(archive, owner);
+    }
+  };
+
   using waiter_table = understudy::structures::lease_table<std::string, wait_terms>;
   using waiter = waiter_table::lease;
 
-  [[nodiscard]] const waiter* find(const std::string& key, session_id session) const {
-    return waiters_.find(key, understudy::structures::holder_id{session.value});
+  /// Keeps small numbers of owners apart from the numbers of sessions. The factor never changes.
+  [[nodiscard]] static std::uint64_t spread(owner_id owner) {
+    return owner * 0x9e37'79b9'7f4a'7c15;
   }
 
-  [[nodiscard]] std::optional<std::string> first_key_of(session_id session) const {
-    const auto first = by_session_.lower_bound({session, {}});
-    if (first == by_session_.end() || first->first != session)
+  [[nodiscard]] static waiter_name name_of(const line_place& place) {
+    return {place.session, place.key, place.owner};
+  }
+
+  [[nodiscard]] static waiter_name name_of(const std::string& key, const waiter& one) {
+    return {{one.holder.value ^ spread(one.terms.owner)}, key, one.terms.owner};
+  }
+
+  [[nodiscard]] const waiter* find(const waiter_name& name) const {
+    return waiters_.find(name.key, name.holder());
+  }
+
+  [[nodiscard]] std::optional<waiter_name> first_of(session_id session) const {
+    const auto first = by_session_.lower_bound({session});
+    if (first == by_session_.end() || first->session != session)
       return std::nullopt;
-    return first->second;
+    return *first;
   }
 
-  waiter take(const std::string& key, session_id session) {
-    by_session_.erase({session, key});
-    return waiters_.take(key, {session.value});
+  /// Erases the stored name, which differs from `name` if two names have the same holder.
+  waiter take(const waiter_name& name) {
+    auto taken = waiters_.take(name.key, name.holder());
+    by_session_.erase(name_of(name.key, taken));
+    return taken;
   }
 
   waiter_table waiters_;
-  understudy::cow_set<std::pair<session_id, std::string>> by_session_;
+  understudy::cow_set<waiter_name> by_session_;
   understudy::cow_map<std::string, lock_wish> grants_;
 };
 

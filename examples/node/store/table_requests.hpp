@@ -137,15 +137,23 @@ struct table_requests {
     std::string key = {};
     std::string value = {};
     understudy::interval ttl{0}; ///< 0: no time limit
-    template <class Archive> void serialize(Archive& archive) { archive(key, value, ttl); }
+    owner_id owner = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(key, value, ttl);
+      serialize_from_5(archive, owner);
+    }
   };
 
-  /// Deletes a lock if the caller's session holds it.
+  /// Deletes a lock if the caller's session holds it for this owner.
   struct unlock {
     using reply = freed;
     static constexpr std::uint32_t since = 3;
     std::string key = {};
-    template <class Archive> void serialize(Archive& archive) { archive(key); }
+    owner_id owner = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(key);
+      serialize_from_5(archive, owner);
+    }
   };
 
   /// `compare_and_set` for a key that is deleted after `ttl`.
@@ -183,8 +191,8 @@ struct table_requests {
     template <class Archive> void serialize(Archive& archive) { archive(tests, then, otherwise); }
   };
 
-  /// Acts as `lock`, but enters the line if another session holds the lock. The reply is then
-  /// `waiting`, with a ticket. A session that is already in line keeps its place.
+  /// Acts as `lock`, but enters the line if another session or owner holds the lock. The reply is
+  /// then `waiting`, with a ticket. An owner that is already in line keeps its place.
   struct enter_line {
     using reply = written;
     static constexpr std::uint32_t since = 4;
@@ -192,7 +200,11 @@ struct table_requests {
     std::string value = {};
     understudy::interval ttl{0};
     understudy::interval wait{0};
-    template <class Archive> void serialize(Archive& archive) { archive(key, value, ttl, wait); }
+    owner_id owner = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(key, value, ttl, wait);
+      serialize_from_5(archive, owner);
+    }
   };
 
   /// Renews a place in line, or confirms the lock that it was granted. The reply is `waiting`,

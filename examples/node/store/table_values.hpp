@@ -26,8 +26,16 @@ namespace node_program {
 
 /// Version 2 added `clear`. Version 3 added times to live and locks. Version 4 added revisions,
 /// transactions, lines of waiters, queues and rate limits. Version 5 hides expired keys before they
-/// are deleted, and added `keep_ttl`, pushes in transactions, and version 2 of the structures.
+/// are deleted, and added `keep_ttl`, pushes in transactions, owners of locks, and version 2 of the
+/// structures.
 inline constexpr std::uint32_t table_version = NODE_MACHINE_VERSION;
+
+/// Adds the fields that exist from version 5 on.
+template <class Archive, class... Fields>
+void serialize_from_5(Archive& archive, Fields&... fields) {
+  if constexpr (table_version >= 5)
+    archive(understudy::added_in<5>(fields...));
+}
 
 /// The result of a write. The numbers are part of the reply format and never change.
 enum class verdict : std::uint8_t {
@@ -77,15 +85,21 @@ struct key_entry {
 /// Identifies the open request that waits for a lock in place of its caller: see lock_lines.hpp.
 using attendant_id = understudy::structures::holder_id;
 
+/// Tells the users of one session apart, so that they exclude each other from a lock. 0 stands for
+/// the session itself.
+using owner_id = std::uint64_t;
+
 /// Names a waiter of a lock, and the request that attends to it.
 struct line_place {
   std::string key = {};
   understudy::session_id session = {};
   understudy::log_index ticket = {}; ///< the entry at which the session has asked to wait
   attendant_id attendant = {};
+  owner_id owner = 0;
 
   template <class Archive> void serialize(Archive& archive) {
     archive(key, session, ticket, attendant);
+    serialize_from_5(archive, owner);
   }
 };
 
