@@ -34,6 +34,12 @@ struct request {
   std::function<bool(std::string_view, std::uint64_t size)> on_file = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
   bool takes_bytes = false; ///< the response is a value
+  std::string cluster = {}; ///< `on_stream` receives nothing from another cluster
+
+  /// Returns true if a response names another cluster. Older releases name none.
+  [[nodiscard]] bool excludes(const std::string& named) const {
+    return !cluster.empty() && !named.empty() && named != cluster;
+  }
 };
 
 /// Returns the request of a command in `admin_table`, without arguments.
@@ -54,6 +60,7 @@ struct reply {
   nlohmann::json body = {}; ///< an object, if the node replied
   std::string why = {};     ///< reason, if the node did not reply
   std::string bytes = {};   ///< the body, if it is a value
+  std::string cluster = {}; ///< empty if the response names none
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }
 };
@@ -71,6 +78,12 @@ struct reply {
                         ? "; the node is of an older release, or this is its other port"
                         : "";
   return prefix + error + ": " + text_in(got.body, "detail") + fix + '\n';
+}
+
+/// Returns the reason why a command cannot continue with a response that its request excludes.
+[[nodiscard]] inline std::string other_cluster(const request& what, const reply& got) {
+  return "the node is in cluster " + got.cluster + ", but the earlier keys came from cluster "
+         + what.cluster + "; read the keys again\n";
 }
 
 /// Sends requests to the admin port or the HTTP port of nodes.

@@ -6,6 +6,7 @@
 
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/http/beast/stream.hpp>
+#include <understudy/http/common_headers.hpp>
 #include <understudy/http/http_target.hpp>
 #include <understudy/security/openssl.hpp>
 
@@ -165,7 +166,9 @@ public:
     }
     if (failed == asio::error::eof && parser_.is_header_done())
       parser_.put_eof(failed); // an earlier release ends a stream by closing the connection
-    return result(failed);
+    auto got = result(failed);
+    got.cluster = header(understudy::web::cluster_header);
+    return got;
   }
 
 private:
@@ -184,7 +187,7 @@ private:
   /// Returns false to end the transfer.
   bool deliver(std::string_view part) {
     if (is_stream())
-      return asked_.on_stream(part);
+      return !asked_.excludes(header(understudy::web::cluster_header)) && asked_.on_stream(part);
     if (is_file())
       return asked_.on_file(part, std::max(number_in("Content-Length"),
                                            number_in(understudy::web::estimated_length_header)));
@@ -215,9 +218,13 @@ private:
     return asked_.on_file && has_type("application/octet-stream");
   }
 
-  [[nodiscard]] std::uint64_t number_in(const char* header) const {
-    const auto text = parser_.get()[header];
-    return std::strtoull(std::string{text.data(), text.size()}.c_str(), nullptr, 10);
+  [[nodiscard]] std::string header(const char* name) const {
+    const auto text = parser_.get()[name];
+    return {text.begin(), text.end()};
+  }
+
+  [[nodiscard]] std::uint64_t number_in(const char* name) const {
+    return std::strtoull(header(name).c_str(), nullptr, 10);
   }
 
   const request& asked_;

@@ -119,6 +119,7 @@ private:
       if (!listed)
         return listed.error();
       first = *listed + 1;
+      changes.stay_in(cluster_);
     }
     const auto end = changes.run(first);
     return end == exit_code::done ? check_output() : end;
@@ -139,11 +140,18 @@ private:
     std::optional<std::string> after;
     do {
       auto what = first_page;
+      what.cluster = cluster_;
       if (after)
         what.query.emplace_back("after", *after);
       const auto page = asker_.ask(told_.addresses, what);
       if (!page)
         return tl::unexpected{page.error()};
+      if (what.excludes(page->cluster)) {
+        err_ << "nodectl: " << other_cluster(what, *page);
+        return tl::unexpected{exit_code::no};
+      }
+      if (cluster_.empty())
+        cluster_ = page->cluster;
       first = first.value_or(detail::number_in(page->body, "index"));
       const auto items = items_in(page->body, list);
       for (const auto& item : items)
@@ -207,6 +215,7 @@ private:
   std::ostream& out_;
   std::ostream& err_;
   bool is_terminal_;
+  std::string cluster_; ///< of the listed pages
   node_asker asker_{nodes_, err_};
 };
 

@@ -44,6 +44,9 @@ public:
     }
   }
 
+  /// Refuses the nodes of other clusters. By default the first stream names the cluster.
+  void stay_in(std::string cluster) { cluster_ = std::move(cluster); }
+
   /// Watches from `first` on, or from the present. Tries the nodes in turn, with a `pause` after
   /// each round. Gives up if all nodes refuse, if no node can begin the watch, or after
   /// `refused_rounds_max` rounds with a refusal and without a stream.
@@ -77,7 +80,10 @@ private:
 
   /// Reads one stream to its end. Returns false if the node refuses the request for good.
   bool read_stream(const std::string& at) {
-    request what{.method = "GET", .path = "/watch", .query = {{"prefix", told_.keys.key}}};
+    request what{.method = "GET",
+                 .path = "/watch",
+                 .query = {{"prefix", told_.keys.key}},
+                 .cluster = cluster_};
     if (next_)
       what.query.emplace_back("from", std::to_string(*next_));
     event_reader events{line_bytes_max};
@@ -91,11 +97,15 @@ private:
       return events.read(part, [&](const sent_event& event) { return take(event, why); });
     };
     const auto got = nodes_.ask(at, what);
-    const auto complaint = got.succeeded() ? "nodectl: " + at + ": " + why + "; resuming\n"
-                                           : complaint_about(at, got);
+    if (got.succeeded() && cluster_.empty())
+      cluster_ = got.cluster;
+    const bool is_foreign = what.excludes(got.cluster);
+    const auto complaint = is_foreign        ? "nodectl: " + at + ": " + other_cluster(what, got)
+                           : got.succeeded() ? "nodectl: " + at + ": " + why + "; resuming\n"
+                                             : complaint_about(at, got);
     if (!is_over() && std::exchange(complaints_[at], complaint) != complaint)
       err_ << complaint;
-    return got.status < 400 || got.status >= 500;
+    return !is_foreign && (got.status < 400 || got.status >= 500);
   }
 
   /// Prints all changes of an entry. Returns false to end the stream, and then may set `why`.
@@ -121,6 +131,7 @@ private:
   std::ostream& out_;
   std::ostream& err_;
   std::optional<std::uint64_t> next_; ///< the first index that is not printed yet
+  std::string cluster_;               ///< in which `next_` counts
   std::uint64_t printed_ = 0;
   int refused_rounds_ = 0;
   bool has_begun_ = false;                        ///< a node has sent a stream

@@ -15,6 +15,7 @@
 #include <understudy/roster/settings.hpp>
 
 // Requests and responses.
+#include <understudy/admin/admin_types.hpp>
 #include <understudy/admin/event_log.hpp>
 #include <understudy/admin/exit_code.hpp>
 #include <understudy/admin/probes.hpp>

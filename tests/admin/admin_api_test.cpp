@@ -24,6 +24,8 @@ namespace admin_api_test {
 
 using namespace understudy::web;
 using namespace std::chrono_literals;
+using test_support::error_of;
+using test_support::json_of;
 using test_support::part_now;
 using understudy::errc;
 using understudy::expected;
@@ -134,21 +136,6 @@ struct fixture {
                                           std::move(headers), std::move(body)});
   }
 };
-
-nlohmann::json json_of(const http_answer& answer) {
-  CAPTURE(answer.body);
-  CHECK(answer.type == "application/json");
-  auto read = nlohmann::json::parse(answer.body, nullptr, false);
-  REQUIRE_FALSE(read.is_discarded());
-  return read;
-}
-
-/// Returns the status and the error of a response, as `404 member_unknown not_applied`.
-std::string error_of(const http_answer& answer) {
-  const auto body = json_of(answer);
-  return std::to_string(answer.status) + ' ' + body.at("error").get<std::string>() + ' '
-         + body.at("certainty").get<std::string>();
-}
 
 std::string detail_of(const http_answer& answer) {
   return json_of(answer).at("detail").get<std::string>();

@@ -21,6 +21,8 @@ namespace http_api_test {
 
 using namespace node_program;
 using namespace std::chrono_literals;
+using test_support::error_of;
+using test_support::json_of;
 using test_support::part_now;
 using understudy::errc;
 using understudy::interval;
@@ -201,22 +203,6 @@ struct fixture {
   }
 };
 
-nlohmann::json json_of(const http_answer& answer) {
-  CAPTURE(answer.body);
-  CHECK(answer.type == "application/json");
-  auto read = nlohmann::json::parse(answer.body, nullptr, false);
-  REQUIRE_FALSE(read.is_discarded());
-  return read;
-}
-
-/// Returns the status and the error of a response, as `404 key_missing not_applied`.
-std::string error_of(const http_answer& answer) {
-  const auto body = json_of(answer);
-  CHECK_FALSE(body.at("detail").get<std::string>().empty());
-  return std::to_string(answer.status) + ' ' + body.at("error").get<std::string>() + ' '
-         + body.at("certainty").get<std::string>();
-}
-
 std::string detail_of(const http_answer& answer) {
   return json_of(answer).at("detail").get<std::string>();
 }
@@ -312,7 +298,7 @@ TEST_CASE_FIXTURE(fixture, "malformed JSON is answered with its line and column"
     CAPTURE(bad);
     CHECK(error_of(ask("POST", "/add", bad)) == "400 undecodable not_applied");
   }
-  CHECK(error_of(ask("POST", "/add", std::string(100'000, '['))) == "400 undecodable not_applied");
+  CHECK(error_of(ask("POST", "/add", std::string(100'000, '['))) == "413 too_large not_applied");
 }
 
 TEST_CASE_FIXTURE(fixture, "a member that is missing, superfluous or of a wrong type is named") {
@@ -369,7 +355,7 @@ TEST_CASE_FIXTURE(fixture, "a parameter that cannot be kept is refused by name")
   CHECK(says(refused({{"at_least", "1"}}), "must be used together"));
   CHECK(says(refused({{"consistency", "session"}}), "must be used together"));
   CHECK(says(refused({{"consistency", "session"}, {"at_least", "-1"}}), "'-1'"));
-  for (const auto* bad : {"", "0", "-1", "nan", "inf", "61", "1s", "1e400"})
+  for (const auto* bad : {" ", "0", "-1", "nan", "inf", "61", "1s", "1e400"})
     CHECK(says(refused({{"timeout", bad}}), "timeout must be above 0"));
   CHECK(says(refused({{"timeout", "1"}, {"timeout", "2"}}), "twice"));
   CHECK(error_of(ask("PUT", "/kv/a", "1", {{"consistency", "local"}}))
@@ -579,7 +565,7 @@ TEST_CASE("the documentation has the tables of this build") {
 
 TEST_CASE_FIXTURE(fixture,
                   "a ttl of zero or of a century is refused, and /touch changes a good one") {
-  for (const auto* ttl : {"0", "-1", "3153600000", "nan", "30s", ""}) {
+  for (const auto* ttl : {"0", "-1", "3153600000", "nan", "30s", "None"}) {
     CHECK(says(detail_of(ask("PUT", "/kv/a", "1", {{"ttl", ttl}})), "ttl must be above 0"));
     CHECK(ask("POST", "/touch", R"({"key": "a"})", {{"ttl", ttl}}).status == 400);
   }
@@ -698,7 +684,7 @@ TEST_CASE_FIXTURE(fixture, "a list has pages, binary keys, remaining times and i
   store.stamp = {500ms};
   CHECK(ask("GET", "/kv", "", {{"prefix", "b/"}, {"limit", "1"}}).body
         == R"({"index":14,"keys":[{"key":"b/1","value":"red","revision":"12","ttl":29.5}],)"
-           R"("more":true,"next":"b/1"})"
+           R"("more":true,"next":"b/1","cursor":"k622f31"})"
            "\n");
   CHECK(json_of(ask("GET", "/kv", "", {{"prefix", "b/"}, {"after", "b/1"}})).at("keys").dump()
         == R"([{"key_base64":"Yi//","revision":"13","value_base64":"/g=="}])");
@@ -998,6 +984,58 @@ TEST_CASE_FIXTURE(fixture, "an empty bucket refuses with the time until its next
   CHECK(ask("DELETE", "/rates/ann").status == 200);
   CHECK(ask("POST", "/rates/ann", "", rate).status == 200);
   CHECK(says(detail_of(ask("POST", "/rates/ann", "", {{"rate", "1"}, {"permits", "2"}})), "burst"));
+}
+
+TEST_CASE_FIXTURE(fixture, "a transaction takes null as absent, but needs each condition") {
+  const auto status_of = [&](const char* body) { return ask("POST", "/transact", body).status; };
+  CHECK(status_of(R"({"if": [{"key": "a", "exists": false, "value": null}], "else": null,
+      "then": [{"op": "add", "key": "a", "by": 5e1, "ttl": null, "queue": null}]})")
+        == 200);
+  CHECK(ask("GET", "/kv/a").body == "50");
+  CHECK(status_of(R"({"if": [{"key": "a", "value": null}]})") == 400);
+  CHECK(status_of(R"({"if": [null]})") == 400);
+  CHECK(status_of(R"({"then": [{"op": "put", "key": "a", "value": null}]})") == 400);
+  CHECK(status_of(R"({"then": [{"op": "get", "key": "a", "tll": null}]})") == 400);
+  CHECK(ask("POST", "/add", R"({"key": "a", "by": 9007199254740993.0})").status == 400);
+  CHECK(ask("POST", "/cas", R"({"key": "a", "expected": null, "value": ""})").status == 412);
+}
+
+TEST_CASE_FIXTURE(fixture, "parameters have the spellings of common encoders") {
+  CHECK(ask("PUT", "/kv/a", "", {{"ttl", ""}, {"keep_ttl", "True"}}).status == 201);
+  const auto page
+      = ask("GET", "/kv", "", {{"limit", "1e+03"}, {"values", "0"}, {"end", ""}, {"cursor", ""}});
+  CHECK(json_of(page).at("keys").dump() == R"([{"key":"a","revision":"11"}])");
+  CHECK(ask("POST", "/queues/q", "", {{"delay", "0.0"}, {"attempts", "2.0"}}).status == 201);
+  CHECK(ask("POST", "/queues/q", "", {{"attempts", "2.5"}}).status == 400);
+  CHECK(ask("PUT", "/kv/a", "", {{"keep_ttl", ""}}).status == 400);
+  CHECK(ask("DELETE", "/queues/q", "", {{"state", ""}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "the cursor of each list survives an encoder") {
+  for (const std::string name : {"a b", "a%20", "a+", "\xfe", "\xff"}) {
+    ask("PUT", "/kv/" + name);
+    ask("POST", "/queues/" + name);
+    ask("POST", "/queues/a+", "", {{"delay", "9"}});
+  }
+  const auto count_pages = [&](const char* path, const name_value& more) {
+    int pages = 0;
+    for (std::string cursor; (pages == 0 || !cursor.empty()) && pages < 9; ++pages)
+      cursor = json_of(ask("GET", path, "", {{"limit", "1"}, {"cursor", escaped(cursor)}, more}))
+                   .value("cursor", "");
+    return pages;
+  };
+  CHECK(count_pages("/kv", {"after", "a"}) == 5);
+  CHECK(count_pages("/queues", {"after", "a"}) == 5);
+  CHECK(count_pages("/jobs/a+", {"state", "delayed"}) == 5);
+  for (const auto* bad : {"61", "k6", "k6g", "k-1"})
+    CHECK(ask("GET", "/kv", "", {{"cursor", bad}}).status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "a reader that accepts events receives its progress with data") {
+  const auto stream = ask("GET", "/watch", "", {}, {{"accept", "text/event-stream"}});
+  CHECK(stream.body == "id: 10\nevent: progress\ndata\n\n");
+  store.publish();
+  CHECK(part_now(stream) == stream.body);
 }
 
 } // namespace http_api_test

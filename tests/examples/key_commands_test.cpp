@@ -28,7 +28,7 @@ struct scripted_nodes final : admin_client {
         line += name == "timeout" ? "" : ' ' + name + '=' + value;
     asked.push_back(line);
     auto next = script.at(asked.size() - 1);
-    for (const char c : what.on_stream ? next.bytes : "")
+    for (const char c : what.on_stream && !what.excludes(next.cluster) ? next.bytes : "")
       if (!what.on_stream({&c, 1}))
         break;
     return next;
@@ -169,6 +169,25 @@ TEST_CASE_FIXTURE(fixture, "queues prints all pages as one table") {
         == "QUEUE  READY  DELAYED  CLAIMED  FAILED  WAITERS  OLDEST READY\n"
            "a      2      0        0        0       0        1.5 s\n"
            "b      0      0        0        3       0        -\n");
+}
+
+TEST_CASE_FIXTURE(fixture, "a watch and a list end when the nodes are in another cluster") {
+  const auto in = [](const char* cluster, reply got) {
+    got.cluster = cluster;
+    return got;
+  };
+  const auto other = in("2", stream(put_event(9, "new")));
+  nodes.script = {in("1", stream(put_event(3, "a"))), stream(put_event(4, "b")), other,
+                  in("2", error(503, "stale"))};
+  const auto line = read({"watch"});
+  CHECK(key_watch{line.options, nodes, out, err}.run({}, std::chrono::milliseconds{0})
+        == exit_code::no);
+  CHECK(run({"watch", "--initial"}, {in("1", with("{}")), other, other}) == exit_code::no);
+  CHECK(out.str() == "3\tput\ta\tv\n4\tput\tb\tv\n");
+  CHECK(err.str().find("is in cluster 2") != std::string::npos);
+  CHECK(run({"list"},
+            {in("1", with(R"({"keys": [{"key": "a"}], "more": true})")), in("2", with("{}"))})
+        == exit_code::no);
 }
 
 } // namespace key_commands_test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
+#include <node/store/history_reads.hpp>
 #include <node/store/watch_feed.hpp>
 
 #include <cstddef>
@@ -175,7 +176,7 @@ TEST_CASE("each watcher receives its changes once and in order, whenever it begi
       else if (dice == 1)
         node.apply(key_value::clear{name()}, {.number = 1});
       else if (dice < 6)
-        node.put(name() + 'x', std::string(step == 100 ? 150'000 : 1, 'v'));
+        node.put(name() + 'x', std::string(step % 25 == 0 ? 150'000 : 1, 'v'));
       else
         node.settle();
       for (auto& each : readers)
@@ -197,6 +198,45 @@ TEST_CASE("each watcher receives its changes once and in order, whenever it begi
     }
     CHECK(feed->channels.bytes() == 0);
   }
+}
+
+TEST_CASE_FIXTURE(history, "stuck watchers share a limit, and continue within their event") {
+  put("a", std::string(200'000, 'v'));
+  put("b");
+  const auto feed = start_feed(500'000);
+  std::list<reader> stuck;
+  while (stuck.size() < 10) {
+    stuck.emplace_back(feed, "", 1).pull(1);
+    settle();
+    CHECK(feed->shelf.bytes() <= 500'000);
+  }
+  auto& first = stuck.front();
+  first.pull();
+  SUBCASE("while the node has the history") {
+    settle();
+    first.pull();
+    CHECK((first.events() == events_of(all, "")));
+  }
+  SUBCASE("or else they end without completing it") {
+    kept = 1;
+    settle();
+    CHECK(first.ended);
+    CHECK(first.text.find("\n\n") == std::string::npos);
+  }
+}
+
+TEST_CASE_FIXTURE(history, "watchers that are behind read in turn, after the shared reader") {
+  const auto reads = std::make_shared<read_queue>(start_feed(1)->read);
+  open.clear();
+  int results = 0;
+  for (int i = 1; i <= 100; ++i)
+    reads->read({.from = {1}, .is_whole = i == 100}, [&](const auto&) { ++results; });
+  CHECK(open.size() == read_queue::open_max + 1);
+  settle();
+  CHECK(open.size() == read_queue::open_max);
+  for (const auto& one : std::exchange(open, {}))
+    one.second(understudy::fail(understudy::errc::timed_out));
+  CHECK(results == 100);
 }
 
 } // namespace watch_feed_test

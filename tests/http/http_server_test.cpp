@@ -598,4 +598,25 @@ TEST_CASE("with TLS, stalled handshakes do not keep a supervisor from a full ser
   CHECK(served.rest().ends_with("/slow"));
 }
 
+TEST_CASE("a refused upload may continue for as long as any request") {
+  fixture brief{.limits = {.body_bytes_max = 10, .request_max = 2s}};
+  const auto begun = std::chrono::steady_clock::now();
+  wire slow{brief.server.address().port};
+  slow.say("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 99999999\r\n\r\n");
+  CHECK(slow.hear(12) == "HTTP/1.1 413");
+  while (brief.counters.connections > 0)
+    std::this_thread::yield();
+  CHECK(std::chrono::steady_clock::now() - begun >= 2s);
+}
+
+TEST_CASE("incomplete headers have their own space, and leave that of the bodies alone") {
+  fixture small{.limits = {.buffered_bytes_max = 150'000}};
+  const auto head = "GET /a HTTP/1.1\r\nX: " + std::string(15'000, 'x');
+  std::list<wire> stalled;
+  while (stalled.size() < 20)
+    stalled.emplace_back(small.server.address().port).say(head);
+  CHECK(says(small.raw(head + head), "incomplete headers already use"));
+  CHECK(small.client.Get("/large")->status == 200);
+}
+
 } // namespace http_server_test

@@ -1,15 +1,30 @@
 """Starts processes of the node program for the Python tests of this directory."""
+import os
 import re
+import shutil
 import socket
 import subprocess
 import sys
 import tempfile
 import unittest
+from pathlib import Path
 
 import requests
 
 NODE = sys.argv[1]
 PATIENCE = 60
+PROJECT = Path(__file__).resolve().parents[2]
+NGINX = shutil.which(
+    'nginx', path=f'{os.environ["PATH"]}:/usr/sbin:{PROJECT}/build/unpacked/nginx/usr/sbin')
+
+# Only the places of files differ from the defaults.
+NGINX_CONF = '''
+daemon off; master_process off; pid pid; events {}
+http {
+  access_log off; client_body_temp_path 1; proxy_temp_path 2;
+  fastcgi_temp_path 3; uwsgi_temp_path 4; scgi_temp_path 5;
+  %s
+}'''
 
 
 def until(condition):
@@ -25,23 +40,23 @@ def free_port():
 
 
 class Node:
-    def __init__(self, *flags):
+    def __init__(self, *flags, **how):
         self.link = f'127.0.0.1:{free_port()}'
         self.log = tempfile.NamedTemporaryFile('r')
         with open(self.log.name, 'a') as log:
             self.process = subprocess.Popen(
                 [NODE, '--listen', self.link, '--http', '127.0.0.1:0', '--drain', '0',
-                 '--no-polling', *flags], stderr=log)
-        self.port = int(until(self.logged_port))
+                 '--no-polling', *flags], stderr=log, **how)
+        serving = until(self.logged_ports)
+        self.port, self.admin_url = int(serving[1]), f'http://{serving[2]}'
         self.url = f'http://127.0.0.1:{self.port}'
         until(lambda: self.call('GET', '/readyz').ok)
 
-    def logged_port(self):
+    def logged_ports(self):
         self.log.seek(0)
         text = self.log.read()
         assert self.process.poll() is None, text
-        found = re.search(r'event=serving.* http=\S+:(\d+) ', text)
-        return found and found[1]
+        return re.search(r'event=serving.* http=\S+:(\d+) (?:admin=(\S+))?.*\n', text)
 
     def connect(self):
         http = requests.Session()
@@ -66,6 +81,28 @@ class Node:
         self.process.kill()
         self.process.wait()
         self.log.close()
+
+
+def need_nginx():
+    if not NGINX:
+        print('nginx is missing; run tools/setup --tests')
+        sys.exit(77)
+
+
+def start_nginx(test, port, servers):
+    """Runs nginx until the end of a test. Returns its URL once a node is ready behind it."""
+    place = Path(test.enterContext(tempfile.TemporaryDirectory()))
+    (place / 'conf').write_text(NGINX_CONF % servers)
+    nginx = test.enterContext(subprocess.Popen([NGINX, '-p', place, '-c', 'conf', '-e', 'stderr']))
+    test.addCleanup(nginx.kill)
+    url = f'http://127.0.0.1:{port}'
+    while nginx.poll() is None:
+        try:
+            if test.http.get(url + '/readyz').ok:
+                return url
+        except requests.ConnectionError:
+            pass
+    test.fail('nginx has ended')
 
 
 def main():

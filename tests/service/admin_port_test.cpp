@@ -51,6 +51,8 @@ TEST_CASE_FIXTURE(cluster, "the port of the probes has no admin routes, and foll
     CHECK(status_at(port.probe_address(), path) == 404);
   }
   CHECK(answer_of(port, {"GET", "/admin/status"}).status == 403);
+  CHECK(answer_of(port, {"GET", "/livez"}).header("Understudy-Cluster")
+        == std::to_string(first.status().cluster.value));
   port.begin_to_drain();
   CHECK(status_at(port.probe_address(), "/readyz") == 503);
 }

@@ -7,6 +7,7 @@
 #include <understudy/http/http_message.hpp>
 
 #include <doctest/doctest.h>
+#include <nlohmann/json.hpp>
 
 #include <optional>
 #include <string>
@@ -29,6 +30,22 @@ inline std::optional<std::string> part_now(const understudy::web::http_answer& s
   stream.more([&](std::optional<std::string> part) { got.emplace(std::move(part)); });
   REQUIRE(got.has_value());
   return std::move(*got);
+}
+
+inline nlohmann::json json_of(const understudy::web::http_answer& answer) {
+  CAPTURE(answer.body);
+  CHECK(answer.type == "application/json");
+  auto read = nlohmann::json::parse(answer.body, nullptr, false);
+  REQUIRE_FALSE(read.is_discarded());
+  return read;
+}
+
+/// Returns the status and the error of a response, as `404 key_missing not_applied`.
+inline std::string error_of(const understudy::web::http_answer& answer) {
+  const auto body = json_of(answer);
+  CHECK_FALSE(body.at("detail").get<std::string>().empty());
+  return std::to_string(answer.status) + ' ' + body.at("error").get<std::string>() + ' '
+         + body.at("certainty").get<std::string>();
 }
 
 } // namespace test_support

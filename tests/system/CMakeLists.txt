@@ -64,11 +64,11 @@ understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" 
 understudy_system_test(example.node.openapi 60 "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
-foreach(script IN ITEMS store scale quiet_watcher)
+foreach(script IN ITEMS store scale quiet_watcher limits proxy)
   understudy_system_test(example.node.${script} 900 "${tests}/node_program/${script}" ${node})
 endforeach()
 
-foreach(script IN ITEMS broken_link cut_off_leader seed_names zones)
+foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
   understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
 endforeach()
 foreach(recipe IN ITEMS systemd compose kubernetes)

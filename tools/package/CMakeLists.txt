@@ -14,7 +14,7 @@ if(TARGET node AND TARGET nodectl)
     install(FILES completion.bash RENAME ${name}
       DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" ${on_request})
   endforeach()
-  foreach(name IN ITEMS alerts.yaml dashboard.json node.toml prometheus.yaml)
+  foreach(name IN ITEMS alerts.yaml dashboard.json nginx.conf node.toml prometheus.yaml)
     install(FILES "${deploy}/${name}"
       DESTINATION "${CMAKE_INSTALL_DATADIR}/understudy" ${on_request})
   endforeach()

@@ -145,15 +145,21 @@ inline void add_attendants(const understudy::change<key_value>& change,
   });
 }
 
+/// Returns the field that `bytes_field` returns, in ASCII.
+[[nodiscard]] inline std::string event_field(const std::string& name, std::string_view data) {
+  return is_verbatim(data) || !is_utf8(data) ? bytes_field(name, data)
+                                             : '"' + name + "\":" + event_json(data);
+}
+
 [[nodiscard]] inline std::string as_json(const key_effect& effect) {
   if (effect.what == key_effect::kind::clear)
-    return R"({"op":"clear",)" + bytes_field("prefix", effect.key) + '}';
+    return R"({"op":"clear",)" + event_field("prefix", effect.key) + '}';
   if (effect.what == key_effect::kind::erase)
-    return R"({"op":"delete",)" + bytes_field("key", effect.key) + ','
-           + bytes_field("cause", effect.value) + '}';
-  return R"({"op":"put",)" + bytes_field("key", effect.key) + ','
-         + (effect.sum ? bytes_field("value", std::to_string(*effect.sum))
-                       : bytes_field("value", effect.value))
+    return R"({"op":"delete",)" + event_field("key", effect.key) + ','
+           + event_field("cause", effect.value) + '}';
+  return R"({"op":"put",)" + event_field("key", effect.key) + ','
+         + (effect.sum ? event_field("value", std::to_string(*effect.sum))
+                       : event_field("value", effect.value))
          + '}';
 }
 
@@ -162,9 +168,11 @@ inline void add_attendants(const understudy::change<key_value>& change,
   return "id: " + std::to_string(index.value) + "\ndata: {\"changes\":[" + list + "]}\n\n";
 }
 
-/// Returns an `id` without data, so that a reader also resumes after the changes of other keys.
-[[nodiscard]] inline std::string progress_event(understudy::log_index next) {
-  return "id: " + std::to_string(next.previous().value) + "\n\n";
+/// Returns an `id` without changes, so that a reader also resumes after the changes of other keys.
+/// Some readers keep an id only from an event with data. Its name hides it from `onmessage`.
+[[nodiscard]] inline std::string progress_event(understudy::log_index next, bool is_named) {
+  return "id: " + std::to_string(next.previous().value)
+         + (is_named ? "\nevent: progress\ndata\n\n" : "\n\n");
 }
 
 /// Returns the events of all `changes` that concern `prefix`.

@@ -9,6 +9,7 @@
 #include "../library.hpp"
 #include "entity_tags.hpp"
 #include "http_call.hpp"
+#include "page_cursor.hpp"
 #include "transaction_json.hpp"
 
 #include <algorithm>
@@ -79,7 +80,7 @@ range_of(call_parameters& from) {
     from.refuse("prefix cannot be used with start or end");
   if (prefix)
     keys = understudy::structures::with_prefix(*prefix);
-  if (const auto after = from.text("after"))
+  if (const auto after = page_start(from))
     keys.from = std::max(keys.from.value_or(""), *after + '\0');
   return keys;
 }
@@ -92,7 +93,8 @@ range_of(call_parameters& from) {
     add_entry_fields(text, entry, with_values);
     text += '}';
   }
-  text += page.next ? R"(],"more":true,"next":")" + escaped(page.items.back().first) + '"'
+  text += page.next ? R"(],"more":true,"next":")" + escaped(page.items.back().first)
+                          + R"(","cursor":")" + cursor_after(page.items.back().first) + '"'
                     : R"(],"more":false)";
   return {.body = std::move(text) + "}\n"};
 }

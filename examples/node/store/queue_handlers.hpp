@@ -9,6 +9,7 @@
 #include "claim_handlers.hpp"
 #include "http_call.hpp"
 #include "job_options.hpp"
+#include "page_cursor.hpp"
 
 #include <algorithm>
 #include <array>
@@ -123,20 +124,21 @@ inline void count(http_call& c) {
       c.parameters.number("limit", job_queue::list{}.limit, job_queue::page_jobs_max));
 }
 
+/// The last page has an empty `cursor`.
 [[nodiscard]] inline http_answer page_answer(const std::string& name, const std::string& items,
-                                             bool more) {
-  return {.body
-          = "{\"" + name + "\":[" + items + R"(],"more":)" + (more ? "true" : "false") + "}\n"};
+                                             const std::string& cursor) {
+  const auto more = cursor.empty() ? "false" : R"(true,"cursor":")" + cursor + '"';
+  return {.body = "{\"" + name + "\":[" + items + R"(],"more":)" + more + "}\n"};
 }
 
 inline void list_queues(http_call& c) {
-  c.read(job_queue::list_queues{c.parameters.text("after"), page_limit(c)}, [](const auto& page) {
+  c.read(job_queue::list_queues{page_start(c.parameters), page_limit(c)}, [](const auto& page) {
     std::string items;
     for (const auto& one : page.queues)
       add_to_list(items, '{' + bytes_field("queue", one.key) + R"(,"ready_age":)"
                              + seconds_text(one.ready_age) + ','
                              + fields_of(one.counts).dump().substr(1));
-    return page_answer("queues", items, page.more);
+    return page_answer("queues", items, page.more ? cursor_after(page.queues.back().key) : "");
   });
 }
 
@@ -151,8 +153,8 @@ inline void list_queues(http_call& c) {
 }
 
 template <class List> void list_with(http_call& c) {
-  const List asked{
-      c.key(), state_of(c.parameters), {c.parameters.number("after", 0)}, page_limit(c)};
+  const auto after = c.parameters.number("cursor", c.parameters.number("after", 0));
+  const List asked{c.key(), state_of(c.parameters), {after}, page_limit(c)};
   c.read(asked, [](const typename List::reply& page) {
     std::string items;
     for (const auto& job : page.jobs) {
@@ -163,7 +165,7 @@ template <class List> void list_with(http_call& c) {
       }
       add_to_list(items, '{' + fields + '}');
     }
-    return page_answer("jobs", items, page.more);
+    return page_answer("jobs", items, page.more ? std::to_string(page.jobs.back().id.value) : "");
   });
 }
 
@@ -183,6 +185,8 @@ inline void list(http_call& c) {
 
 inline void purge(http_call& c) {
   job_queue::purge what{.key = c.key(), .cursor = {c.parameters.number("cursor", 0)}};
+  if (c.asked.parameter("state") == "")
+    c.parameters.refuse("state is empty; omit it to remove the jobs of all states");
   if (c.parameters.text("state"))
     what.state = state_of(c.parameters);
   c.write(std::move(what), step_answer);

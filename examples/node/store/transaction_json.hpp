@@ -32,6 +32,7 @@ namespace detail {
 [[nodiscard]] inline key_test read_test(json_fields from) {
   using namespace understudy::structures;
   from.only({"key", "key_base64", "revision", "exists", "value", "value_base64", "token"});
+  from.drop_nulls();
   key_test test{.key = from.bytes("key")};
   if (from.size() != 2)
     from.refuse("needs exactly one of 'revision', 'exists', 'value' and 'token'");
@@ -92,6 +93,11 @@ namespace detail {
                                                 std::vector<job_queue::enqueue>& jobs) {
   branch_outline outline;
   for (auto& one : from) {
+    // An encoder may write the fields of all other kinds of steps as null.
+    one.only({"op", "key", "key_base64", "value", "value_base64", "ttl", "keep_ttl", "by", "queue",
+              "queue_base64", "attempts", "delay", "backoff", "backoff_max", "unique_id",
+              "unique_for"});
+    one.drop_nulls();
     if (one.text("op") == "push") {
       steps.push_back({key_step::kind::describe, jobs.emplace_back(read_push(std::move(one))).key});
       outline.emplace_back();

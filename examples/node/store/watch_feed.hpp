@@ -14,6 +14,7 @@
 #include "../library.hpp"
 #include "key_effects.hpp"
 #include "service.hpp"
+#include "text_shelf.hpp"
 #include "watch_channels.hpp"
 
 #include <algorithm>
@@ -28,32 +29,17 @@
 
 namespace node_program {
 
-/// Returns a reader that repeats a read after `timed_out`. So a node that stalls for a few seconds
-/// keeps its streams, and a stuck node still ends them.
-[[nodiscard]] inline change_reader with_repeats(change_reader read, int repeats = 3) {
-  if (repeats == 0)
-    return read;
-  return [read = std::move(read), repeats](const changes_wanted& what, changes_taker then) {
-    read(what, [=, then = std::move(then)](understudy::expected<table_changes> batch) {
-      if (!batch && batch.error().code == understudy::errc::timed_out)
-        with_repeats(read, repeats - 1)(what, then);
-      else
-        then(std::move(batch));
-    });
-  };
-}
-
 /// The shared reader. It runs from `start` until its first failure, or until it has no owner.
 class watch_feed : public std::enable_shared_from_this<watch_feed> {
 public:
-  /// Maximum size of the events that wait for slow watchers.
+  /// Maximum size of the events that wait for slow watchers, and of the texts on the shelf.
   static constexpr std::size_t bytes_max_default = std::size_t{32} << 20;
   /// Time after which each watcher receives its progress.
   static constexpr std::chrono::seconds beat{1};
 
   watch_feed(change_reader source, understudy::log_index from,
              std::size_t bytes_max = bytes_max_default)
-      : read{std::move(source)}, channels{from, bytes_max} {}
+      : read{std::move(source)}, channels{from, bytes_max}, shelf{bytes_max} {}
 
   void start() { read_next(); }
 
@@ -62,6 +48,7 @@ public:
 
   const change_reader read;
   watch_channels channels;
+  text_shelf shelf;
 
 private:
   using clock = std::chrono::steady_clock;
@@ -98,18 +85,29 @@ private:
 };
 
 /// The stream of one watcher.
+///
+/// It owns no events, so a stuck reader uses no memory of its own. If the shelf drops a text, the
+/// stream reads the same changes again, and skips the bytes that it has sent.
 class watch_subscription : public std::enable_shared_from_this<watch_subscription> {
 public:
-  /// Size at which a part ends. So the connections of many watchers do not each copy a large value.
+  /// Maximum size of the events in a part. So many connections do not each copy a large value.
   static constexpr std::size_t part_bytes = std::size_t{64} << 10;
 
   watch_subscription(std::shared_ptr<watch_feed> feed, const std::string& prefix,
-                     understudy::log_index from)
-      : feed_{std::move(feed)}, place_{feed_->channels.join(prefix, from)}, beats_{feed_->beats()} {
-  }
+                     understudy::log_index from, bool names_progress = false)
+      : feed_{std::move(feed)}, place_{feed_->channels.join(prefix, from)}, beats_{feed_->beats()},
+        names_progress_{names_progress} {}
   watch_subscription(const watch_subscription&) = delete;
   watch_subscription& operator=(const watch_subscription&) = delete;
   ~watch_subscription() { feed_->channels.leave(place_); }
+
+  /// Continues with a batch that begins at the watcher's next index. Returns its first part.
+  [[nodiscard]] std::string begin_batch(const table_changes& batch) {
+    from_ = std::exchange(place_.self->next, batch.next);
+    std::string part;
+    add_piece(part, std::make_shared<std::string>(events_of(batch.changes, place_.prefix())));
+    return sent_ > 0 ? part : part + progress_event(batch.next, names_progress_);
+  }
 
   /// Implements `http_answer::more`.
   void next_part(part_taker take) {
@@ -128,25 +126,47 @@ public:
   }
 
 private:
+  static constexpr std::size_t piece_bytes = part_bytes / 2;
+
+  /// Appends the next piece of a text, and leaves any rest on the shelf.
+  void add_piece(std::string& part, const text_shelf::shared_text& text) {
+    const auto piece = std::string_view{*text}.substr(std::min(sent_, text->size()), piece_bytes);
+    part += piece;
+    sent_ += piece.size();
+    if (sent_ >= text->size()) {
+      sent_ -= text->size();
+      current_ = nullptr;
+    } else if (!current_) {
+      current_ = feed_->shelf.keep(text);
+    }
+  }
+
+  /// Returns the text to continue with, or null if none is at hand.
+  [[nodiscard]] text_shelf::shared_text next_text() {
+    if (current_ && *current_)
+      return *current_;
+    if (std::exchange(current_, nullptr))
+      place_.self->next = from_;
+    auto text = place_.take_event();
+    from_ = place_.self->next.previous();
+    return text;
+  }
+
   /// Returns the text that is at hand.
   [[nodiscard]] std::string collect() {
     std::string part;
-    while (part.size() < part_bytes && (current_ || (current_ = place_.take_event()))) {
-      const auto piece = std::string_view{*current_}.substr(offset_, part_bytes - part.size());
-      part += piece;
-      offset_ += piece.size();
-      if (offset_ == current_->size()) {
-        current_ = nullptr;
-        offset_ = 0;
-      }
+    while (const auto text = next_text()) {
+      add_piece(part, text);
+      if (part.size() > piece_bytes)
+        return part;
     }
-    if (part.size() == part_bytes || place_.is_behind())
+    if (sent_ > 0 || place_.is_behind())
       return part;
     auto& next = place_.self->next;
     next = std::max(next, feed_->channels.next());
     const bool has_beat = std::exchange(beats_, feed_->beats()) != feed_->beats();
     if (!part.empty() || (has_beat && !feed_->failure()))
-      part += progress_event(next);
+      part += progress_event(next, names_progress_);
     return part;
   }
 
@@ -154,27 +174,23 @@ private:
     feed_->read({place_.self->next},
                 [weak = weak_from_this(), take = std::move(take)](const auto& batch) {
                   if (const auto self = weak.lock())
-                    batch ? self->continue_with(*batch, take) : self->fail(batch.error(), take);
+                    batch ? take(self->begin_batch(*batch)) : self->fail(batch.error(), take);
                 });
   }
 
-  void continue_with(const table_changes& batch, const part_taker& take) {
-    current_ = std::make_shared<std::string>(events_of(batch.changes, place_.prefix())
-                                             + progress_event(batch.next));
-    place_.self->next = batch.next;
-    next_part(take);
-  }
-
+  /// Any further text would complete an event that is cut off, so such a stream just ends.
   void fail(const understudy::failure& why, const part_taker& take) {
     has_failed_ = true;
-    take(failure_event(error_answer(why)));
+    take(sent_ > 0 ? std::nullopt : std::optional{failure_event(error_answer(why))});
   }
 
   const std::shared_ptr<watch_feed> feed_;
   const watch_channels::place place_;
-  watch_channels::shared_text current_; ///< the text that is being sent
-  std::size_t offset_ = 0;              ///< bytes of `current_` that were sent
-  std::uint64_t beats_;                 ///< of the feed, at the last progress
+  text_shelf::slot current_;   ///< the text that is being sent
+  understudy::log_index from_; ///< the index at which `current_` begins
+  std::size_t sent_ = 0;       ///< bytes to skip in `current_`, or else in the next texts
+  std::uint64_t beats_;        ///< of the feed, at the last progress
+  const bool names_progress_;
   bool has_failed_ = false;
 };
 

@@ -5,6 +5,7 @@
 /// Serves `GET /watch` as server-sent events.
 
 #include "../library.hpp"
+#include "history_reads.hpp"
 #include "key_effects.hpp"
 #include "service.hpp"
 #include "watch_feed.hpp"
@@ -12,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,7 +32,7 @@ public:
         = only_parameters(asked, {"prefix", "from"}).and_then([&] { return first_index(asked); });
     if (!from)
       return reply(error_answer(from.error()));
-    const wish what{asked.parameter("prefix").value_or(""), reply, !*from};
+    const wish what{asked.parameter("prefix").value_or(""), reply, !*from, accepts_events(asked)};
     *from ? begin(what, {**from}) : begin_now(what, tries_max);
   }
 
@@ -39,6 +41,7 @@ private:
     std::string prefix;
     http_reply reply;
     bool is_from_now; ///< the request names no index
+    bool names_progress;
   };
 
   /// Time to wait for an index that the caller may have from a node slightly ahead.
@@ -50,11 +53,11 @@ private:
   /// `from`, so its header wins.
   [[nodiscard]] static understudy::expected<std::optional<std::uint64_t>>
   first_index(const http_request& asked) {
-    if (const auto last = asked.header("Last-Event-ID"))
+    if (const auto last = asked.header("Last-Event-ID"); last && !last->empty())
       return number_of("Last-Event-ID", *last).map([](std::uint64_t i) {
         return std::max(i, i + 1);
       });
-    if (const auto from = asked.parameter("from"))
+    if (const auto from = value_of(asked, "from"))
       return number_of("from", *from);
     return std::nullopt;
   }
@@ -68,22 +71,21 @@ private:
                    if (!now)
                      what.reply(error_answer(now.error()));
                    else if (running_feed())
-                     what.reply(
-                         stream_of({.next = present(now->receipt.index.next())}, what.prefix));
+                     what.reply(stream_from_now(what, now->receipt.index.next()));
                    else
-                     begin(what, now->receipt.index.next(), {}, tries - 1);
+                     begin(what, now->receipt.index.next(), false, tries - 1);
                  });
   }
 
-  void begin(const wish& what, understudy::log_index from, understudy::interval wait = {},
+  void begin(const wish& what, understudy::log_index from, bool has_waited = false,
              int tries_left = 0) {
-    reader()({from, wait}, [=, this](const understudy::expected<table_changes>& first) {
+    reader()({from}, [=, this](const understudy::expected<table_changes>& first) {
       if (first && what.is_from_now)
-        what.reply(stream_of({.next = present(from)}, what.prefix));
+        what.reply(stream_from_now(what, from));
       else if (first)
-        what.reply(stream_of(*first, what.prefix));
-      else if (first.error().code == understudy::errc::stale && wait < lead_max)
-        begin(what, from, lead_max);
+        what.reply(stream_of(what, from, *first));
+      else if (first.error().code == understudy::errc::stale && !has_waited)
+        table_.after(lead_max, [=, this] { begin(what, from, true); });
       else if (first.error().code == understudy::errc::history_lost && tries_left > 0)
         begin_now(what, tries_left);
       else
@@ -91,7 +93,7 @@ private:
     });
   }
 
-  [[nodiscard]] change_reader reader() const { return with_repeats(table_.reader()); }
+  [[nodiscard]] change_reader reader() const { return std::bind_front(&read_queue::read, reads_); }
 
   [[nodiscard]] std::shared_ptr<watch_feed> running_feed() const {
     const auto feed = feed_.lock();
@@ -103,7 +105,13 @@ private:
     return std::max(at_least, table_.status().applied.next());
   }
 
-  [[nodiscard]] http_answer stream_of(const table_changes& first, const std::string& prefix) {
+  [[nodiscard]] http_answer stream_from_now(const wish& what, understudy::log_index at_least) {
+    const auto from = present(at_least);
+    return stream_of(what, from, {.next = from});
+  }
+
+  [[nodiscard]] http_answer stream_of(const wish& what, understudy::log_index from,
+                                      const table_changes& first) {
     auto feed = running_feed();
     if (!feed) {
       // The feed begins at the present, so that an old watcher cannot make it lose the history.
@@ -111,13 +119,15 @@ private:
       feed->start();
       feed_ = feed;
     }
-    auto stream = event_answer(events_of(first.changes, prefix) + progress_event(first.next));
-    stream.more = [watcher = std::make_shared<watch_subscription>(feed, prefix, first.next)](
-                      part_taker take) { watcher->next_part(std::move(take)); };
+    const auto watcher
+        = std::make_shared<watch_subscription>(feed, what.prefix, from, what.names_progress);
+    auto stream = event_answer(watcher->begin_batch(first));
+    stream.more = [watcher](part_taker take) { watcher->next_part(std::move(take)); };
     return stream;
   }
 
   service& table_;
+  std::shared_ptr<read_queue> reads_ = std::make_shared<read_queue>(with_repeats(table_.reader()));
   std::weak_ptr<watch_feed> feed_; ///< the subscriptions own it
 };
 

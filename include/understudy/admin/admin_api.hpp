@@ -7,6 +7,7 @@
 #include <understudy/admin/admin_call.hpp>
 #include <understudy/admin/admin_service.hpp>
 #include <understudy/admin/admin_table.hpp>
+#include <understudy/admin/admin_types.hpp>
 #include <understudy/admin/member_names.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/http/error_answer.hpp>
@@ -55,7 +56,7 @@ private:
                    &admin_api::list_routes,
                    "",
                    "returns this list",
-                   {.gives = body_kind::text}});
+                   {.gives = "text"}});
     return all;
   }
 
@@ -64,8 +65,8 @@ private:
     made.serve = [&row](admin_api& api, const http_request& asked, const http_reply& reply) {
       api.serve(row, asked, reply);
     };
-    if (row.command.view == reply_view::backup || row.command.view == reply_view::remains)
-      made.shape.gives = body_kind::bytes;
+    made.shape.takes = row.takes_settings ? "Settings" : "";
+    made.shape.gives = row.gives;
     for (const auto& parameter : row.parameters)
       if (parameter.is_required())
         made.shape.required.emplace_back(parameter.name);
@@ -77,7 +78,7 @@ private:
   void list_routes(const http_request&, const http_reply& reply) { reply(list_of(routes_)); }
 
   void describe_routes(const http_request&, const http_reply& reply) {
-    reply(openapi_answer("understudy admin API", routes_));
+    reply(openapi_answer("understudy admin API", routes_, admin_types()));
   }
 
   void serve(const admin_request& row, const http_request& asked, const http_reply& reply) {
@@ -142,9 +143,10 @@ private:
     if (parameter.kind == parameter_kind::text)
       return admin_argument{.name = parameter.name, .text = text};
     if (parameter.kind == parameter_kind::flag) {
-      if (text != "true" && text != "false")
-        return invalid(name + " must be true or false, but is '" + text.substr(0, 80) + "'");
-      return admin_argument{.name = parameter.name, .flag = text == "true"};
+      const auto flag = flag_of(name, text);
+      if (!flag)
+        return invalid(flag.error().detail);
+      return admin_argument{.name = parameter.name, .flag = *flag};
     }
     if (parameter.kind == parameter_kind::number) {
       const auto number = positive_number_of(name, text);

@@ -75,9 +75,7 @@ private:
     std::string text;
     for (const auto& event : from.after(sent)) {
       sent = event.at("number").get<std::uint64_t>();
-      text
-          += "data: " + event.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-             + "\n\n";
+      text += "data: " + event_json(event) + "\n\n";
     }
     if (++parts % parts_a_second == 0 && text.empty())
       text = ":\n\n"; // a comment shows that the connection still works

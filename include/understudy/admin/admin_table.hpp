@@ -81,6 +81,7 @@ struct admin_request {
   bool for_readers = false;    ///< a token that only reads is enough
   const char* help;
   void (*serve)(const admin_call&);
+  const char* gives = "Executed"; ///< the body of the response: see `admin_types`
   admin_command command;
 
   [[nodiscard]] std::string path() const { return "/admin/" + std::string{name}; }

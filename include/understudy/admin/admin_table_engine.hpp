@@ -206,7 +206,7 @@ inline const admin_request rows[]{
      .takes_timeout = false,
      .for_readers = true,
      .help = "returns the state of this node as `/status` does, and which members reply to it",
-     .serve = get_status,
+     .serve = get_status, .gives = "Status",
      .command = {.help = "show the members of the cluster", .view = reply_view::members}},
 
     {.method = "GET", .name = "events",
@@ -216,14 +216,14 @@ inline const admin_request rows[]{
      .for_readers = true,
      .help = "returns this node's newest events, oldest first; `follow=true` streams them and all "
              "later ones",
-     .serve = get_events,
+     .serve = get_events, .gives = "Events",
      .command = {.help = "show the newest events of the nodes, oldest first",
                  .view = reply_view::events}},
 
     {.method = "GET", .name = "journal",
      .for_readers = true,
      .help = "returns this node's newest decisions about seats with their reasons, oldest first",
-     .serve = get_journal,
+     .serve = get_journal, .gives = "Journal",
      .command = {.help = "show why the voters changed, oldest decision first",
                  .view = reply_view::journal}},
 
@@ -233,7 +233,7 @@ inline const admin_request rows[]{
      .takes_timeout = false,
      .help = "drains this node, removes it from the cluster for good and stops it; replies when it "
              "has left. Refuses if the others need its vote, unless `force=true`",
-     .serve = leave,
+     .serve = leave, .gives = "Departure",
      .command = {.help = "make a node leave the cluster for good and stop",
                  .at_one_node = true,
                  .view = reply_view::leave}},
@@ -312,7 +312,7 @@ inline const admin_request rows[]{
     {.method = "GET", .name = "settings",
      .for_readers = true,
      .help = "returns the settings of the cluster, as known to this node",
-     .serve = get_settings,
+     .serve = get_settings, .gives = "Settings",
      .command = {.help = "show the cluster's settings, or change them: KEY=VALUE...",
                  .view = reply_view::settings}},
 
@@ -330,14 +330,14 @@ inline const admin_request rows[]{
      .for_readers = true,
      .help = "predicts the voters if all these members die or leave; both parameters can be "
              "repeated",
-     .serve = get_plan,
+     .serve = get_plan, .gives = "Forecast",
      .command = {.help = "predict the voters if members die or leave", .view = reply_view::plan}},
 
     {.method = "GET", .name = "safe-to-stop",
      .parameters = {member},
      .for_readers = true,
      .help = "reports whether the other members would keep a majority and fill every seat",
-     .serve = get_safe_to_stop,
+     .serve = get_safe_to_stop, .gives = "Safety",
      .command = {.help = "check that the other members keep a majority and fill all seats",
                  .view = reply_view::safety}},
 
@@ -350,13 +350,13 @@ inline const admin_request rows[]{
 
     {.method = "GET", .name = "backup",
      .help = "returns a backup with all writes that were acknowledged before the request",
-     .serve = get_backup,
+     .serve = get_backup, .gives = "bytes",
      .command = {.help = "write a backup with all acknowledged writes, from any node",
                  .view = reply_view::backup}},
 
     {.method = "GET", .name = "remains",
      .help = "returns all data of this node as a file for `nodectl recover` and `node --recover`",
-     .serve = get_remains,
+     .serve = get_remains, .gives = "bytes",
      .command = {.name = "save",
                  .help = "write all data of a node to a new file, for recover",
                  .at_one_node = true,

@@ -42,9 +42,10 @@ class call_parameters : public first_failure {
 public:
   explicit call_parameters(const http_request& asked) : asked_{asked} {}
 
+  /// Returns nothing for an absent or empty parameter.
   [[nodiscard]] std::optional<std::string> text(const std::string& name) {
     known_.push_back(name);
-    return asked_.parameter(name);
+    return value_of(asked_, name);
   }
 
   /// Returns a time above 0 and up to `most`.
@@ -57,7 +58,8 @@ public:
   /// Returns a time from 0 up to `most`.
   [[nodiscard]] interval pause(const std::string& name, std::chrono::seconds most,
                                interval otherwise = {}) {
-    return text(name) == "0" ? interval{0} : seconds(name, most, otherwise);
+    return parse_number<double>(text(name).value_or("")) == 0.0 ? interval{0}
+                                                                : seconds(name, most, otherwise);
   }
 
   /// Returns a number from 1 to `most`. Without `otherwise`, the parameter is required.
@@ -75,11 +77,11 @@ public:
     return value;
   }
 
+  /// An empty flag is an error, because `?name` alone may mean true.
   [[nodiscard]] bool flag(const std::string& name, bool otherwise) {
-    const auto given = text(name);
-    if (given && given != "true" && given != "false")
-      refuse(name + " must be true or false, but is '" + given->substr(0, 80) + "'");
-    return given ? given == "true" : otherwise;
+    known_.push_back(name);
+    const auto given = asked_.parameter(name);
+    return given ? take(flag_of(name, *given)) : otherwise;
   }
 
   /// Returns the parameter `timeout`.

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,13 +19,27 @@ namespace understudy::web {
 [[nodiscard]] inline http_answer event_answer(std::string body = {}) {
   return {.type = "text/event-stream",
           .body = std::move(body),
-          // Without the second header, nginx holds events back until its buffer is full.
-          .headers = {{"Cache-Control", "no-store"}, {"X-Accel-Buffering", "no"}}};
+          // Without this header, nginx holds events back until its buffer is full.
+          .headers = {{"X-Accel-Buffering", "no"}}};
+}
+
+/// Returns JSON for the data of an event, in ASCII. Some readers decode a stream as Latin-1, or end
+/// a line at characters such as U+2028.
+[[nodiscard]] inline std::string event_json(const nlohmann::ordered_json& what) {
+  return what.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+/// Returns true if the caller is a reader of server-sent events, such as an `EventSource`.
+[[nodiscard]] inline bool accepts_events(const http_request& asked) {
+  return std::ranges::any_of(asked.headers, [](const name_value& one) {
+    return same_header(one.first, "Accept")
+           && one.second.find("text/event-stream") != std::string::npos;
+  });
 }
 
 /// Returns an event with the body of an error response.
 [[nodiscard]] inline std::string failure_event(const http_answer& error) {
-  return "event: failure\ndata: " + nlohmann::ordered_json::parse(error.body).dump() + "\n\n";
+  return "event: failure\ndata: " + event_json(nlohmann::ordered_json::parse(error.body)) + "\n\n";
 }
 
 /// Returns a replacement for a passing error at the start of a stream, if the caller accepts
@@ -34,7 +49,7 @@ namespace understudy::web {
   const bool is_passing = answer.status == 503 || answer.status == 504;
   if (!is_passing || asked.method != "GET"
       || (asked.path != "/watch" && asked.path != "/ui/events" && asked.path != "/admin/events")
-      || asked.header("Accept").value_or("").find("text/event-stream") == std::string::npos)
+      || !accepts_events(asked))
     return std::nullopt;
   return event_answer("retry: 1000\n" + failure_event(answer));
 }

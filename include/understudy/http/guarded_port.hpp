@@ -40,22 +40,21 @@ public:
   }
 
   void start(std::optional<admin_rules> rules, http_server::answerer api,
-             http_server::trouble_listener trouble) {
+             http_server::trouble_listener trouble, http_server::cluster_source cluster) {
     guard_.emplace(secrets, std::move(rules));
     api_ = std::move(api);
     if (!server)
       return;
     server->allow(guard_->origins());
+    server->check_uploads([this](const auto& asked) { return own_answer(asked, true); });
     server->start([this](const auto& asked, http_reply reply) { answer(asked, std::move(reply)); },
-                  std::move(trouble));
+                  std::move(trouble), std::move(cluster));
   }
 
   /// Call it in the thread of the loop, after `start`.
   void answer(const http_request& asked, http_reply reply) {
-    if (auto own = guard_->own_answer(asked)) {
-      ++counters.answers[static_cast<std::size_t>(own->status / 100)];
+    if (auto own = own_answer(asked, false))
       return reply(std::move(*own));
-    }
     api_(asked, [this, &asked, reply = std::move(reply)](http_answer result) {
       reply(guard_->revocable(asked, std::move(result)));
     });
@@ -68,6 +67,13 @@ public:
   std::optional<http_server> server;
 
 private:
+  [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked, bool is_upload) {
+    auto own = guard_->own_answer(asked, is_upload);
+    if (own)
+      ++counters.answers[static_cast<std::size_t>(own->status / 100)];
+    return own;
+  }
+
   std::optional<port_guard> guard_;
   http_server::answerer api_;
 };

@@ -26,13 +26,14 @@ struct http_limits {
   std::chrono::seconds idle_max{30};                   ///< between two requests of a connection
   std::chrono::seconds request_max{30};                ///< from its first byte to its last
   std::chrono::seconds answer_max{30};                 ///< maximum time to send a response
+  std::size_t descriptor_end = SIZE_MAX; ///< a socket from this number on is an extra connection
 
   /// Returns limits that leave descriptors to the node, in a process that can have `files`.
   [[nodiscard]] http_limits for_descriptors(std::size_t files) const {
     auto fitted = *this;
     fitted.connections_max = std::min(connections_max, files / 2 + 1);
     fitted.streams_max = std::min(streams_max, files / 8 + 1);
-    fitted.extra_max = std::min(extra_max, files / 16 + 1);
+    fitted.extra_max = std::min(extra_max, files / 32 + 1);
     return fitted;
   }
 };

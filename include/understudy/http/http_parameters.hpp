@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -34,16 +35,43 @@ inline constexpr double age_seconds_max = 86'400;
   return fail(errc::invalid_option, std::move(why));
 }
 
+/// Returns a parameter unless it is empty, which is how many encoders write an absent value.
+[[nodiscard]] inline std::optional<std::string> value_of(const http_request& asked,
+                                                         std::string_view name) {
+  auto text = asked.parameter(name);
+  return text == "" ? std::nullopt : std::move(text);
+}
+
+/// Returns the number that is all of `text`.
+template <class Number> [[nodiscard]] std::optional<Number> parse_number(std::string_view text) {
+  Number number = 0;
+  const auto* end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, number);
+  return read.ec == std::errc{} && read.ptr == end ? std::optional{number} : std::nullopt;
+}
+
+/// Returns true for a number such as 5.0 or 1e6. From 2^53 on, an encoder may have rounded it.
+[[nodiscard]] inline bool is_exact_integer(double number) {
+  return std::abs(number) < 0x1p53 && std::trunc(number) == number;
+}
+
+/// Accepts the spellings of common encoders.
+[[nodiscard]] inline expected<bool> flag_of(const std::string& name, const std::string& text) {
+  if (text == "true" || text == "True" || text == "1")
+    return true;
+  if (text == "false" || text == "False" || text == "0")
+    return false;
+  return bad_parameter(name + " must be true or false, but is '" + text.substr(0, 80) + "'");
+}
+
 /// Returns the parameter `name`, above 0 and at most `most` seconds. The default is `otherwise`.
 [[nodiscard]] inline expected<interval>
 seconds_of(const http_request& asked, const std::string& name, double most, interval otherwise) {
-  const auto text = asked.parameter(name);
+  const auto text = value_of(asked, name);
   if (!text)
     return otherwise;
-  double seconds = 0;
-  const auto* end = text->data() + text->size();
-  const auto read = std::from_chars(text->data(), end, seconds);
-  if (read.ec != std::errc{} || read.ptr != end || !(seconds > 0 && seconds <= most))
+  const auto seconds = parse_number<double>(*text).value_or(0);
+  if (!(seconds > 0 && seconds <= most))
     return bad_parameter(name + " must be above 0 and at most "
                          + std::to_string(static_cast<std::int64_t>(most)) + " seconds, but is '"
                          + text->substr(0, 80) + "'");
@@ -53,13 +81,12 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
 
 [[nodiscard]] inline expected<std::uint64_t> number_of(const std::string& name,
                                                        const std::string& text) {
-  std::uint64_t number = 0;
-  const auto* end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, number);
-  if (text.empty() || read.ec != std::errc{} || read.ptr != end)
-    return bad_parameter(name + " must be an unsigned 64-bit integer, but is '" + text.substr(0, 80)
-                         + "'");
-  return number;
+  if (const auto number = parse_number<std::uint64_t>(text))
+    return *number;
+  if (const auto real = parse_number<double>(text); real && *real >= 0 && is_exact_integer(*real))
+    return static_cast<std::uint64_t>(*real);
+  return bad_parameter(name + " must be an unsigned 64-bit integer, but is '" + text.substr(0, 80)
+                       + "'");
 }
 
 /// Fails if a parameter is not among `known`, or is given twice.
@@ -95,8 +122,8 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
 [[nodiscard]] inline expected<read_options> freshness_of(const http_request& asked) {
   using understudy::consistency;
   read_options how;
-  const auto wanted = asked.parameter("consistency").value_or("linearizable");
-  const auto at_least = asked.parameter("at_least");
+  const auto wanted = value_of(asked, "consistency").value_or("linearizable");
+  const auto at_least = value_of(asked, "at_least");
   if (wanted == "local")
     how.consistency = consistency::local;
   else if (wanted == "session")
@@ -104,7 +131,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
   else if (wanted != "linearizable")
     return bad_parameter("consistency must be linearizable, session or local, but is '"
                          + wanted.substr(0, 80) + "'");
-  if (asked.parameter("max_age") && how.consistency != consistency::local)
+  if (value_of(asked, "max_age") && how.consistency != consistency::local)
     return bad_parameter("max_age needs consistency=local");
   if (at_least.has_value() != (how.consistency == consistency::session))
     return bad_parameter("consistency=session and at_least must be used together");

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,14 +17,15 @@
 
 namespace understudy::web {
 
-enum class body_kind : std::uint8_t { none, json, bytes, text, events };
-
 /// The properties of a route that only `/openapi.json` needs.
 struct route_shape {
-  body_kind takes = body_kind::none; ///< a route whose help begins with JSON always takes JSON
-  body_kind gives = body_kind::json;
+  /// The body of a request: `bytes`, `text`, `events`, `object` or the name of a `body_type`.
+  std::string_view takes = {};
+  std::string_view gives = "object";      ///< the body of a response, in the notation of `takes`
+  std::vector<int> statuses = {200};      ///< of the responses that are not errors
   std::vector<std::string> headers = {};  ///< the request headers that the route honors
-  std::vector<std::string> required = {}; ///< the parameters that a request must have
+  std::vector<std::string> required = {}; ///< the parameters and headers that it needs
+  std::vector<std::string> returns = {};  ///< the headers of its responses
 };
 
 /// One line of the table of an API.

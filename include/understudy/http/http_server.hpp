@@ -7,6 +7,7 @@
 /// Boost.Beast is slow to compile. So only the engine includes the headers in `beast/`.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/http/cors_rules.hpp>
 #include <understudy/http/http_limits.hpp>
@@ -16,6 +17,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace understudy::security {
@@ -43,6 +45,12 @@ public:
   /// Returns the certificate for a new connection, never null.
   using certificate_source = std::function<std::shared_ptr<const security::tls_context>()>;
 
+  /// Returns the refusal of a request whose body has yet to be read, or nothing to read the body.
+  using upload_check = std::function<std::optional<http_answer>(const http_request&)>;
+
+  /// Returns the cluster that the responses name.
+  using cluster_source = std::function<cluster_id()>;
+
   /// Listens on the port. Connections wait until `start`.
   [[nodiscard]] static expected<http_server> bind(io_loop& loop, const protocol::endpoint& at,
                                                   const http_limits& limits,
@@ -60,7 +68,10 @@ public:
   /// Adds the headers of CORS to all responses, also to refusals. Call it before `start`.
   void allow(cors_rules origins);
 
-  void start(answerer answer, trouble_listener trouble = {});
+  /// Checks each request with a body, before the body uses memory. Call it before `start`.
+  void check_uploads(upload_check check);
+
+  void start(answerer answer, trouble_listener trouble = {}, cluster_source cluster = {});
 
   /// Ends all streams, and closes each connection after its next response.
   void begin_to_drain();

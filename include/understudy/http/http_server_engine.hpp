@@ -80,6 +80,7 @@ public:
   void close() {
     port.closed = true;
     loop.cancel(pause_);
+    port.on_next_close = nullptr;
     error_code ignored;
     listener_.close(ignored);
     drain();
@@ -97,6 +98,10 @@ private:
 
   void accept_some() {
     for (int left = burst_max; left > 0; --left) {
+      if (port.extra.size() + port.displaced.size() > port.limits.extra_max) {
+        port.on_next_close = [this] { await_connections(); }; // a displaced connection closes soon
+        return;
+      }
       error_code failed;
       auto socket = listener_.accept(failed);
       switch (failed.value()) {
@@ -180,7 +185,13 @@ UNDERSTUDY_SEAM void http_server::allow(cors_rules origins) {
   port_->port.origins = std::move(origins);
 }
 
-UNDERSTUDY_SEAM void http_server::start(answerer answer, trouble_listener trouble) {
+UNDERSTUDY_SEAM void http_server::check_uploads(upload_check check) {
+  port_->port.check_upload = std::move(check);
+}
+
+UNDERSTUDY_SEAM void http_server::start(answerer answer, trouble_listener trouble,
+                                        cluster_source cluster) {
+  port_->port.cluster = std::move(cluster);
   port_->port.answer = std::move(answer);
   port_->port.trouble = std::move(trouble);
   port_->loop.call([this] { port_->await_connections(); });

@@ -8,6 +8,7 @@
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/http/call_parameters.hpp>
 #include <understudy/http/json_bytes.hpp>
+#include <understudy/http/json_check.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -24,47 +25,18 @@
 
 namespace understudy::web {
 
-/// Returns the place of the byte at `offset`, such as `line 2, column 7`. Both count from 1.
-[[nodiscard]] inline std::string place_in(std::string_view text, std::size_t offset) {
-  const auto before = text.substr(0, std::min(offset, text.size()));
-  const auto line = 1 + std::ranges::count(before, '\n');
-  const auto begin = before.rfind('\n');
-  const auto column = begin == std::string_view::npos ? before.size() : before.size() - begin - 1;
-  return "line " + std::to_string(line) + ", column " + std::to_string(column + 1);
-}
-
-namespace detail {
-
-/// Returns the reason for a parse error, without the prefix and the place that nlohmann adds.
-///
-/// The reason may quote the input, so it is cut after 200 bytes.
-[[nodiscard]] inline std::string reason_of(const nlohmann::json::exception& e) {
-  std::string_view said = e.what();
-  for (const std::string_view until : {"] ", "column ", ": "})
-    if (const auto at = said.find(until); at != std::string_view::npos)
-      said.remove_prefix(at + until.size());
-  constexpr std::size_t length_max = 200;
-  return std::string{said.substr(0, length_max)};
-}
-
-} // namespace detail
-
 /// The fields of a JSON object. A function that fails returns an empty value, and notes the failure
-/// `undecodable`.
+/// `undecodable`. A field with null counts as absent, except for `text_or_null`.
 class json_fields {
 public:
   /// Parses a body with the fields `known`. A syntax error has its line and column.
   [[nodiscard]] static json_fields read(const std::string& text, first_failure& failure,
                                         const std::vector<std::string>& known) {
     json_fields fields{failure};
-    try {
+    if (auto good = check_json(text); !good)
+      failure.note(std::move(good.error()));
+    else
       fields.adopt(nlohmann::json::parse(text), "the body ");
-    } catch (const nlohmann::json::parse_error& e) {
-      fields.refuse(place_in(text, std::max<std::size_t>(e.byte, 1) - 1) + ": "
-                    + detail::reason_of(e));
-    } catch (const nlohmann::json::exception& e) {
-      fields.refuse(detail::reason_of(e)); // a number too large for any type
-    }
     fields.only(known);
     return fields;
   }
@@ -79,8 +51,17 @@ public:
                       + understudy::hint_at(item.key(), known));
   }
 
+  /// Removes the fields with null, so that `size` and `only` skip them.
+  void drop_nulls() {
+    std::erase_if(object_.get_ref<nlohmann::json::object_t&>(),
+                  [](const auto& field) { return field.second.is_null(); });
+  }
+
   [[nodiscard]] std::size_t size() const { return object_.size(); }
-  [[nodiscard]] bool has(std::string_view name) const { return object_.contains(name); }
+
+  [[nodiscard]] bool has(std::string_view name) const {
+    return object_.contains(name) && !object_.at(name).is_null();
+  }
 
   [[nodiscard]] std::string text(std::string_view name) {
     const auto* found = find(name, "a string", &nlohmann::json::is_string);
@@ -89,7 +70,7 @@ public:
 
   /// Returns a string, or nothing if the value is null. The field must exist.
   [[nodiscard]] std::optional<std::string> text_or_null(std::string_view name) {
-    if (has(name) && object_.at(name).is_null())
+    if (object_.contains(name) && !has(name))
       return std::nullopt;
     const auto* found = find(name, "a string or null", &nlohmann::json::is_string);
     return found ? found->get<std::string>() : "";
@@ -114,9 +95,18 @@ public:
   }
 
   template <class Number> [[nodiscard]] Number number(std::string_view name) {
-    const auto* found = find(name, "an integer", &nlohmann::json::is_number_integer);
+    auto* found = find(name, "an integer", &nlohmann::json::is_number);
     if (!found)
       return 0;
+    if (found->is_number_float()) {
+      if (!is_exact_integer(found->get<double>())) {
+        refuse("'" + std::string{name}
+               + "' must be an integer of 64 bits, in plain digits from 2^53 on, but is "
+               + found->dump());
+        return 0;
+      }
+      *found = found->get<std::int64_t>();
+    }
     const bool fits = found->is_number_unsigned()
                           ? std::in_range<Number>(found->get<std::uint64_t>())
                           : std::in_range<Number>(found->get<std::int64_t>());

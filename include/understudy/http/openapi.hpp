@@ -4,6 +4,8 @@
 /// \file
 /// Describes a table of routes as an OpenAPI 3.0 document.
 
+#include <understudy/http/body_types.hpp>
+#include <understudy/http/common_headers.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_errors.hpp>
 #include <understudy/http/http_message.hpp>
@@ -24,8 +26,6 @@ namespace understudy::web {
 
 namespace openapi {
 
-using json = nlohmann::ordered_json;
-
 /// Returns the longest runs of characters in `text` for which `is_letter` is true.
 template <class Predicate>
 [[nodiscard]] std::vector<std::string> words_in(std::string_view text, Predicate is_letter) {
@@ -41,45 +41,45 @@ template <class Predicate>
   return (c >= 'a' && c <= 'z') || c == '_';
 }
 
-[[nodiscard]] inline bool is_upper(char c) {
-  return c >= 'A' && c <= 'Z';
-}
-
-/// Returns the schema of a parameter in the query. Any value of another parameter is a string.
-[[nodiscard]] inline json schema_of(std::string_view parameter) {
+/// Returns the schema of a parameter or a header. The default is a string.
+[[nodiscard]] inline json schema_of_parameter(std::string_view name) {
   const auto is_in = [&](std::initializer_list<std::string_view> names) {
-    return std::ranges::count(names, parameter) > 0;
+    return std::ranges::count(names, name) > 0;
   };
   if (is_in({"timeout", "ttl", "max_age", "wait", "delay", "per", "backoff", "backoff_max",
-             "unique_for"}))
-    return {{"type", "number"}, {"description", "seconds"}};
-  if (is_in({"at_least", "from", "limit", "version", "attempts", "burst", "permits"}))
-    return {{"type", "integer"}, {"format", "int64"}};
+             "unique_for", "Understudy-TTL"}))
+    return {{"type", "number"}, {"format", "double"}, {"description", "seconds"}};
+  if (is_in({"at_least", "from", "limit", "version", "attempts", "rate", "burst", "permits",
+             "Retry-After", "Understudy-Index", "Understudy-Attempts"}))
+    return schema_of("integer");
   if (is_in({"follow", "force", "values", "keep_ttl", "conditional"}))
-    return {{"type", "boolean"}};
+    return schema_of("boolean");
   if (is_in({"dies", "leaves"}))
-    return {{"type", "array"}, {"items", {{"type", "string"}}}};
-  if (parameter == "consistency")
-    return {{"type", "string"}, {"enum", {"linearizable", "session", "local"}}};
-  return {{"type", "string"}};
+    return schema_of("[string]");
+  if (name == "state")
+    return schema_of("delayed|ready|claimed|failed");
+  return schema_of(name == "consistency" ? "linearizable|session|local" : "string");
 }
 
-[[nodiscard]] inline json content_of(body_kind kind) {
+[[nodiscard]] inline json content_of(std::string_view body) {
   const auto with
       = [](const char* type, json schema) { return json{{type, {{"schema", std::move(schema)}}}}; };
-  switch (kind) {
-  case body_kind::none:
-    break;
-  case body_kind::json:
-    return with("application/json", {{"type", "object"}});
-  case body_kind::bytes:
+  if (body == "bytes")
     return with("application/octet-stream", {{"type", "string"}, {"format", "binary"}});
-  case body_kind::text:
-    return with("text/plain", {{"type", "string"}});
-  case body_kind::events:
-    return with("text/event-stream", {{"type", "string"}});
-  }
-  return json::object();
+  if (body == "text" || body == "events")
+    return with(body == "text" ? "text/plain" : "text/event-stream", schema_of("string"));
+  return with("application/json", schema_of(body));
+}
+
+[[nodiscard]] inline json response_of(std::string_view description, std::string_view body,
+                                      std::vector<std::string> headers) {
+  json made{{"description", description}};
+  headers.emplace_back(cluster_header);
+  for (const auto& name : headers)
+    made["headers"][name]["schema"] = schema_of_parameter(name);
+  if (!body.empty())
+    made["content"] = content_of(body);
+  return made;
 }
 
 /// Returns a path such as `/kv/{KEY}`.
@@ -96,16 +96,17 @@ template <class Route> [[nodiscard]] std::string path_of(const Route& route) {
 
 template <class Route> [[nodiscard]] json parameters_of(const Route& route) {
   auto all = json::array();
-  const auto add = [&](const std::string& name, const char* in, bool required, json schema) {
-    all.push_back(
-        {{"name", name}, {"in", in}, {"required", required}, {"schema", std::move(schema)}});
+  const auto add = [&](const std::vector<std::string>& names, std::string_view in) {
+    for (const auto& name : names)
+      all.push_back(
+          {{"name", name},
+           {"in", in},
+           {"required", in == "path" || std::ranges::count(route.shape.required, name) > 0},
+           {"schema", schema_of_parameter(name)}});
   };
-  for (const auto& name : words_in(route.rest, is_upper))
-    add(name, "path", true, {{"type", "string"}});
-  for (const auto& name : words_in(route.parameters, is_lower))
-    add(name, "query", std::ranges::count(route.shape.required, name) > 0, schema_of(name));
-  for (const auto& name : route.shape.headers)
-    add(name, "header", false, {{"type", "string"}});
+  add(words_in(route.rest, is_upper), "path");
+  add(words_in(route.parameters, is_lower), "query");
+  add(route.shape.headers, "header");
   return all;
 }
 
@@ -129,32 +130,29 @@ template <class Route> [[nodiscard]] json operation_of(const Route& route) {
   json made{{"operationId", name_of(route)},
             {"description", route.help},
             {"parameters", parameters_of(route)}};
-  const auto takes = route.help.starts_with("`{") ? body_kind::json : route.shape.takes;
-  if (takes != body_kind::none)
-    made["requestBody"] = {{"required", takes == body_kind::json}, {"content", content_of(takes)}};
-  made["responses"]
-      = {{"2XX", {{"description", "success"}, {"content", content_of(route.shape.gives)}}},
-         {"default", {{"$ref", "#/components/responses/error"}}}};
+  const auto& shape = route.shape;
+  if (!shape.takes.empty())
+    made["requestBody"]
+        = {{"required", shape.takes != "bytes"}, {"content", content_of(shape.takes)}};
+  for (const int status : shape.statuses)
+    made["responses"][std::to_string(status)]
+        = status == 204 || status == 304
+              ? response_of("no content", {}, shape.returns)
+              : response_of(status == 201 ? "created" : "success", shape.gives, shape.returns);
+  made["responses"]["default"]["$ref"] = "#/components/responses/error";
   return made;
 }
 
-/// Returns the response that all errors share. Later releases may add errors, so it lists them only
-/// in the description.
-[[nodiscard]] inline json error_response() {
-  const json text{{"type", "string"}};
-  const json outcome{{"type", "string"}, {"enum", {"not_applied", "unknown", "applied"}}};
-  const json schema{{"type", "object"},
-                    {"required", {"error", "detail"}},
-                    {"properties", {{"error", text}, {"detail", text}, {"certainty", outcome}}}};
-  return {{"description", http_errors_as_markdown()},
-          {"content", {{"application/json", {{"schema", schema}}}}}};
-}
+/// The fields that all errors share. Later releases may add errors, so `error` is any string.
+inline constexpr const char* error_fields
+    = "error:string detail:string certainty:not_applied|unknown|applied";
 
 } // namespace openapi
 
-/// Returns the response to `GET /openapi.json`.
+/// Returns the response to `GET /openapi.json`. A type `Failure` replaces the body of errors.
 template <class Routes>
-[[nodiscard]] http_answer openapi_answer(std::string_view title, const Routes& routes) {
+[[nodiscard]] http_answer openapi_answer(std::string_view title, const Routes& routes,
+                                         const body_types& types = {}) {
   using openapi::json;
   json paths;
   for (const auto& route : routes)
@@ -163,7 +161,12 @@ template <class Routes>
   json document{{"openapi", "3.0.3"},
                 {"info", {{"title", title}, {"version", understudy::library_version()}}},
                 {"paths", std::move(paths)}};
-  document["components"]["responses"]["error"] = openapi::error_response();
+  document["components"]["schemas"]["Failure"]
+      = openapi::schema_of(body_type{"Failure", openapi::error_fields});
+  for (const auto& type : types)
+    document["components"]["schemas"][type.name] = openapi::schema_of(type);
+  document["components"]["responses"]["error"] = openapi::response_of(
+      http_errors_as_markdown(), "Failure", {"Retry-After", "ETag", "Understudy-Index"});
   document["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};
   // The empty alternative stands for a port without a token.
   document["security"] = json::array({json{{"token", json::array()}}, json::object()});

@@ -35,8 +35,9 @@ public:
   [[nodiscard]] const cors_rules& origins() const { return origins_; }
 
   /// Returns the refusal of a request, or the response to a preflight request. Returns nothing if
-  /// the request may reach the API.
-  [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked) const {
+  /// the request may reach the API. An upload needs the token on every path.
+  [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked,
+                                                      bool is_upload = false) const {
     const auto origin = admin_ ? asked.header("Origin") : std::nullopt;
     if (origin && origin != admin_->own_origin && !origins_.allows(*origin))
       return error_answer("invalid_option", "the header Origin must be " + admin_->own_origin
@@ -47,7 +48,7 @@ public:
                                             "the node with --admin-token-file");
     if (is_preflight(asked)) // browsers send it without the token
       return answer_preflight(asked);
-    if (!secrets_.demands_token() || (!origin && is_public(asked)))
+    if (!secrets_.demands_token() || (!origin && !is_upload && is_public(asked)))
       return std::nullopt;
     const auto token = token_in(asked);
     const auto granted = secrets_.right_of(token);

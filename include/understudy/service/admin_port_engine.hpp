@@ -7,14 +7,15 @@
 #include <understudy/admin/current_api.hpp>
 #include <understudy/admin/leave_wish.hpp>
 #include <understudy/api/result_slot.hpp>
+#include <understudy/core/file_budget.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/http/common_headers.hpp>
 #include <understudy/http/guarded_port.hpp>
 #include <understudy/http/port_checks.hpp>
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/served_node.hpp>
 
-#include <sys/resource.h>
-
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -43,22 +44,18 @@ struct admin_port::parts {
     loop.finish();
   }
 
-  [[nodiscard]] static std::size_t file_limit() {
-    ::rlimit files{};
-    return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? static_cast<std::size_t>(files.rlim_cur)
-                                                   : 1'024;
-  }
-
   [[nodiscard]] expected<void> bind() {
     constexpr web::http_limits admin_limits{.connections_max = 256, .extra_max = 64};
-    const auto limits = options.probe_limits.for_descriptors(file_limit());
+    const detail::file_budget budget;
+    auto limits = options.probe_limits.for_descriptors(budget.files);
+    limits.descriptor_end = std::min(limits.descriptor_end, budget.end_for_callers());
     if (limits.connections_max < options.probe_limits.connections_max)
       options.log.line(
           web::level::info, "http_connections_lowered",
           {{"connections", std::to_string(limits.connections_max)},
-           {"detail", "the process can open only " + std::to_string(file_limit()) + " files"}});
+           {"detail", "the process can open only " + std::to_string(budget.files) + " files"}});
     return probes.bind(loop, options.probes, limits, options.host).and_then([&] {
-      return admin.bind(loop, options.listen, admin_limits.for_descriptors(file_limit() / 8),
+      return admin.bind(loop, options.listen, admin_limits.for_descriptors(budget.files / 16),
                         options.host);
     });
   }
@@ -72,8 +69,11 @@ struct admin_port::parts {
     };
     port.start(
         std::move(rules),
-        [&api](const auto& asked, auto reply) { api.answer(asked, std::move(reply)); }, trouble);
+        [&api](const auto& asked, auto reply) { api.answer(asked, std::move(reply)); }, trouble,
+        [this] { return cluster(); });
   }
+
+  [[nodiscard]] cluster_id cluster() const { return served ? served->cluster() : cluster_id{}; }
 
   void leave() {
     if (options.on_leave)
@@ -178,8 +178,11 @@ UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply
           reply(got ? from_any_thread(std::move(*got)) : error_answer(got.error()));
         });
   parts_->loop.post(
-      [&port = parts_->admin, slot, kept = std::make_shared<http_request>(std::move(asked))] {
-        port.answer(*kept, [kept, slot](http_answer got) { slot->answer(std::move(got)); });
+      [&all = *parts_, slot, kept = std::make_shared<http_request>(std::move(asked))] {
+        all.admin.answer(*kept, [&all, kept, slot](http_answer got) {
+          add_common_headers(got, all.cluster());
+          slot->answer(std::move(got));
+        });
       });
 }
 

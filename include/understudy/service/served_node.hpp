@@ -74,6 +74,16 @@ public:
       own_->begin_to_drain();
   }
 
+  /// Returns the cluster once the node knows it. Only a node with a new id can be in another one.
+  [[nodiscard]] cluster_id cluster() {
+    if (!cluster_ || context_.body->id() != member_) {
+      const auto now = node.status(); // too costly for each response
+      member_ = now.id;
+      cluster_ = now.cluster;
+    }
+    return cluster_;
+  }
+
   const any_node node;
   port at_admin{*this, true};
   port at_probes{*this, false};
@@ -103,6 +113,8 @@ private:
   route_context context_;
   const admin_options& options_;
   std::atomic<bool> draining_ = false;
+  member_id member_;
+  cluster_id cluster_; ///< of `member_`
   node_admin admin_;
   admin_api admin_routes_{admin_};
   with_page<admin_api> admin_page_;

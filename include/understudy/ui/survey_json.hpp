@@ -22,7 +22,7 @@ using json = nlohmann::ordered_json;
 
 /// Returns JSON on one line. Replaces invalid UTF-8, which a name may contain.
 [[nodiscard]] inline std::string as_line(const json& what) {
-  return what.dump(-1, ' ', false, json::error_handler_t::replace);
+  return what.dump(-1, ' ', true, json::error_handler_t::replace); // ASCII suits all readers
 }
 
 /// Returns `ready`, or the member's problem.

@@ -11,6 +11,7 @@
 #include <understudy/http/beast/request_reader.hpp>
 #include <understudy/http/beast/response_text.hpp>
 #include <understudy/http/beast/stream.hpp>
+#include <understudy/http/common_headers.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_message.hpp>
@@ -39,7 +40,7 @@ public:
       : port_{port}, stream_{std::move(socket)}, timer_{stream_.socket().get_executor()} {}
 
   void start() {
-    list_ = port_.has_space() ? &port_.regular : &port_.extra;
+    list_ = has_space() ? &port_.regular : &port_.extra;
     place_ = list_->insert(list_->end(), shared_from_this());
     ++port_.counters.connections;
     reader_.emplace(port_.limits);
@@ -69,6 +70,8 @@ public:
       set_deadline(clock::now() + grace);
     else if (port_.closed && phase_ == phase::idle)
       set_deadline(std::min(deadline_, deadline_ - port_.limits.idle_max + grace));
+    else if (port_.closed && phase_ == phase::ending)
+      end_soon();
   }
 
 private:
@@ -112,6 +115,7 @@ private:
   }
 
   [[nodiscard]] const http_request& request() const { return reader_->request(); }
+  [[nodiscard]] bool has_space() { return port_.has_space_for(stream_.socket().native_handle()); }
 
   // -- TLS ----------------------------------------------------------------------------------------
 
@@ -182,10 +186,13 @@ private:
   }
 
   void on_head() {
-    if (list_ == &port_.extra && port_.has_space())
+    if (list_ == &port_.extra && has_space())
       move_to(port_.regular);
     if (list_ != &port_.regular && !(is_probe(request()) && reader_->is_complete()))
       return refuse(port_.refusal(http_shortage::connections, may_be_retry(request())));
+    if (!reader_->is_complete() && port_.check_upload)
+      if (auto refusal = port_.check_upload(request()))
+        return refuse(std::move(*refusal));
     if (reader_->wants_continue())
       return send("HTTP/1.1 100 Continue\r\n\r\n", &http_connection::await_body);
     parse();
@@ -208,8 +215,10 @@ private:
     } catch (const std::exception& e) {
       reply(error_answer("internal", e.what()));
     }
-    if (phase_ == phase::answering && request().on_hang_up)
-      stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
+    if (phase_ != phase::answering || !request().on_hang_up)
+      return;
+    stream_.detect_silence();
+    stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
   }
 
   /// Reports a caller that has hung up. Unread input keeps the socket readable, so the timer
@@ -234,19 +243,23 @@ private:
       answer = port_.refusal(http_shortage::memory, false);
     if (answer.more)
       return begin_stream(std::move(answer));
-    send_whole(answer, !reader_->wants_close() && list_ == &port_.regular && !port_.draining
-                           && !input_ended_);
+    send_whole(std::move(answer), !reader_->wants_close() && list_ == &port_.regular
+                                      && !port_.draining && !input_ended_);
   }
 
   /// Sends the last response. The input may continue in the middle of a request.
-  void refuse(const http_answer& answer) { send_whole(answer, false); }
+  void refuse(http_answer answer) { send_whole(std::move(answer), false); }
 
-  void send_whole(const http_answer& given, bool keep_alive) {
-    const auto event = as_retry_event(request(), given);
-    const auto& answer = event ? *event : given;
-    auto text = head_of(
-        answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt},
-        port_.origins.headers_for(request(), answer));
+  [[nodiscard]] std::string head_for(http_answer& answer, const response_framing& how) const {
+    add_common_headers(answer, port_.cluster ? port_.cluster() : cluster_id{});
+    return head_of(answer, how, port_.origins.headers_for(request(), answer));
+  }
+
+  void send_whole(http_answer answer, bool keep_alive) {
+    if (auto event = as_retry_event(request(), answer))
+      answer = std::move(*event);
+    auto text = head_for(
+        answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt});
     if (request().method != "HEAD")
       text += answer.body;
     send(std::move(text), keep_alive ? &http_connection::await_request : &http_connection::end);
@@ -254,6 +267,7 @@ private:
 
   void send(std::string text, step next) {
     output_ = std::move(text);
+    account(reader_->size() + output_.size());
     sent_ = 0;
     after_output_ = next;
     enter(phase::sending, time_to_send());
@@ -283,18 +297,23 @@ private:
   void begin_stream(http_answer answer) {
     // Some clients hold back a body without chunks until their buffer is full.
     chunked_ = reader_->is_http_11() && answer.header("Content-Length").empty();
-    auto text
-        = head_of(answer, {.chunked = chunked_}, port_.origins.headers_for(request(), answer));
+    auto text = head_for(answer, {.chunked = chunked_});
     if (request().method == "HEAD")
       return send(std::move(text), &http_connection::end);
     text += framed(std::exchange(answer.body, {}));
+    if (answer.is_event_stream()) {
+      stream_.detect_silence();
+      stream_.limit_unsent();
+    }
     streamed_ = std::move(answer);
     next_part_at_ = clock::now() + streamed_.period;
     move_to(port_.streams);
     send(std::move(text), &http_connection::await_part);
   }
 
-  [[nodiscard]] std::string framed(std::string part) const {
+  [[nodiscard]] std::string framed(std::string part) {
+    if (!part.empty())
+      is_within_line_ = !part.ends_with('\n');
     return chunked_ && !part.empty() ? chunk_of(part) : std::move(part);
   }
 
@@ -320,7 +339,8 @@ private:
 
   /// Without the last chunk, a reader can tell that the body is incomplete.
   void end_stream(bool is_complete) {
-    send(chunked_ && is_complete ? chunk_of({}) : "", &http_connection::end);
+    const bool cuts_event = streamed_.is_event_stream() && is_within_line_;
+    send(chunked_ && is_complete && !cuts_event ? chunk_of({}) : "", &http_connection::end);
   }
 
   // -- the end ------------------------------------------------------------------------------------
@@ -335,17 +355,27 @@ private:
     if (caller_is_done || input_ended_ || list_ == &port_.streams)
       return close();
     stream_.shut_down(tcp::socket::shutdown_send);
+    // Many callers send their whole body before they read the refusal.
+    if (!request().method.empty() && !reader_->is_complete() && !port_.closed)
+      set_deadline(clock::now() + port_.limits.request_max);
+    reader_.emplace(port_.limits);
+    input_ = {};
+    account(0);
     discard_input(failed, 0);
   }
 
   /// The kernel resets a closed connection that has input, and the caller may lose the response.
-  void discard_input(error_code failed, std::size_t) {
+  void discard_input(error_code failed, std::size_t size) {
     if (failed)
       return close();
-    input_.clear();
-    stream_.socket().async_read_some(input_.prepare(large_read_bytes),
+    discarded_ += size;
+    if (discarded_ > 2 * port_.limits.body_bytes_max)
+      end_soon();
+    stream_.socket().async_read_some(input_.prepare(small_read_bytes),
                                      then(&http_connection::discard_input));
   }
+
+  void end_soon() { set_deadline(std::min(deadline_, clock::now() + 2 * grace)); }
 
   void close() {
     if (std::exchange(phase_, phase::closed) == phase::closed)
@@ -356,6 +386,8 @@ private:
     account(0);
     --port_.counters.connections;
     std::exchange(list_, nullptr)->erase(place_); // the caller of this function is another owner
+    if (port_.on_next_close)
+      std::exchange(port_.on_next_close, nullptr)();
     port_.check_for_end();
   }
 
@@ -402,14 +434,17 @@ private:
 
   /// Records that the connection buffers `size` bytes. Returns false if the port has no space.
   bool account(std::size_t size) {
-    port_.buffered_bytes = port_.buffered_bytes - std::exchange(accounted_, size) + size;
-    return size <= small_bytes || port_.buffered_bytes <= port_.limits.buffered_bytes_max;
+    pool_->bytes -= std::exchange(accounted_, size);
+    pool_ = reader_->has_head() ? &port_.messages : &port_.heads;
+    pool_->bytes += size;
+    return size <= small_bytes || pool_->bytes <= pool_->bytes_max;
   }
 
   port_state& port_; ///< may be gone once the connection is closed
   port_state::connection_list* list_ = nullptr;
   port_state::connection_list::iterator place_;
-  std::size_t accounted_ = 0;
+  memory_pool* pool_ = &port_.heads;
+  std::size_t accounted_ = 0; ///< bytes in `pool_`
   phase phase_ = phase::idle;
   http_stream stream_;
 
@@ -419,7 +454,8 @@ private:
 
   beast::flat_buffer input_;
   std::optional<request_reader> reader_;
-  bool input_ended_ = false; ///< the server has stopped waiting for input
+  std::size_t discarded_ = 0; ///< bytes after the last response
+  bool input_ended_ = false;  ///< the server has stopped waiting for input
 
   std::string output_;
   std::size_t sent_ = 0; ///< bytes of `output_`
@@ -428,6 +464,7 @@ private:
   http_answer streamed_;
   clock::time_point next_part_at_ = {};
   bool chunked_ = false;
+  bool is_within_line_ = false; ///< the last part has ended without a line feed
 };
 
 } // namespace understudy::web

@@ -12,6 +12,7 @@
 #include <array>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <future>
 #include <list>
 #include <memory>
@@ -21,6 +22,11 @@
 namespace understudy::web {
 
 class http_connection;
+
+struct memory_pool {
+  std::size_t bytes_max;
+  std::size_t bytes = 0;
+};
 
 struct port_state {
   using clock = std::chrono::steady_clock;
@@ -34,6 +40,8 @@ struct port_state {
   http_server::answerer answer = {};
   http_server::trouble_listener trouble = {};
   http_server::certificate_source certificate = {};
+  http_server::upload_check check_upload = {};
+  http_server::cluster_source cluster = {};
   cors_rules origins = {};
 
   // Each open connection is in one of these lists, oldest first.
@@ -42,13 +50,18 @@ struct port_state {
   connection_list extra = {};     ///< beyond `connections_max`
   connection_list displaced = {}; ///< beyond `extra_max`; they close without waiting for the caller
 
-  std::size_t buffered_bytes = 0;
+  memory_pool messages{limits.buffered_bytes_max};
+  /// Incomplete headers have their own space, because their callers have not shown a token yet.
+  memory_pool heads{limits.buffered_bytes_max / 8};
+  std::function<void()> on_next_close = {};
   bool draining = false;
   bool closed = false;
   std::promise<void> ended = {};                     ///< the port is closed, and has no connection
   std::array<clock::time_point, 3> complain_at = {}; ///< by `http_shortage`
 
-  [[nodiscard]] bool has_space() const { return regular.size() < limits.connections_max; }
+  [[nodiscard]] bool has_space_for(int socket) const {
+    return regular.size() < limits.connections_max && std::cmp_less(socket, limits.descriptor_end);
+  }
 
   /// Call it when the port closes, and after each connection that ends.
   void check_for_end() {
@@ -69,10 +82,15 @@ struct port_state {
   }
 
   [[nodiscard]] std::string reason(http_shortage of) const {
+    if (of == http_shortage::connections && regular.size() < limits.connections_max
+        && limits.descriptor_end != SIZE_MAX)
+      return "the process is near its limit of open files";
     if (of == http_shortage::connections)
       return "the port already serves " + std::to_string(limits.connections_max) + " connections";
     if (of == http_shortage::streams)
       return "the node already serves " + std::to_string(limits.streams_max) + " streams";
+    if (messages.bytes <= messages.bytes_max)
+      return "incomplete headers already use " + std::to_string(heads.bytes_max) + " bytes";
     return "open requests and responses already use " + std::to_string(limits.buffered_bytes_max)
            + " bytes";
   }

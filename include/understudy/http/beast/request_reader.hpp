@@ -93,7 +93,8 @@ private:
     if (!refusal_)
       check_headers();
     wants_close_ = !refusal_ && !keep_alive(); // a trailer cannot change it
-    head_bytes_ = used + request_.headers.size() * sizeof(name_value);
+    head_bytes_
+        = used + (request_.headers.capacity() + request_.query.capacity()) * sizeof(name_value);
     eager(true);
     return used;
   }

@@ -7,6 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <memory>
@@ -67,6 +68,19 @@ public:
     return ::poll(&state, 1, 0) == 1;
   }
 
+  /// Makes the kernel break the connection once the peer's host has taken nothing for 18 seconds.
+  void detect_silence() {
+    if (std::exchange(detects_silence_, true))
+      return;
+    set_option(IPPROTO_TCP, TCP_KEEPIDLE, 9);
+    set_option(IPPROTO_TCP, TCP_KEEPINTVL, 3);
+    set_option(IPPROTO_TCP, TCP_USER_TIMEOUT, 18'000);
+    set_option(SOL_SOCKET, SO_KEEPALIVE, 1);
+  }
+
+  /// Limits the unsent data in the kernel, which otherwise takes megabytes for a stuck reader.
+  void limit_unsent() { set_option(IPPROTO_TCP, TCP_NOTSENT_LOWAT, 128 << 10); }
+
   void shut_down(tcp::socket::shutdown_type direction) {
     error_code ignored; // the next operation reports a broken connection
     socket_.shutdown(direction, ignored);
@@ -79,8 +93,13 @@ public:
   }
 
 private:
+  void set_option(int level, int name, int value) {
+    ::setsockopt(socket_.native_handle(), level, name, &value, sizeof value);
+  }
+
   tcp::socket socket_;
   std::unique_ptr<asio::ssl::stream<tcp::socket&>> tls_;
+  bool detects_silence_ = false;
 };
 
 } // namespace understudy::web
