@@ -17,6 +17,7 @@
 #include <concepts>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -88,6 +89,8 @@ private:
   static constexpr std::size_t small_reply_bytes = 256;
   /// The rest of the default `session_bytes_max`.
   static constexpr std::size_t large_replies_bytes = 768 << 10;
+  /// Space for the replies to the open reads of one consistency. Each may be a whole value.
+  static constexpr std::size_t open_reads_bytes = 256 * key_value::value_bytes_max;
 
   /// Passes a typed reply on as a `store_reply`.
   struct widened {
@@ -167,41 +170,68 @@ private:
                               || std::holds_alternative<job_queue::claim_many>(what)
                           ? reply_budget::lane::claims
                           : reply_budget::lane::transactions;
-    const auto alarm = std::make_shared<io_loop::timer>();
-    auto begin = [this, what = std::move(what), bytes, alarm, then,
-                  until = clock::now() + limit]() mutable {
-      loop_.cancel(*alarm);
-      const auto finish = [weak = std::weak_ptr{budget_}, bytes, then](answer_of<store_reply> got) {
-        if (const auto budget = weak.lock())
-          budget->release(bytes);
-        then(std::move(got));
-      };
-      submit_now(std::move(what), {}, std::max<interval>(until - clock::now(), interval{1}),
-                 {finish});
+    within(budget_, lane, bytes, limit, std::move(then),
+           [this, what = std::move(what)](interval left, taker<store_reply> finish) mutable {
+             submit_now(std::move(what), {}, left, {std::move(finish)});
+           });
+  }
+
+  /// Calls `begin(remaining time, taker)` once `budget` has space, and holds that until the reply.
+  template <class Begin>
+  void within(const std::shared_ptr<reply_budget>& budget, reply_budget::lane lane,
+              std::size_t bytes, interval limit, taker<store_reply> then, Begin begin) {
+    auto finish = [weak = std::weak_ptr{budget}, bytes, then](answer_of<store_reply> got) {
+      if (const auto space = weak.lock())
+        space->release(bytes);
+      then(std::move(got));
     };
-    const auto place = budget_->add(lane, bytes, std::move(begin));
-    *alarm = loop_.after(limit, [weak = std::weak_ptr{budget_}, place, then] {
-      if (const auto budget = weak.lock(); budget && budget->withdraw(place))
+    if (budget->try_take(bytes))
+      return begin(limit, std::move(finish));
+    const auto alarm = std::make_shared<io_loop::timer>();
+    const auto place = budget->add(
+        lane, bytes,
+        [this, alarm, begin = std::move(begin), finish = std::move(finish),
+         until = clock::now() + limit]() mutable {
+          loop_.cancel(*alarm);
+          begin(std::max<interval>(until - clock::now(), interval{1}), std::move(finish));
+        });
+    *alarm = loop_.after(limit, [weak = std::weak_ptr{budget}, place, then = std::move(then)] {
+      if (const auto space = weak.lock(); space && space->withdraw(place))
         then(understudy::fail(understudy::errc::overloaded,
-                              "too many transactions and claims are open at this node"));
+                              place.second == reply_budget::lane::reads
+                                  ? "too many reads are open at this node"
+                                  : "too many transactions and claims are open at this node"));
     });
-    budget_->advance();
+    budget->advance();
   }
 
   void query_any(const store_query& what, const understudy::read_options& how, interval limit,
                  taker<store_reply> then) override {
+    // The metrics read the size. If the node's actors are stuck, they do not enforce `limit`.
+    if (std::holds_alternative<key_value::size>(what))
+      return query_now(
+          what, how, limit,
+          loop_.within<answer_of<store_reply>>(
+              limit + std::chrono::milliseconds{100},
+              understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
+              std::move(then)));
+    auto& budget = read_budgets_[how.consistency]; // local reads never wait for a leader
+    if (!budget)
+      budget = std::make_shared<reply_budget>(open_reads_bytes);
+    within(budget, reply_budget::lane::reads, key_value::value_bytes_max, limit, std::move(then),
+           [this, what, how](interval left, taker<store_reply> finish) {
+             query_now(what, how, left, std::move(finish));
+           });
+  }
+
+  void query_now(const store_query& what, const understudy::read_options& how, interval limit,
+                 taker<store_reply> then) {
     const auto send = [&]<class Q>(const Q& asked) {
       if constexpr (understudy::query_of<for_member<Q>, store_machine>)
         calls_.query_with_receipt(for_member<Q>{asked}, how, limit).then(widened{std::move(then)});
       else
         then(unsupported());
     };
-    // The metrics read the size. If the node's actors are stuck, they do not enforce `limit`.
-    if (std::holds_alternative<key_value::size>(what))
-      then = loop_.within<answer_of<store_reply>>(
-          limit + std::chrono::milliseconds{100},
-          understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
-          std::move(then));
     std::visit(send, what);
   }
 
@@ -241,6 +271,7 @@ private:
   understudy::async_node<store_machine> calls_;
   io_loop& loop_;
   std::shared_ptr<reply_budget> budget_ = std::make_shared<reply_budget>(large_replies_bytes);
+  std::map<understudy::consistency, std::shared_ptr<reply_budget>> read_budgets_;
 };
 
 } // namespace node_program

@@ -6,6 +6,8 @@
 ///
 /// All callers without a session of their own share the node's session. It stores each reply until
 /// the node has received it. A command whose reply does not fit ends with `reply_too_large`.
+///
+/// Reads have budgets too, because their replies use memory before the server can count them.
 
 #include <algorithm>
 #include <cstddef>
@@ -20,10 +22,17 @@ namespace node_program {
 /// one lane keep their order, and the lanes take turns.
 class reply_budget {
 public:
-  enum class lane : std::uint8_t { transactions, claims };
+  enum class lane : std::uint8_t { transactions, claims, reads };
   using place = std::pair<std::uint64_t, lane>; ///< ordered by the turn
 
   explicit reply_budget(std::size_t bytes) : free_{bytes} {}
+
+  /// Takes space at once, unless it is missing or others wait for it.
+  [[nodiscard]] bool try_take(std::size_t bytes) {
+    const bool fits = line_.empty() && bytes <= free_;
+    free_ -= fits ? bytes : 0;
+    return fits;
+  }
 
   /// Adds a command to the line. Call `advance` next. `bytes` must not exceed the whole budget.
   [[nodiscard]] place add(lane in, std::size_t bytes, std::function<void()> begin) {
