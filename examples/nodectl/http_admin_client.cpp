@@ -141,7 +141,7 @@ private:
   }
 
   asio::io_context context_{1};
-  understudy::web::http_stream stream_{tcp::socket{context_}};
+  understudy::web::http_stream stream_{context_};
   std::size_t transferred_ = 0; ///< by the last operation
 };
 

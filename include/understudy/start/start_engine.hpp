@@ -165,10 +165,12 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->detaches = threads.detaches();
   shared->views = lives->views();
   shared->service = kind.service;
-  shared->board.begin(self.id, {.begun = system.clock().now(),
-                                .name = self.name,
-                                .pages = options.pages,
-                                .zone = self.zone});
+  status_notes first; // g++ 12 warns wrongly about an initializer here
+  first.begun = system.clock().now();
+  first.name = self.name;
+  first.pages = options.pages;
+  first.zone = self.zone;
+  shared->board.begin(self.id, std::move(first));
   shared->exits.then([lives] { lives->ended(); });
   node_actors all{
       system,

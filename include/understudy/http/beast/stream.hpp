@@ -4,6 +4,7 @@
 /// \file
 /// A TCP connection with or without TLS, for the server and for nodectl.
 
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
@@ -23,6 +24,7 @@ using tcp = asio::ip::tcp;
 class http_stream {
 public:
   explicit http_stream(tcp::socket socket) : socket_{std::move(socket)} {}
+  explicit http_stream(asio::io_context& context) : socket_{context} {}
   http_stream(const http_stream&) = delete;
   http_stream& operator=(const http_stream&) = delete;
 
