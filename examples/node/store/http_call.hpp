@@ -57,21 +57,19 @@ struct api_state {
   return answer;
 }
 
-/// Returns the fields with which the response to each successful write begins.
-[[nodiscard]] inline nlohmann::ordered_json result_fields(verdict how,
-                                                          const understudy::receipt& receipt) {
-  return {{"result", to_string(how)}, {"index", receipt.index.value}, {"copies", receipt.copies}};
-}
-
-/// Returns the response to a write. After a success it includes `fields`.
+/// Returns the response to a write. A success includes `fields`, and `result` in place of `how`.
 [[nodiscard]] inline http_answer write_answer(verdict how, const understudy::receipt& receipt,
-                                              const nlohmann::ordered_json& fields = {}) {
+                                              const nlohmann::ordered_json& fields = {},
+                                              std::string_view result = {}) {
   if (!is_done(how))
     return error_answer(to_string(how));
-  auto body = result_fields(how, receipt);
-  if (!fields.is_null())
-    body.update(fields);
-  return {.status = how == verdict::created ? 201 : 200, .body = dump(body)};
+  // A tree of JSON would cost each write a dozen allocations.
+  std::string body = "{\n  \"result\": \"";
+  body.append(result.empty() ? to_string(how) : result);
+  body.append("\",\n  \"index\": ").append(std::to_string(receipt.index.value));
+  body.append(",\n  \"copies\": ").append(std::to_string(receipt.copies));
+  body.append(fields.is_null() ? "\n}\n" : ',' + dump(fields).substr(1));
+  return {.status = how == verdict::created ? 201 : 200, .body = std::move(body)};
 }
 
 [[nodiscard]] inline http_answer with_index(http_answer answer, understudy::log_index index) {

@@ -31,7 +31,7 @@ using understudy::structures::jobs_changed;
 [[nodiscard]] inline http_answer push_answer(const understudy::structures::enqueued& done,
                                              const receipt& at) {
   return write_answer(done.is_new ? verdict::created : verdict::done, at,
-                      {{"result", result_of(done)}, {"job", std::to_string(done.id.value)}});
+                      {{"job", std::to_string(done.id.value)}}, result_of(done));
 }
 
 /// Uses the command of table version 4 if that suffices.

@@ -205,10 +205,18 @@ private:
     arrived_.clear();
   }
 
-  /// Sets the newest future first. A thread waits for its oldest future, so it wakes only once.
+  /// Sets the newest future first. A thread waits for its oldest future, so it wakes once a group.
   void set_futures() {
     for (; !futures_.empty(); futures_.pop_back())
       futures_.back().first.answer(std::move(futures_.back().second));
+  }
+
+  /// Sets futures in groups, so that their threads work while this actor sets the later ones.
+  void add_future(call_slot&& slot, expected<reply>&& result) {
+    constexpr std::size_t group_size = 32;
+    if (futures_.size() == group_size)
+      set_futures();
+    futures_.emplace_back(std::move(slot), std::move(result));
   }
 
   void settled() override {
@@ -269,7 +277,7 @@ private:
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies.answer(this->system(), std::move(slot), std::move(answer->result));
     else if (slot.has_future())
-      futures_.emplace_back(std::move(slot), std::move(answer->result));
+      add_future(std::move(slot), std::move(answer->result));
     else
       slot.answer(std::move(answer->result));
     return true;

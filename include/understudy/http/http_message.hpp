@@ -7,7 +7,6 @@
 /// An API takes a request and a callback for its response. So tests can call it without a server.
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <functional>
 #include <optional>
@@ -20,8 +19,8 @@ namespace understudy::web {
 
 /// Returns true if two header names are equal, ignoring case.
 [[nodiscard]] inline bool same_header(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
+  return std::ranges::equal(a, b, {}, lower, lower);
 }
 
 using name_value = std::pair<std::string, std::string>;

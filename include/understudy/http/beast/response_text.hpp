@@ -42,7 +42,7 @@ struct response_framing {
   namespace http = boost::beast::http;
   const auto reason = http::obsolete_reason(static_cast<http::status>(what.status));
   std::string text;
-  text.reserve(256 + what.body.size());
+  text.reserve(384 + what.body.size());
   text.append("HTTP/1.1 ").append(std::to_string(what.status)).append(" ");
   text.append(reason.data(), reason.size()).append("\r\n");
   const auto add = [&](std::string_view name, std::string_view value) {
