@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/node.hpp>
+#include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/tcp_network.hpp>
 
 #include <caf/io/broker.hpp>
@@ -14,7 +15,9 @@
 #include <chrono>
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <future>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -244,6 +247,59 @@ TEST_CASE("an actor system ends while its nodes stop") {
     if (i % 2 == 0)
       static_cast<void>(a->submit(ledger::book{1}));
   }
+}
+
+namespace {
+
+struct bare_loop {
+  /// Waits until `done` is set.
+  void wait() { REQUIRE(done.get_future().wait_for(patience) == std::future_status::ready); }
+
+  std::promise<void> done;
+  std::vector<int> seen;
+  std::function<void()> busy;
+  networked_config config;
+  caf::actor_system system{config};
+  understudy::detail::event_loop& loop = understudy::detail::event_loop::of(system);
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(bare_loop, "timers ring in order and never early, even beside endless jobs") {
+  busy = [this] { seen.size() < 4 ? loop.post(busy) : done.set_value(); };
+  loop.post([this] {
+    const auto now = instant::clock::now();
+    for (const int ms : {3'600'000, 20, -5, 30, 10})
+      understudy::detail::alarm_clock::of_thread->call_at(now + ms * 1ms, [=, this] {
+        seen.push_back(instant::clock::now() >= now + ms * 1ms ? ms : 0);
+      });
+    busy();
+  });
+  wait();
+  CHECK(seen == std::vector{-5, 10, 20, 30});
+}
+
+TEST_CASE_FIXTURE(bare_loop, "each job of another thread runs, whether the loop sleeps or polls") {
+  std::shared_ptr<polling_rule> rule;
+  for (int i = 0; i < 2'000; ++i) {
+    const auto ran = std::make_shared<std::promise<void>>();
+    const auto result = ran->get_future();
+    loop.post([&, i, ran] {
+      rule = i % 200 < 100 ? loop.begin_polling(10us) : nullptr;
+      ran->set_value();
+    });
+    REQUIRE(result.wait_for(patience) == std::future_status::ready);
+  }
+}
+
+TEST_CASE_FIXTURE(bare_loop, "the users of a loop share its polling, which ends with the last") {
+  loop.post([this] {
+    const auto first = loop.begin_polling(100us);
+    CHECK(loop.begin_polling(50us) == first);
+    CHECK(first.use_count() == 1);
+    done.set_value();
+  });
+  wait();
 }
 
 } // namespace event_loop_test

@@ -8,11 +8,18 @@
 /// would delay heartbeats, and a handler that waits for a call would wait forever.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/core/polling_rule.hpp>
+#include <understudy/transport/loop_jobs.hpp>
+#include <understudy/transport/loop_timers.hpp>
 #include <understudy/transport/single_read_scribe.hpp>
 
 #include <caf/io/broker.hpp>
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/default_multiplexer.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
 #if UNDERSTUDY_CAF_1
 #include <caf/thread_owner.hpp>
 #endif
@@ -50,7 +57,7 @@ public:
 #if UNDERSTUDY_CAF_1
   explicit event_loop(caf::actor_system& in)
       : default_multiplexer{in},
-        thread_{in.launch_thread(thread_name, caf::thread_owner::other, [this] { run(); })} {
+        thread_{in.launch_thread(thread_name, caf::thread_owner::other, [this] { serve(); })} {
     thread_id(thread_.get_id());
   }
 #else
@@ -65,7 +72,11 @@ public:
 
   /// Waits until the last socket is closed.
   ~event_loop() override {
-    keeps_running_.reset();
+    post([this] {
+      timers_.stop();
+      jobs_.stop();
+      keeps_running_.reset();
+    });
     thread_.join();
   }
 
@@ -74,19 +85,88 @@ public:
     return caf::make_counted<single_read_scribe>(*this, connected);
   }
 
+  /// Makes the loop poll while the result has an owner. The first owner sets the limit. Call it in
+  /// the thread of the loop, and report the events of sockets to the result.
+  [[nodiscard]] std::shared_ptr<polling_rule> begin_polling(interval limit) {
+    auto rule = polling_.lock();
+    if (!rule)
+      polling_ = rule = std::make_shared<polling_rule>(limit);
+    return rule;
+  }
+
+#if UNDERSTUDY_CAF_EVENTS
+  void schedule(caf::resumable_ptr job, std::uint64_t) override { queue(std::move(job)); }
+#elif UNDERSTUDY_CAF_1
+  void schedule(caf::resumable* job) override {
+    is_for_loop(*job) ? queue({job, false}) : default_multiplexer::schedule(job);
+  }
+#else
+  void exec_later(caf::resumable* job) override {
+    is_for_loop(*job) ? queue({job, false}) : default_multiplexer::exec_later(job);
+  }
+#endif
+
 private:
   static constexpr const char* thread_name = "understudy.loop";
+  /// Time after which the loop looks at its sockets, although more jobs wait.
+  static constexpr interval turn_max = std::chrono::microseconds{100};
+
+#if !UNDERSTUDY_CAF_EVENTS
+  [[nodiscard]] static bool is_for_loop(const caf::resumable& job) {
+    return job.subtype() == caf::resumable::io_actor
+           || job.subtype() == caf::resumable::function_object;
+  }
+#endif
+
+  void queue(loop_jobs::job next) {
+    jobs_.add(std::move(next), alarm_clock::of_thread == &timers_);
+  }
+
+  void serve() {
+    alarm_clock::of_thread = &timers_;
+    for (;;) {
+      const auto rule = polling_.lock();
+      const bool is_idle = run_jobs(rule.get());
+      if (num_socket_handlers() == 0)
+        return;
+      const bool polls = is_idle && rule && rule->polls(instant::clock::now());
+      if (polls)
+        std::this_thread::yield();
+      poll_once(is_idle && !polls && jobs_.allow_sleep());
+    }
+  }
+
+  /// Runs rounds of jobs, so that a command passes several actors without a system call. Returns
+  /// true if no job is left.
+  bool run_jobs(polling_rule* rule) {
+    const auto begun = instant::clock::now();
+    while (jobs_.take(round_)) {
+      if (rule)
+        rule->found_work(begun);
+      for (auto& job : round_)
+        resume(std::move(job));
+      round_.clear();
+      handle_internal_events();
+      if (instant::clock::now() - begun >= turn_max)
+        return false;
+    }
+    return true;
+  }
 
 #if !UNDERSTUDY_CAF_1
   void run_as_thread_of(caf::actor_system& in) {
     CAF_SET_LOGGER_SYS(&in);
     ::pthread_setname_np(::pthread_self(), thread_name);
     in.thread_started();
-    run();
+    serve();
     in.thread_terminates();
   }
 #endif
 
+  loop_jobs jobs_{*this};
+  loop_timers timers_{*this};
+  std::vector<loop_jobs::job> round_;
+  std::weak_ptr<polling_rule> polling_;
   supervisor_ptr keeps_running_ = make_supervisor();
   std::thread thread_;
 };

@@ -8,6 +8,7 @@
 /// The broker does not use CAF's network protocol, and publishes no actor. It passes raw bytes to
 /// the switchboard, which validates and decodes them (T1-T3).
 
+#include <understudy/actors/shell/alarm_clock.hpp>
 #include <understudy/actors/shell/control.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/network.hpp>
@@ -19,6 +20,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/core/polling_rule.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/protocol/endpoint.hpp>
@@ -31,7 +33,6 @@
 #include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
-#include <understudy/transport/loop_poller.hpp>
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/seed_name.hpp>
 #include <understudy/transport/socket_table.hpp>
@@ -126,7 +127,8 @@ private:
     shared_->exits.enter();
     receivers_ = std::move(to.receivers);
     if (parts_.poll_limit > interval{0})
-      poller_ = loop_poller::of(detail::loop_of(*self_), parts_.poll_limit);
+      polling_ = static_cast<detail::event_loop&>(detail::loop_of(*self_))
+                     .begin_polling(parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
         notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
@@ -142,8 +144,8 @@ private:
   template <class Step> void use(Step step) {
     if (is_deaf())
       return;
-    if (poller_)
-      poller_->worked();
+    if (polling_)
+      polling_->found_work(now());
     outbox out;
     const auto [confirmed, led_from] = shared_->board.confirmed();
     parts_.switchboard.records().confirm_own(confirmed, led_from);
@@ -362,13 +364,13 @@ private:
     if (!when || (alarm_ && *alarm_ <= *when))
       return;
     alarm_ = when;
-    post_to_self_at(*self_, *when, exchange_news{exchange_alarm{*when}});
+    detail::set_alarm(*self_, *when, exchange_news{exchange_alarm{*when}});
   }
 
   caf::io::broker* self_;
   exchange_parts parts_;
   socket_table sockets_;
-  std::shared_ptr<loop_poller> poller_;
+  std::shared_ptr<polling_rule> polling_;
   detail::record_writer records_{parts_.store_records};
   std::shared_ptr<node_context> shared_;
   member_actors receivers_;

@@ -11,9 +11,6 @@
 
 namespace understudy {
 
-/// Set when the event loop of this thread has done any work. transport/loop_poller.hpp clears it.
-inline thread_local bool loop_has_worked = false;
-
 /// An `Actor` that runs on an event loop: in the thread that serves the sockets, as CAF's brokers
 /// do. Messages between actors of one loop wake no thread.
 ///
@@ -33,7 +30,6 @@ public:
   actor_runner* pinned_scheduler() const noexcept override { return loop_; }
 
   void resume(actor_runner* by, std::uint64_t event) override {
-    loop_has_worked = true;
     auto& messages = static_cast<detail::rationed_mailbox&>(this->mailbox());
     messages.begin_run(messages_max);
     Actor::resume(by, event);
@@ -54,7 +50,6 @@ public:
   caf::resumable::subtype_t subtype() const noexcept override { return caf::resumable::io_actor; }
 
   caf::resumable::resume_result resume(actor_runner* by, std::size_t limit) override {
-    loop_has_worked = true;
     return Actor::resume(by, std::min(limit, messages_max));
   }
 #endif

@@ -16,6 +16,7 @@
 /// then, and would lose its notices, such as a write to the disk. So until `begin_work` it drops
 /// letters, which may always be lost, and keeps notices for later.
 
+#include <understudy/actors/shell/alarm_clock.hpp>
 #include <understudy/actors/shell/batch_output.hpp>
 #include <understudy/actors/shell/control.hpp>
 #include <understudy/actors/shell/message_types.hpp>
@@ -263,7 +264,7 @@ private:
     if (!next || (!timers_.empty() && timers_.back() <= *next))
       return;
     timers_.push_back(*next);
-    post_to_self_at(self_, *next, shell_control{timer_due{}});
+    detail::set_alarm(self_, *next, shell_control{timer_due{}});
   }
 
   // -- everything else ----------------------------------------------------------------------------
