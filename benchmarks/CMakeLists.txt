@@ -9,8 +9,8 @@ set(benchmarks_of_processes large_data_bench processes_bench)
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench singleton_bench step_in_bench structures_bench
-  view_bench ${benchmarks_of_processes})
+  durable_bench embedded_bench in_process_bench named_bench singleton_bench step_in_bench
+  structures_bench view_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)

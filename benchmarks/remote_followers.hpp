@@ -39,7 +39,10 @@ namespace benchmarks {
 /// process has threads, because it is forked.
 template <understudy::state_machine M> class remote_follower {
 public:
-  explicit remote_follower(understudy::node_options options) {
+  /// Runs in that process, beside its node.
+  using application = void (*)(const understudy::node<M>&);
+
+  explicit remote_follower(understudy::node_options options, application beside = nullptr) {
     std::array<int, 2> ends{};
     if (::pipe(ends.data()) != 0)
       throw std::runtime_error{"no pipe for a follower"};
@@ -50,7 +53,7 @@ public:
       throw std::runtime_error{"a follower cannot be forked"};
     if (process_ == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-      run(seed.get(), std::move(options));
+      run(seed.get(), std::move(options), beside);
     }
   }
   remote_follower(const remote_follower&) = delete;
@@ -68,7 +71,8 @@ public:
   }
 
 private:
-  [[noreturn]] static void run(int from, understudy::node_options options) noexcept {
+  [[noreturn]] static void run(int from, understudy::node_options options,
+                               application beside) noexcept {
     try {
       std::array<char, 1'024> text{};
       if (::read(from, text.data(), text.size() - 1) <= 0)
@@ -76,9 +80,13 @@ private:
       std::size_t end = 0;
       const understudy::member_id id{std::stoull(text.data(), &end)};
       understudy::networked_config config;
+      if (beside)
+        config.share_work();
       caf::actor_system system{config};
       options.seeds = {{id, text.data() + end + 1}};
       const auto node = checked(understudy::spawn_node<M>(system, std::move(options)));
+      if (beside)
+        beside(node);
       while (true)
         ::pause();
     } catch (const std::exception& e) {

@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} failed jobs. List them, and revive or purge them."
 
+      - alert: UnderstudyMessagesSetAside
+        expr: max by (job, member) (understudy_structure_used{resource="set_aside"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has set aside {{ $value }} messages of named actors. List them, and revive or erase them."
+
       - alert: UnderstudyLimitNear
         expr: max by (job, member, structure, resource) (understudy_structure_used / understudy_structure_limit) > 0.8
         for: 5m

@@ -15,6 +15,7 @@
 /// Link `understudy::compiled_service`, or `understudy::service` for headers only.
 
 #include <understudy/core/seam.hpp>
+#include <understudy/observe/metric.hpp>
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/application.hpp>
 #include <understudy/service/service_options.hpp>
@@ -24,13 +25,15 @@
 #include <memory>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
 /// A node that is ready. It is valid during the function that `run_service` calls with it.
 template <state_machine M> class service {
 public:
-  explicit service(detail::application_run& run) : run_{&run} {}
+  service(detail::application_run& run, detail::kept_metrics& metrics)
+      : run_{&run}, metrics_{&metrics} {}
 
   [[nodiscard]] understudy::node<M> node() const { return understudy::node<M>{run_->body}; }
   [[nodiscard]] caf::actor_system& system() const { return run_->body->system; }
@@ -47,10 +50,17 @@ public:
     return actor;
   }
 
-  /// Keeps an object, such as a `singleton`, until the node has stopped.
+  /// Keeps an object, such as a `singleton`, until the node has stopped. If the object has
+  /// `metrics()`, the thread of the ports calls that for `/metrics`.
   template <class T> T& keep(T object) {
     const auto kept = std::make_shared<T>(std::move(object));
     run_->kept.push_back(kept);
+    if constexpr (requires { std::vector<metric>{kept->metrics()}; }) {
+      const auto read
+          = std::make_shared<detail::kept_metrics::reader>([kept] { return kept->metrics(); });
+      run_->kept.push_back(read);
+      metrics_->add(read);
+    }
     return *kept;
   }
 
@@ -60,6 +70,7 @@ public:
 
 private:
   detail::application_run* run_;
+  detail::kept_metrics* metrics_;
 };
 
 /// Starts the application's actors. It should return soon, because its thread handles the signals.
@@ -75,14 +86,16 @@ namespace detail {
 
 template <class M>
 [[nodiscard]] application application_of(const M& first, const service_starter<M>& start) {
+  const auto metrics = std::make_shared<kept_metrics>();
   return {[&first] {
             return hosted_machine{make_port(first), machine_handlers<M>,
                                   spawn_keeper<machine_keeper<M>>};
           },
-          [&start](application_run& run) {
-            if (service<M> here{run}; start)
+          [&start, metrics](application_run& run) {
+            if (service<M> here{run, *metrics}; start)
               start(here);
-          }};
+          },
+          metrics};
 }
 
 } // namespace detail

@@ -3,7 +3,7 @@
 include(compatibility/outputs.cmake)
 understudy_glob(examples ../examples *.cpp)
 # These need arguments.
-list(REMOVE_ITEM examples cluster_demo.cpp job_service.cpp node.cpp nodectl.cpp)
+list(REMOVE_ITEM examples bank.cpp cluster_demo.cpp job_service.cpp node.cpp nodectl.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   if(TARGET ${name})

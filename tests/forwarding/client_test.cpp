@@ -265,6 +265,15 @@ TEST_CASE("nodes that all fail are asked on at a bounded pace") {
   CHECK(attempts <= 40);
 }
 
+TEST_CASE("a session query that waits for a future entry pauses no other call") {
+  fixture f{.nodes = {a}};
+  f.call(1, query{.consistency = consistency::session, .at_least = {9}}, 100ms);
+  CHECK(f.sent().first == a);
+  f.pass(100ms);
+  f.call(2, query{});
+  CHECK(f.sent().first == a);
+}
+
 TEST_CASE("a client may begin with any node") {
   std::set<member_id> first;
   for (std::uint64_t seed = 0; seed < 50; ++seed)

@@ -313,6 +313,20 @@ tests:
               summary: The node certificate of a has -2 days left. Renew and reload it.
       - {alertname: UnderstudyCertificateExpiring, eval_time: 3m, exp_alerts: []}
 
+  - name: messages that are set aside fire once for all nodes
+    interval: 1m
+    input_series:
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="set_aside"}', values: 0 2x5}
+      - {series: 'understudy_structure_used{job="understudy",instance="b",structure="mailboxes",resource="set_aside"}', values: 0 2x5}
+    alert_rule_test:
+      - {alertname: UnderstudyMessagesSetAside, eval_time: 1m, exp_alerts: []}
+      - alertname: UnderstudyMessagesSetAside
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy has set aside 2 messages of named actors. List them, and revive or erase them.
+
   - name: failed jobs and a near limit each fire once for all nodes
     interval: 1m
     input_series:

@@ -8,10 +8,10 @@
 /// UNDERSTUDY_MESSAGES_OF(shop_messages, shop, tick)
 /// \endcode
 ///
-/// `name` is a unique identifier. Each further argument is a state machine, a structure, or a
-/// single type. A combined machine stands for its members too. Types that already have an id keep
-/// it. So lines that share a type must have the same order in all files, and follow
-/// `UNDERSTUDY_MESSAGES`.
+/// `name` is a unique identifier. Each further argument is a state machine, a structure, a kind of
+/// named actors, or a single type. A combined machine stands for its members too. Types that
+/// already have an id keep it. So lines that share a type must have the same order in all files,
+/// and follow `UNDERSTUDY_MESSAGES`.
 
 #include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
@@ -32,8 +32,16 @@ template <class... Ts> struct message_list : type_list<Ts...> {
   }
 };
 
+/// A message of a named actor may have no reply.
+template <class R> constexpr auto reply_list() {
+  if constexpr (requires { requires !std::is_void_v<typename R::reply>; })
+    return message_list<typename R::reply>{};
+  else
+    return message_list<>{};
+}
+
 template <template <class...> class List, class... Rs> constexpr auto with_replies(List<Rs...>) {
-  return message_list<Rs..., typename Rs::reply...>{};
+  return (message_list<Rs...>{} + ... + reply_list<Rs>());
 }
 
 template <class M> constexpr auto requests_and_replies() {
@@ -56,6 +64,8 @@ template <class T> constexpr auto messages_of() {
       }(typename T::client_messages{});
     else
       return own;
+  } else if constexpr (requires { T::kind_name; }) {
+    return with_replies(typename T::messages{}) + message_list<T>{};
   } else {
     return message_list<T>{};
   }

@@ -28,7 +28,7 @@ struct lease_link {
   std::weak_ptr<lease_handler> handler = {};
   holder_id who = {};
 
-  // Only the order may call the next three functions, in the keeper's thread.
+  // Only the order may call the next four functions, in the keeper's thread.
 
   /// Sends a command or a query. `then` runs in the keeper's thread, unless the order has ended.
   template <class Structure, class Request>
@@ -44,6 +44,10 @@ struct lease_link {
 
   /// Passes the result of the open call to the order's contender.
   void take_result(const expected<lease_reply>& result) const;
+  /// Fails the open call without a command.
+  void refuse_call(const failure& why) const {
+    post_while_open([own = *this, why] { own.take_result(tl::unexpected{why}); });
+  }
   /// Runs a further order, for a lease that this order has got.
   [[nodiscard]] lease_link keep(std::shared_ptr<lease_order> order, const contender& state) const;
 

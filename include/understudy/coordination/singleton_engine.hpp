@@ -198,7 +198,8 @@ UNDERSTUDY_SEAM singleton run_singleton(caf::actor_system& system, const node_bo
   const auto manager
       = std::make_shared<singleton_manager>(system, times, std::move(lock), std::move(own));
   manager->start();
-  host.before_leave(manager->leave_task(), times.stop_limit + release_limit);
+  if (host.lives) // a client never leaves
+    host.before_leave(manager->leave_task(), times.stop_limit + release_limit);
   return singleton{manager};
 }
 

@@ -76,6 +76,8 @@ public:
         continue; // a reply to an abandoned attempt
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
         failures_ = 0;
+      else if (a.result.error().code == errc::timed_out)
+        leave_after_wait(*c, now);
       else
         leave(from, now);
       if (is_watch_miss(*c, a) && ++c->misses < known_.size()) {
@@ -143,7 +145,7 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    calls_.look_at_due(now, [&](const call& c) { leave(c.at, now); });
+    calls_.look_at_due(now, [&](const call& c) { leave_after_wait(c, now); });
     calls_.regroup();
     calls_.want_session(now);
     calls_.number_waiting(options_.window);
@@ -223,6 +225,15 @@ private:
     current_ = known_.after(node);
     if (++failures_ % known_.size() == 0)
       rests_until_ = now + options_.calls.retry_after;
+  }
+
+  /// A session query may wait for an entry that no node has yet. That must not pause other calls.
+  void leave_after_wait(const call& c, instant now) {
+    const auto* asked = std::get_if<query>(&c.body);
+    if (!asked || asked->consistency != consistency::session)
+      leave(c.at, now);
+    else if (c.at == current_ && known_.size() > 0)
+      current_ = known_.after(c.at);
   }
 
   void ask_for_members(instant now, outbox& out) {

@@ -7,9 +7,13 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/start.hpp>
+#include <understudy/observe/metric.hpp>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <utility>
 #include <vector>
 
 namespace understudy::detail {
@@ -22,9 +26,41 @@ struct application_run {
   std::vector<std::shared_ptr<void>> kept = {};
 };
 
+/// The metrics of the objects that a service keeps. Thread-safe.
+class kept_metrics {
+public:
+  using reader = std::function<std::vector<metric>()>;
+
+  /// `read` counts while its object exists.
+  void add(std::weak_ptr<const reader> read) {
+    const std::lock_guard lock{mutex_};
+    std::erase_if(readers_, [](const auto& one) { return one.expired(); });
+    readers_.push_back(std::move(read));
+  }
+
+  /// Metrics with one name become one metric.
+  void append_to(std::vector<metric>& all) {
+    const std::lock_guard lock{mutex_};
+    for (const auto& weak : readers_) {
+      const auto read = weak.lock();
+      for (auto& one : read ? (*read)() : std::vector<metric>{}) {
+        if (const auto same = std::ranges::find(all, one.name, &metric::name); same != all.end())
+          same->samples.insert(same->samples.end(), one.samples.begin(), one.samples.end());
+        else
+          all.push_back(std::move(one));
+      }
+    }
+  }
+
+private:
+  std::mutex mutex_;
+  std::vector<std::weak_ptr<const reader>> readers_;
+};
+
 struct application {
   std::function<hosted_machine()> machine = {};
   std::function<void(application_run&)> start = {};
+  std::shared_ptr<kept_metrics> metrics = nullptr;
 };
 
 } // namespace understudy::detail

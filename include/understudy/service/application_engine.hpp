@@ -78,6 +78,11 @@ UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config, service_op
                                     const application& what) {
   if (!options.verify.empty())
     return verify_backup(options.verify, what);
+  options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {
+    auto all = own ? own() : std::vector<metric>{};
+    kept->append_to(all);
+    return all;
+  };
   raise_file_limit();
   std::signal(SIGPIPE, SIG_IGN); // the node must survive if the reader of its log ends
   return static_cast<int>(web::service_process{std::move(options), what}.run(config));

@@ -59,7 +59,10 @@ template <class Structure, class Model> struct modeled : testing::tally {
 
   static constexpr interval time_step = std::chrono::milliseconds{500};
 
-  modeled() { structure.use_version(Structure::machine_version); }
+  modeled() {
+    if constexpr (version_of<Structure> > 1)
+      structure.use_version(Structure::machine_version);
+  }
 
   template <class C> typename C::reply apply(const unversioned<C>& sent, applied_at at) {
     const auto& what = sent.what;

@@ -54,7 +54,8 @@ template <class Structure> struct stepped {
   /// Replaces the state machine by one that is loaded from its snapshot.
   void reload() {
     machine = understudy::wire::decode<Structure>(understudy::wire::encode(machine).view()).value();
-    machine.use_version(version);
+    if constexpr (understudy::version_of<Structure> > 1)
+      machine.use_version(version);
   }
 
   void use_version(std::uint32_t next) { machine.use_version(version = next); }

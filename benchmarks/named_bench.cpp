@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Measures named actors beside plain commands, in alternating rounds. Three node processes on the
+// loopback interface have a host each, and the callers are in the leader's process.
+//
+//   requests/N   `of_plain` is the ratio of the rates, with N outstanding calls over 1,000 names
+//   idle_hosts/N `of_alone` compares plain commands with those of a second cluster without hosts
+//   leave        the longest wait of 64 callers while a fourth node with a host leaves
+//   idle_names   the memory of a million names beyond their states, and what still runs for them
+
+#include <understudy/named.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/counters.hpp>
+#include <understudy/understudy.hpp>
+
+#include <benchmark/benchmark.h>
+
+#include "checked.hpp"
+#include "figures.hpp"
+#include "guarded.hpp"
+#include "remote_followers.hpp"
+#include <malloc.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <mutex>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace named_bench {
+
+using namespace benchmarks;
+using namespace understudy::structures;
+using namespace std::chrono_literals;
+using clock = std::chrono::steady_clock;
+
+struct tally {
+  static constexpr std::string_view kind_name = "tally";
+  struct add {
+    using reply = std::int64_t;
+    std::int64_t by = 1;
+    template <class Archive> void serialize(Archive& archive) { archive(by); }
+  };
+  using messages = understudy::commands<add>;
+  std::int64_t sum = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(sum); }
+};
+
+struct numbers : understudy::as_member<1, counters<>, 2> {};
+struct entities : understudy::as_member<2, mailboxes> {};
+struct service : understudy::combined<service, numbers, entities> {};
+
+} // namespace named_bench
+
+UNDERSTUDY_MESSAGES_OF(named_bench_messages, named_bench::service, named_bench::tally)
+
+namespace named_bench {
+
+using service_node = understudy::node<service>;
+
+[[nodiscard]] named_host host_on(const service_node& node, const host_options& options = {}) {
+  const auto serve = [](caf::event_based_actor*, const named<tally>& me) {
+    return me.behavior([me](const tally::add& what) { return me.state().sum += what.by; });
+  };
+  return checked(
+      spawn_host(node.body().system, node.member<entities>(), {kind<tally>(serve)}, options));
+}
+
+void host_forever(const service_node& node) {
+  host_on(node).ended().wait();
+}
+
+struct followers {
+  remote_follower<service>::application beside = nullptr;
+  remote_follower<service> second{tcp_node("second", {}), beside};
+  remote_follower<service> third{tcp_node("third", {}), beside};
+};
+
+struct sharing_config : understudy::networked_config {
+  sharing_config() { share_work(); }
+};
+
+struct leader {
+  leader() = default;
+  explicit leader(followers& others) {
+    others.second.enter(node);
+    others.third.enter(node);
+    checked(node.wait_until(
+        [](const auto& now) { return now.voters.size() == 3 && now.plan_settled; }, 30s));
+  }
+  ~leader() { node.stop(); }
+
+  sharing_config config;
+  caf::actor_system system{config};
+  service_node node = checked(understudy::spawn_node<service>(
+      system, {.name = "first", .found = true, .network = understudy::over_tcp({}), .log = {}}));
+};
+
+/// Keeps `count` calls open for half a second. `call(name, then)` leads to `then(reply)`.
+template <class Call> [[nodiscard]] round_figures run_round(std::int64_t count, Call call) {
+  round_figures seen;
+  std::mutex mutex;
+  std::condition_variable ended;
+  std::atomic<std::size_t> next = 0;
+  auto open = count;
+  const auto began = clock::now();
+  const std::function<void()> send_next = [&] {
+    call(std::to_string(next++ % 1'000), [&, sent = clock::now()](const auto& reply) {
+      const auto now = clock::now();
+      std::unique_lock lock{mutex};
+      if (reply)
+        seen.waits.push_back(now - sent);
+      else if (reply.error().code != understudy::errc::overloaded) // a renewal is in the window
+        seen.why = reply.error().detail;
+      if (reply && now < began + 500ms) {
+        lock.unlock();
+        send_next();
+      } else if (--open == 0) {
+        ended.notify_one();
+      }
+    });
+  };
+  for (auto i = count; i > 0; --i)
+    send_next();
+  std::unique_lock lock{mutex};
+  ended.wait(lock, [&] { return open == 0; });
+  seen.took = clock::now() - began;
+  if (!seen.why.empty())
+    throw std::runtime_error{seen.why};
+  return seen;
+}
+
+[[nodiscard]] round_figures plain_round(const leader& at, std::int64_t count) {
+  return run_round(
+      count, [calls = at.node.member<numbers>().async({})](const std::string& name, auto then) {
+        calls.submit(counters<>::add{name}, then);
+      });
+}
+
+[[nodiscard]] round_figures named_round(const named_client& names, std::int64_t count) {
+  return run_round(count, [&](const std::string& name, auto then) {
+    names.async_request<tally>({}, name, tally::add{}).then(then);
+  });
+}
+
+void compare(benchmark::State& state, const std::string& base,
+             const std::function<round_figures()>& measured,
+             const std::function<round_figures()>& compared) {
+  measured(); // warms up, and spreads the actors
+  compared();
+  std::vector<double> rates;
+  std::vector<double> ratios;
+  for (auto round : state) {
+    rates.push_back(measured().per_second());
+    ratios.push_back(rates.back() / compared().per_second());
+    state.SetIterationTime(1 / rates.back());
+  }
+  state.counters["per_s"] = median(rates);
+  state.counters["of_" + base] = median(ratios);
+}
+
+void requests(benchmark::State& state) {
+  followers others{host_forever};
+  leader own{others};
+  const auto host = host_on(own.node);
+  const named_client names{own.system, own.node.member<entities>()};
+  compare(
+      state, "plain", [&] { return named_round(names, state.range(0)); },
+      [&] { return plain_round(own, state.range(0)); });
+}
+
+void idle_hosts(benchmark::State& state) {
+  followers hosting{host_forever};
+  followers bare;
+  const leader with{hosting};
+  const leader without{bare};
+  const auto host = host_on(with.node);
+  compare(
+      state, "alone", [&] { return plain_round(with, state.range(0)); },
+      [&] { return plain_round(without, state.range(0)); });
+}
+
+void leave(benchmark::State& state) {
+  followers others{host_forever};
+  leader own{others};
+  const auto host = host_on(own.node);
+  const named_client names{own.system, own.node.member<entities>()};
+  std::vector<milliseconds> longest;
+  for (auto round : state) {
+    sharing_config config;
+    caf::actor_system system{config};
+    auto options = tcp_node("fourth", {});
+    options.seeds = {own.node};
+    const auto fourth = checked(understudy::spawn_node<service>(system, options));
+    const auto leaving = host_on(fourth);
+    while (leaving.actors() < 200)
+      static_cast<void>(named_round(names, 64));
+    auto load = std::async(std::launch::async, [&] { return named_round(names, 64); });
+    load.wait_for(100ms);
+    checked(fourth.leave().get());
+    longest.emplace_back(std::ranges::max(load.get().waits));
+    state.SetIterationTime(seconds{longest.back()}.count());
+  }
+  state.counters["p50_ms"] = median(longest).count();
+  state.counters["max_ms"] = std::ranges::max(longest).count();
+}
+
+/// Measures a copy of the node's data, because the node's own memory includes its log.
+void idle_names(benchmark::State& state) {
+  constexpr int count = 1'000'000;
+  leader own;
+  const auto host = host_on(own.node, {.idle_limit = 100ms});
+  const named_client names{own.system, own.node.member<entities>()};
+  for (auto round : state) {
+    for (int i = 0; i < count;) {
+      std::vector<std::future<understudy::expected<std::int64_t>>> open;
+      while (open.size() < 2'000)
+        open.push_back(names.request<tally>(std::to_string(i++), tally::add{}));
+      for (auto& one : open)
+        checked(one.get());
+    }
+  }
+  std::this_thread::sleep_for(3s);
+  state.counters["actors"] = static_cast<double>(host.actors());
+  const auto snapshot
+      = understudy::wire::encode(*checked(own.node.reader()).view().member<entities>());
+  const auto before = ::mallinfo2().uordblks;
+  const auto copy = checked(understudy::wire::decode<mailboxes>(snapshot.view()));
+  state.counters["names"] = static_cast<double>(copy.query(mailboxes::get_usage{}).states);
+  state.counters["bytes_each"]
+      = static_cast<double>(::mallinfo2().uordblks - before) / count - sizeof(tally);
+}
+
+void named_actors(benchmark::State& state, void (*measure)(benchmark::State&)) {
+  guarded(state, [&] { measure(state); });
+}
+
+void in_rounds(benchmark::internal::Benchmark* of) {
+  of->Iterations(7)->UseManualTime()->Unit(benchmark::kMicrosecond);
+}
+
+BENCHMARK_CAPTURE(named_actors, requests, requests)->Arg(1)->Arg(1'024)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, idle_hosts, idle_hosts)->Arg(1)->Arg(1'024)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, leave, leave)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
+
+} // namespace named_bench

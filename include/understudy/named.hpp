@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides actors that outlive the process that runs them. docs/named-actors.md is the manual.
+
+#include <understudy/named/named_client.hpp>
+#include <understudy/named/named_host.hpp>

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Sends messages to named actors, and reads their states.
+
+#include <understudy/api/caf_errors.hpp>
+#include <understudy/api/caller.hpp>
+#include <understudy/coordination/lease_calls.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/structures/mailboxes.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+
+#include <chrono>
+#include <exception>
+#include <future>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace understudy::structures {
+
+namespace detail {
+
+/// The sender that all `named_client`s of one node or client share.
+class shared_sender;
+
+[[nodiscard]] UNDERSTUDY_SEAM std::shared_ptr<shared_sender>
+sender_for(caf::actor_system& system, const caller<mailboxes>& from);
+
+/// See `mail::sender::add`. `then` runs in the sender's thread, unless `what` is an error.
+UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
+                                 interval timeout, result_taker<bytes> then);
+
+/// A message of an actor for a name.
+struct encoded_message {
+  expected<mail::letter> what = fail(errc::rejected, "the kind has no such message");
+  expected<caf::message> (*decode)(const expected<bytes>&) = nullptr; ///< null: it has no reply
+};
+
+using message_encoder = encoded_message (*)(caf::mailbox_element&, std::string_view name);
+
+/// Returns an actor that passes its messages on to a name.
+[[nodiscard]] UNDERSTUDY_SEAM any_actor spawn_name_front(std::shared_ptr<shared_sender> by,
+                                                         std::string_view name,
+                                                         message_encoder encode, interval timeout);
+
+template <class K, class M>
+[[nodiscard]] expected<mail::letter> try_letter(std::string_view name, const M& what,
+                                                interval delay = {}) {
+  try {
+    return letter_to<K>(name, what, delay);
+  } catch (const std::exception& e) {
+    return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
+  }
+}
+
+template <class Reply> [[nodiscard]] expected<Reply> read_answer(const expected<bytes>& got) {
+  if (!got)
+    return tl::unexpected{got.error()};
+  auto value = mail::decode_answer<Reply>(*got);
+  if (!value)
+    return tl::unexpected{understudy::detail::unreadable_reply(std::move(value.error()), true)};
+  return value;
+}
+
+template <class K, class List = typename K::messages> struct kind_interface;
+template <class K, class... Ms> struct kind_interface<K, commands<Ms...>> {
+  using actor_type = caf::typed_actor<handles<mail::reply_of<Ms>, Ms>...>;
+
+  static encoded_message encode(caf::mailbox_element& message, std::string_view name) {
+    encoded_message result;
+    (encode_as<Ms>(message, name, result), ...);
+    return result;
+  }
+
+  template <class M>
+  static void encode_as(caf::mailbox_element& message, std::string_view name, encoded_message& to) {
+    if (!message.content().match_elements<M>())
+      return;
+    to.what = try_letter<K>(name, message.content().get_as<M>(0));
+    if constexpr (!std::is_void_v<mail::reply_of<M>>)
+      to.decode = [](const expected<bytes>& got) {
+        return read_answer<mail::reply_of<M>>(got).map(
+            [](mail::reply_of<M>&& value) { return caf::make_message(std::move(value)); });
+      };
+  }
+};
+
+} // namespace detail
+
+/// The handle of one name. It replies with a message's `reply`, or with an error for `as_failure`.
+template <actor_kind K> using named_actor = typename detail::kind_interface<K>::actor_type;
+
+/// Calls named actors, wherever they run. The messages of one thread or actor keep their order.
+///
+/// A client, its actors and its open messages are handles of their node or client. Every call is
+/// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
+class named_client {
+public:
+  /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine.
+  /// After `timeout` a message fails with `outcome_unknown`, or with `timed_out` if it was not
+  /// sent.
+  named_client(caf::actor_system& system, const caller<mailboxes>& from,
+               interval timeout = std::chrono::minutes{2})
+      : from_{from}, sender_{detail::sender_for(system, from)}, timeout_{timeout} {}
+
+  /// Returns a handle for `request` and `send`. It stays valid when the name moves.
+  template <actor_kind K> [[nodiscard]] named_actor<K> actor(std::string_view name) const {
+    return caf::actor_cast<named_actor<K>>(
+        detail::spawn_name_front(sender_, name, detail::kind_interface<K>::encode, timeout_));
+  }
+
+  /// Returns the reply, once it is committed with the new state.
+  template <actor_kind K, message_of<K> M>
+  [[nodiscard]] std::future<expected<mail::reply_of<M>>> request(std::string_view name,
+                                                                 const M& what) const {
+    return detail::as_future<mail::reply_of<M>>(
+        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what), true));
+  }
+
+  template <actor_kind K, message_of<K> M>
+  auto async_request(executor on, std::string_view name, const M& what) const {
+    return detail::as_deferred<mail::reply_of<M>>(
+        std::move(on), sending<mail::reply_of<M>>(detail::try_letter<K>(name, what), true));
+  }
+
+  /// Succeeds once the message is accepted. It enters its mailbox after `delay`.
+  template <actor_kind K, message_of<K> M>
+  [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
+                                                 interval delay = {}) const {
+    return detail::as_future<void>(sending<void>(detail::try_letter<K>(name, what, delay), false));
+  }
+
+  template <actor_kind K, message_of<K> M>
+  auto async_send(executor on, std::string_view name, const M& what, interval delay = {}) const {
+    return detail::as_deferred<void>(
+        std::move(on), sending<void>(detail::try_letter<K>(name, what, delay), false));
+  }
+
+  /// Returns the committed state, or the initial state of a new name. It starts no actor.
+  template <actor_kind K>
+  [[nodiscard]] std::future<expected<K>> state(std::string_view name,
+                                               const read_options& how = {}) const {
+    return detail::as_future<K>(reading<K>(name, how));
+  }
+
+  template <actor_kind K>
+  auto async_state(executor on, std::string_view name, const read_options& how = {}) const {
+    return detail::as_deferred<K>(std::move(on), reading<K>(name, how));
+  }
+
+private:
+  template <class Reply>
+  [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer) const {
+    return [by = sender_, what = std::move(what), wants_answer, limit = timeout_](auto then) {
+      detail::send_letter(*by, what, wants_answer, limit,
+                          [then = std::move(then)](const expected<bytes>& got) {
+                            then(detail::read_answer<Reply>(got));
+                          });
+    };
+  }
+
+  template <class K>
+  [[nodiscard]] auto reading(std::string_view name, const read_options& how) const {
+    return [from = from_, what = mail::read_states{{mail::address_of<K>(name)}}, how,
+            limit = timeout_](auto then) {
+      from.async({})
+          .query(what, how, limit)
+          .then([then](const expected<mail::read_states::reply>& got) {
+            then(got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()});
+          });
+    };
+  }
+
+  caller<mailboxes> from_;
+  std::shared_ptr<detail::shared_sender> sender_;
+  interval timeout_;
+};
+
+} // namespace understudy::structures
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/named/named_client_engine.hpp>
+#endif

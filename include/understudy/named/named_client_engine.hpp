@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the `mail::sender` of a node or client, and offers it to actors.
+
+#include <understudy/coordination/lease_keeper.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/named/driving_actor.hpp>
+#include <understudy/named/named_client.hpp>
+#include <understudy/named/serving_actor.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/structures/mailboxes/sender.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
+#include <random>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+class sender_actor final : public driving_actor<mail::call_driver> {
+public:
+  using driving_actor::driving_actor;
+
+  /// Calls `then` once the messages that are open now have their results.
+  void after_open(std::function<void()> then) {
+    waiting_.emplace_back(sender.newest(), std::move(then));
+  }
+
+  [[nodiscard]] const char* name() const override { return "understudy.sender"; }
+
+  mail::sender sender{*this, draw_id()};
+
+private:
+  [[nodiscard]] static holder_id draw_id() {
+    std::random_device random;
+    return {std::uint64_t{random()} << 32 | random() | 1};
+  }
+
+  instant step(instant now) override {
+    const auto wake = sender.step(now);
+    while (!waiting_.empty() && sender.has_ended(waiting_.front().first)) {
+      waiting_.front().second();
+      waiting_.erase(waiting_.begin());
+    }
+    return wake;
+  }
+
+  std::vector<std::pair<ticket, std::function<void()>>> waiting_;
+};
+
+/// Thread-safe. The actor ends with this object, which each open message keeps.
+class shared_sender : public std::enable_shared_from_this<shared_sender> {
+public:
+  /// Time that a leave grants to open messages.
+  static constexpr interval leave_limit = std::chrono::seconds{2};
+
+  shared_sender(caf::actor_system& in, const mail_source& from)
+      : system{in}, source{from.id()}, actor_{in.spawn<sender_actor, caf::detached>(from)} {}
+  shared_sender(const shared_sender&) = delete;
+  shared_sender& operator=(const shared_sender&) = delete;
+  ~shared_sender() { kill(actor_); }
+
+  /// Calls `task(sender_actor&)` in that actor.
+  template <class Task> void post(Task task) const {
+    auto* const in = caf::actor_cast<sender_actor*>(actor_);
+    post_from_outside(forget_type(actor_),
+                      actor_task{[in, task = std::move(task)]() mutable { task(*in); }});
+  }
+
+  caf::actor_system& system;
+  const mail_source::key source;
+  std::function<void(interval)> leave_task = [this](interval limit) {
+    const auto ended = std::make_shared<std::promise<void>>();
+    const auto end = ended->get_future();
+    post([ended](sender_actor& in) { in.after_open([ended] { ended->set_value(); }); });
+    end.wait_for(limit);
+  };
+
+private:
+  caf::actor actor_;
+};
+
+UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& system,
+                                                          const caller<mailboxes>& from) {
+  const mail_source source{from.body().shared_from_this(), from.route()};
+  return shared_for<shared_sender>(std::pair{&system, source.id()}, [&] {
+    auto made = std::make_shared<shared_sender>(system, source);
+    if (source.body->lives) // a client never leaves
+      source.body->before_leave(
+          std::shared_ptr<std::function<void(interval)>>{made, &made->leave_task},
+          shared_sender::leave_limit);
+    return made;
+  });
+}
+
+UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
+                                 interval timeout, result_taker<bytes> then) {
+  if (!what)
+    return then(tl::unexpected{std::move(what.error())});
+  // An exception must not cost the messages of other callers.
+  auto guarded = [kept = by.shared_from_this(), then = std::move(then)](expected<bytes> got) {
+    try {
+      then(std::move(got));
+    } catch (...) {
+      log_to_stderr("understudy: a callback for a named actor threw");
+    }
+  };
+  by.post([letter = std::move(*what), wants_answer, timeout,
+           guarded = std::move(guarded)](sender_actor& in) mutable {
+    in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
+                  std::move(guarded));
+  });
+}
+
+/// The actor of one name. It passes a message on in the sender's thread, so the messages of one
+/// sender keep their order across all handles. The actor ends with its last handle.
+class name_front final : public caf::event_based_actor {
+public:
+  name_front(caf::actor_config& config, std::shared_ptr<shared_sender> by, std::string to,
+             message_encoder encode, interval timeout)
+      : caf::event_based_actor(config), by_{std::move(by)}, to_{std::move(to)}, encode_{encode},
+        timeout_{timeout} {}
+
+  [[nodiscard]] const char* name() const override { return "understudy.name_front"; }
+
+  /// An actor without a handler would end at once.
+  caf::behavior make_behavior() override {
+    return {[](const actor_task&) {}};
+  }
+
+  using caf::event_based_actor::enqueue;
+  enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
+    if (what->content().match_elements<caf::exit_msg>())
+      return caf::event_based_actor::enqueue(std::move(what), by);
+    auto [letter, decode] = encode_(*what, to_);
+    if (letter && what->mid.is_request() && serves(what->sender, letter->to))
+      letter = fail(errc::rejected, letter->to + " would wait for itself: use named::send");
+    const bool wants_answer = what->sender && (what->mid.is_request() || decode);
+    send_letter(*by_, std::move(letter), wants_answer, timeout_,
+                responder{what->sender, what->mid, wants_answer ? decode : nullptr});
+    return static_cast<enqueue_result>(true);
+  }
+
+private:
+  /// Follows CAF: the reply to a plain `send` is an ordinary message.
+  struct responder {
+    any_actor to;
+    caf::message_id id;
+    decltype(encoded_message::decode) decode;
+
+    void operator()(const expected<bytes>& got) const {
+      auto result
+          = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
+      if (!to && !result)
+        log_to_stderr("understudy: a message without a sender has failed: "
+                      + result.error().detail);
+      if (!to || (result && !decode && !id.is_request()))
+        return;
+      auto content = result ? std::move(*result) : caf::make_message(as_caf_error(result.error()));
+      to->enqueue(understudy::detail::envelope(id.response_id(), nullptr, std::move(content)),
+                  nullptr);
+    }
+  };
+
+  [[nodiscard]] bool serves(const any_actor& who, const mail::address& whom) const {
+    const auto* serving = who ? dynamic_cast<const serving_actor*>(who->get()) : nullptr;
+    return serving && serving->link->source == by_->source && serving->link->name == whom;
+  }
+
+  const std::shared_ptr<shared_sender> by_;
+  const std::string to_;
+  const message_encoder encode_;
+  const interval timeout_;
+};
+
+UNDERSTUDY_SEAM any_actor spawn_name_front(std::shared_ptr<shared_sender> by, std::string_view name,
+                                           message_encoder encode, interval timeout) {
+  auto& system = by->system;
+  return forget_type(system.spawn<name_front, caf::hidden + caf::lazy_init>(
+      std::move(by), std::string{name}, encode, timeout));
+}
+
+} // namespace understudy::structures::detail

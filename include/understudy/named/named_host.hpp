@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lets a node or a client run its share of the named actors.
+
+#include <understudy/api/caller.hpp>
+#include <understudy/coordination/singleton.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/named/named_self.hpp>
+#include <understudy/observe/events.hpp>
+#include <understudy/observe/metric.hpp>
+#include <understudy/structures/mailboxes.hpp>
+
+#include <atomic>
+#include <chrono>
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures {
+
+struct host_options {
+  /// Time for which a dead host blocks its names. At least 100 ms, and well above the time of an
+  /// election, because the actors are killed if the lease is not renewed.
+  interval lease = std::chrono::seconds{10};
+  /// Time for one message, after which its actor is killed and the attempt counts.
+  interval handle_limit = std::chrono::seconds{30};
+  interval idle_limit = std::chrono::minutes{2}; ///< time without a message until an actor stops
+  /// Time for the current message of an actor that moves. Then the message runs again elsewhere.
+  interval stop_limit = std::chrono::seconds{5};
+  /// Number of actors beyond which idle actors stop. While so many are busy, other names wait.
+  std::size_t active_max = 10'000;
+  log_sink log = log_to_stderr; ///< takes warnings, such as a failed attempt; may be empty
+};
+
+struct kind_options {
+  std::vector<std::string> always_on = {}; ///< names that run without a message, and never idle
+};
+
+/// The result of `kind`.
+struct hosted_kind {
+  std::string name = {};
+  std::uint32_t version = 1;
+  kind_options options = {};
+  std::shared_ptr<const detail::serving_actor::starter> start = nullptr;
+};
+
+/// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,
+/// which returns `me.behavior(...)`.
+template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
+[[nodiscard]] hosted_kind kind(Serve serve, kind_options options = {}) {
+  auto start = [serve = std::move(serve)](detail::serving_actor& self) -> caf::behavior {
+    const auto state = std::make_shared<detail::typed_state<K>>();
+    self.adopt(state);
+    return serve(static_cast<caf::event_based_actor*>(&self), named<K>{state});
+  };
+  return {std::string{K::kind_name}, version_of<K>, std::move(options),
+          std::make_shared<const detail::serving_actor::starter>(std::move(start))};
+}
+
+namespace detail {
+
+using actor_counts = std::map<std::string, std::atomic<std::size_t>, std::less<>>; ///< by kind
+
+} // namespace detail
+
+/// One process's part in the named actors. It stops like a `singleton`: with `stop`, with its last
+/// handle, and before its node leaves. Its actors first finish their current messages.
+class named_host : public singleton {
+public:
+  /// Made by `spawn_host`.
+  named_host(singleton part, std::shared_ptr<const detail::actor_counts> counts)
+      : singleton{std::move(part)}, counts_{std::move(counts)} {}
+
+  /// Returns the number of actors that run here.
+  [[nodiscard]] std::size_t actors() const {
+    std::size_t sum = 0;
+    for (const auto& one : *counts_)
+      sum += one.second;
+    return sum;
+  }
+
+  /// `service::keep` adds these metrics to those of the node.
+  [[nodiscard]] std::vector<metric> metrics() const {
+    metric running{"understudy_named_actors{kind}", metric_kind::gauge, "actors",
+                   "named actors that run in this process"};
+    for (const auto& [name, count] : *counts_)
+      running.samples.push_back({{name}, count.load()});
+    return {running};
+  }
+
+private:
+  std::shared_ptr<const detail::actor_counts> counts_;
+};
+
+/// Runs a share of the named actors in this process. All hosts must have the same kinds.
+///
+/// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine. Fails
+/// with `invalid_option`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
+                                                              const caller<mailboxes>& from,
+                                                              std::vector<hosted_kind> kinds,
+                                                              const host_options& options = {});
+
+} // namespace understudy::structures
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/named/named_host_engine.hpp>
+#endif

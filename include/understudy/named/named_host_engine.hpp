@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/named/driving_actor.hpp>
+#include <understudy/named/named_host.hpp>
+#include <understudy/structures/mailboxes/host.hpp>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures {
+
+namespace detail {
+
+/// The data that all leases of a host share.
+struct host_plan {
+  mail_source source;
+  std::vector<hosted_kind> kinds;
+  mail::host_terms terms;
+  std::shared_ptr<actor_counts> counts = std::make_shared<actor_counts>();
+  log_sink warn = {};
+  /// Keeps the host from joining again: see `host_driver::on_unfit`.
+  std::shared_ptr<std::atomic<bool>> is_unfit = std::make_shared<std::atomic<bool>>();
+};
+
+class actor_activation final : public mail::activation {
+public:
+  actor_activation(caf::actor actor, std::atomic<std::size_t>& count)
+      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)},
+        count_{count} {
+    ++count_;
+  }
+  actor_activation(const actor_activation&) = delete;
+  actor_activation& operator=(const actor_activation&) = delete;
+
+  ~actor_activation() override {
+    --count_;
+    serving_.link->is_discarded = true;
+    understudy::detail::kill_urgently(forget_type(actor_));
+  }
+
+  void handle(const mail::work& what, std::uint32_t version) override {
+    steps_before_ = std::exchange(is_new_, false) ? 0 : serving_.link->steps.load();
+    post_from_outside(forget_type(actor_),
+                      actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
+  }
+
+  [[nodiscard]] bool has_begun() const override { return serving_.link->steps > steps_before_; }
+  void stop() override { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
+
+private:
+  caf::actor actor_;
+  serving_actor& serving_;
+  std::atomic<std::size_t>& count_;
+  std::uint64_t steps_before_ = 0;
+  bool is_new_ = true;
+};
+
+/// Exists for one lease. An exit message makes it hand over its names.
+class host_actor final : public driving_actor<mail::host_driver> {
+public:
+  host_actor(caf::actor_config& config, std::shared_ptr<const host_plan> plan,
+             singleton_lease lease)
+      : driving_actor{config, plan->source}, plan_{std::move(plan)}, lease_{std::move(lease)} {
+    host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), plan_->terms);
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
+    set_exit_handler([this](caf::exit_msg&) {
+      host_->stop(clock().now());
+      plan_step();
+    });
+#pragma GCC diagnostic pop
+  }
+
+  void on_exit() override {
+    host_.reset();
+    plan_ = nullptr;
+    driving_actor::on_exit();
+  }
+
+  [[nodiscard]] const char* name() const override { return "understudy.host"; }
+
+private:
+  instant step(instant now) override {
+    const auto wake = host_->has_ended() ? instant::max() : host_->step(now);
+    if (host_->has_ended())
+      quit(as_caf_error({errc::rejected, "the lease has ended"}));
+    return wake;
+  }
+
+  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
+    const auto tell = [to = forget_type(ctrl())](std::function<void()> task) {
+      post_from_outside(to, actor_task{std::move(task)});
+    };
+    const auto report = [this, tell, number = what.number](mail::result ended) {
+      tell([this, number, ended = std::move(ended)]() mutable {
+        host_->on_handled(number, std::move(ended), clock().now());
+      });
+    };
+    const std::shared_ptr<host_link> link{
+        new host_link{what.name, what.token, lease_, source.id(), report}};
+    const auto known
+        = std::ranges::find(plan_->kinds, mail::kind_in(what.name), &hosted_kind::name);
+    const bool is_known = known != plan_->kinds.end();
+    const auto actor = system().spawn<serving_actor>(link, is_known ? known->start : start_unknown_,
+                                                     what.state, what.version);
+    actor->attach_functor(
+        [this, tell, to = what.name, number = what.number](const caf::error& why) {
+          tell([=, this] { host_->on_ended(to, number, reason_of(why), clock().now()); });
+        });
+    return std::make_unique<actor_activation>(actor, is_known ? plan_->counts->at(known->name)
+                                                              : unknown_count_);
+  }
+
+  void warn(const std::string& text) override { plan_->warn(text); }
+
+  void on_unfit(errc why) override {
+    if (why == errc::timed_out) {
+      warn("an actor has got no thread within handle_limit, so all names move");
+      *plan_->is_unfit = true;
+      system().spawn([is_unfit = plan_->is_unfit] { *is_unfit = false; });
+    } else if (source.body->lives) { // a client continues at another node
+      warn("the node's state machine has stopped, so all names move");
+      *plan_->is_unfit = true;
+    }
+  }
+
+  std::shared_ptr<const host_plan> plan_;
+  singleton_lease lease_;
+  std::shared_ptr<const serving_actor::starter> start_unknown_
+      = std::make_shared<serving_actor::starter>([](serving_actor&) -> caf::behavior {
+          throw std::runtime_error{"the host does not have this kind"};
+        });
+  std::atomic<std::size_t> unknown_count_ = 0;
+  std::optional<mail::host> host_;
+};
+
+[[nodiscard]] inline complaint check(const host_options& o) {
+  using namespace std::chrono_literals;
+  return first_of(
+      {check_duration("lease", o.lease, 100ms), check_duration("handle_limit", o.handle_limit, 1ms),
+       check_duration("idle_limit", o.idle_limit), check_duration("stop_limit", o.stop_limit),
+       check_range("active_max", o.active_max, 1, 10'000'000)});
+}
+
+/// Implements `lease_order::send` for a host.
+inline void send_host_call(std::uint32_t version,
+                           const std::shared_ptr<std::atomic<bool>>& is_unfit,
+                           const lease_call& call, const lease_link& own) {
+  if (*is_unfit && call.what == lease_call::kind::ask)
+    return own.refuse_call({errc::rejected, "this process cannot run actors"});
+  const auto take = [own](const expected<answered<fencing_token>>& got) {
+    own.take_result(got.map([](const auto& one) { return lease_reply{one.value}; }));
+  };
+  mail::submit_lease_call(
+      call, version, [&](const auto& what) { own.call<mailboxes>(what, call.deadline, take); });
+}
+
+} // namespace detail
+
+UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
+                                                const caller<mailboxes>& from,
+                                                std::vector<hosted_kind> kinds,
+                                                const host_options& options) {
+  using namespace detail;
+  using namespace std::chrono_literals;
+  if (auto bad
+      = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
+    return fail(errc::invalid_option, std::move(*bad));
+  const auto plan = std::make_shared<host_plan>();
+  plan->source = {from.body().shared_from_this(), from.route()};
+  plan->kinds = std::move(kinds);
+  plan->terms = {options.lease, options.handle_limit, options.idle_limit, options.stop_limit,
+                 options.active_max};
+  for (const auto& one : plan->kinds) {
+    if (!plan->counts->try_emplace(one.name, 0).second)
+      return fail(errc::invalid_option, "two kinds have the name " + one.name);
+    if (const auto& first = plan->kinds.front(); one.version != first.version)
+      return fail(errc::invalid_option, "the kinds " + first.name + " and " + one.name
+                                            + " must have the same machine_version");
+    for (const auto& name : one.options.always_on)
+      plan->terms.always_on.push_back(one.name + "/" + name);
+  }
+  plan->warn = [log = options.log, mutex = std::make_shared<std::mutex>(),
+                prefix = log_prefix(from.body().status().name) + "host: "](std::string_view text) {
+    if (const std::lock_guard one_at_a_time{*mutex}; log)
+      log(prefix + std::string{text});
+  };
+  singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
+                      std::bind_front(send_host_call, plan->kinds.front().version, plan->is_unfit)};
+  const auto spawn = [&system, plan](singleton_lease lease) {
+    return system.spawn<host_actor, caf::detached>(plan, std::move(lease));
+  };
+  return named_host{run_singleton(system, from.body(), {options.stop_limit + 1s, 100ms, 5s},
+                                  std::move(lock), {spawn, plan->warn}),
+                    plan->counts};
+}
+
+} // namespace understudy::structures

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Gives the handlers of a named actor their state, and lets them send to other names.
+
+#include <understudy/api/caf_errors.hpp>
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/machine_type_ids.hpp>
+#include <understudy/api/public_messages.hpp>
+#include <understudy/core/refusal.hpp>
+#include <understudy/named/serving_actor.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+
+#include <concepts>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace understudy::structures {
+
+namespace detail {
+
+/// Returns `handler` with the exact signature for `M`. It turns `refuse` into an error.
+template <class M, class Handler> [[nodiscard]] auto typed_handler(Handler handler) {
+  return [handler](M& what) mutable -> caf::result<mail::reply_of<M>> {
+    try {
+      if constexpr (std::is_void_v<std::invoke_result_t<Handler&, M&>>) {
+        static_assert(std::is_void_v<mail::reply_of<M>>,
+                      "the handler must return the message's reply");
+        handler(what);
+        return caf::unit;
+      } else {
+        return handler(what);
+      }
+    } catch (const refusal& refused) {
+      return as_caf_error({errc::rejected, refused.what()});
+    }
+  };
+}
+
+template <class M, class... Handlers>
+inline constexpr bool has_handler = (std::invocable<Handlers&, M&> || ...);
+
+/// Adds `handler` for each of `Ms` that it takes, or else as an ordinary handler of CAF.
+template <class Handler, class... Ms>
+void add_handler(caf::message_handler& all, const Handler& handler, commands<Ms...>) {
+  [[maybe_unused]] const auto add_for = [&]<class M>(std::type_identity<M>) {
+    if constexpr (has_handler<M, Handler>)
+      all = all.or_else(caf::message_handler{typed_handler<M>(handler)});
+  };
+  if constexpr ((has_handler<Ms, Handler> || ...))
+    (add_for(std::type_identity<Ms>{}), ...);
+  else
+    all = all.or_else(caf::message_handler{handler});
+}
+
+template <class... Handlers, class... Ms> constexpr bool handle_all(commands<Ms...>) {
+  return (has_handler<Ms, Handlers...> && ...);
+}
+
+} // namespace detail
+
+/// A named actor's view of itself. Copy it into the handlers. Only `is_held` is thread-safe.
+///
+/// A message is open until its handler returns a reply or fulfills its promise. The state, the
+/// reply and all calls of `send` and `erase` then commit together. An error discards them.
+template <actor_kind K> class named {
+public:
+  /// Made by the host.
+  explicit named(std::shared_ptr<detail::typed_state<K>> own) : own_{std::move(own)} {}
+
+  /// Returns the behavior of the actor, also for `become`. It needs a handler for each message of
+  /// `K`. Other handlers take ordinary messages of CAF. It also runs the tasks of `run_in(self)`.
+  template <class... Handlers>
+  [[nodiscard]] caf::behavior behavior(const Handlers&... handlers) const {
+    using messages = typename K::messages;
+    static_assert(detail::handle_all<Handlers...>(messages{}), "each message needs a handler");
+    own_->has_behavior = true;
+    caf::message_handler all{[](actor_task& task) { task.run(); }};
+    if constexpr (understudy::detail::are_messages<decltype(understudy::detail::with_replies(
+                      messages{}))>)
+      (detail::add_handler(all, handlers, messages{}), ...);
+    return all;
+  }
+
+  /// Change the state only while a message is open. Any other change shares the next message's
+  /// fate.
+  [[nodiscard]] K& state() const { return own_->value; }
+
+  /// Sends a message after `delay`, also to this name. Without an open message, it ends the actor.
+  template <actor_kind To = K, message_of<To> M>
+  void send(std::string_view to, const M& what, interval delay = {}) const {
+    if (auto* effects = own_->effects_of("send"))
+      effects->letters.push_back(letter_to<To>(to, what, delay));
+  }
+
+  /// Deletes the state at the end of the open message. The next message finds the initial state.
+  void erase() const {
+    if (auto* effects = own_->effects_of("erase"))
+      effects->erases = true;
+  }
+
+  [[nodiscard]] std::string_view name() const { return mail::name_in(own_->link->name); }
+
+  /// Returns the id of the open message, or 0. All its attempts have this id, and no other message.
+  [[nodiscard]] mail::message_number message_id() const { return own_->id; }
+
+  /// Returns a number that rises whenever the name moves, for resources that refuse a lower token.
+  [[nodiscard]] fencing_token token() const { return own_->link->token; }
+
+  /// Returns false if another actor may serve this name, while no clock is over 5 % fast or slow.
+  [[nodiscard]] bool is_held() const { return own_->link->is_held(); }
+
+  /// Returns the version of the kinds that is in use. Set no field of a later version.
+  [[nodiscard]] std::uint32_t version() const { return own_->version; }
+
+private:
+  std::shared_ptr<detail::typed_state<K>> own_;
+};
+
+} // namespace understudy::structures

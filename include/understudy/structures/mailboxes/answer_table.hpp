@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Stores the answers of named actors until their caller has read them, or its deadline passes.
+
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/structures/deadline_index.hpp>
+#include <understudy/structures/lease_table.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+namespace understudy::structures::mail {
+
+class answer_table {
+public:
+  [[nodiscard]] std::uint64_t total_bytes() const {
+    return bytes_ + item_bytes * (callers_.size() + answers_.size());
+  }
+
+  [[nodiscard]] std::optional<log_time> due() const { return deadlines_.due(); }
+
+  [[nodiscard]] read_answers::reply read(const read_answers& q) const {
+    read_answers::reply found{.seen = q.seen};
+    batch_space space;
+    for (auto i = answers_.upper_bound({q.caller, q.seen});
+         i != answers_.end() && i->first.first == q.caller && !space.is_full(); ++i) {
+      found.answers.push_back(i->second);
+      found.seen = i->first.second;
+      space.add(i->second.body.size());
+    }
+    found.has_more = space.is_full();
+    return found;
+  }
+
+  /// Stores the caller's answers until `deadline` or later.
+  void expect(holder_id caller, log_time deadline) {
+    const auto* before = callers_.find_value(caller);
+    if (before && *before >= deadline)
+      return;
+    deadlines_.move(caller, before ? std::optional{*before} : std::nullopt, deadline);
+    callers_.insert_or_assign(caller, deadline);
+  }
+
+  /// Drops the answer unless it is expected.
+  void add(holder_id caller, answer added, const applied_at& at) {
+    if (!callers_.contains(caller))
+      return;
+    bytes_ += added.body.size();
+    answers_.insert_or_assign({caller, numbers_.draw(at)}, std::move(added));
+  }
+
+  void drop_seen(holder_id caller, std::uint64_t seen) {
+    for (auto i = std::as_const(answers_).lower_bound({caller, 0});
+         i != answers_.cend() && i->first <= std::pair{caller, seen}; i = answers_.erase(i))
+      bytes_ -= i->second.body.size();
+  }
+
+  /// Forgets the caller with the deadline `due()`.
+  void expire() {
+    const auto caller = deadlines_.earliest();
+    drop_seen(caller, numbers_.last());
+    deadlines_.move(caller, due(), std::nullopt);
+    callers_.erase(caller);
+  }
+
+  template <class Archive> void save(Archive& archive) const {
+    archive(numbers_, callers_, answers_);
+  }
+
+  template <class Archive> void load(Archive& archive) {
+    *this = {};
+    archive(numbers_, callers_, answers_);
+    for (const auto& [caller, deadline] : std::as_const(callers_))
+      deadlines_.move(caller, std::nullopt, deadline);
+    for (const auto& [key, one] : std::as_const(answers_))
+      bytes_ += one.body.size();
+  }
+
+private:
+  detail::rising_numbers numbers_;
+  cow_map<holder_id, log_time> callers_;
+  cow_map<std::pair<holder_id, std::uint64_t>, answer> answers_;
+  deadline_index<holder_id> deadlines_;
+  std::uint64_t bytes_ = 0; ///< of the bodies
+};
+
+} // namespace understudy::structures::mail

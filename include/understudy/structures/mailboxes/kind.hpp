@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Describes a kind of named actors, and encodes its states and messages.
+///
+/// \code
+///   struct cart {
+///     static constexpr std::string_view kind_name = "cart";
+///     struct add { using reply = int; std::string article; /* serialize */ };
+///     using messages = understudy::commands<add>; // append, and never reorder or remove
+///     std::map<std::string, int> items;           /* serialize */
+///   };
+/// \endcode
+///
+/// All kinds of a host have the same `machine_version`: see core/machine_version.hpp.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+#include <understudy/wire/request.hpp>
+#include <understudy/wire/versioned.hpp>
+
+#include <algorithm>
+#include <concepts>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace understudy::structures {
+
+/// The state of one kind of named actors. Its `kind_name` has no slash, and never changes.
+template <class K>
+concept actor_kind
+    = std::default_initializable<K> && std::movable<K> && wire::codable<K>
+      && std::string_view{K::kind_name}.find('/') == std::string_view::npos
+      && understudy::detail::list_traits<typename K::messages>::grows_up_to(version_of<K>)
+      && since_of<K> <= version_of<K>;
+
+/// `M` is a message of the kind `K`.
+template <class M, class K>
+concept message_of = understudy::detail::list_traits<typename K::messages>::template count<M> == 1;
+
+namespace mail {
+
+template <class M> struct reply_type : std::type_identity<void> {};
+template <class M>
+  requires requires { typename M::reply; }
+struct reply_type<M> : std::type_identity<typename M::reply> {};
+
+/// `M::reply`, or `void` for a message without one.
+template <class M> using reply_of = typename reply_type<M>::type;
+
+template <class Reply>
+[[nodiscard]] expected<Reply> decode_answer([[maybe_unused]] const bytes& body) {
+  if constexpr (std::is_void_v<Reply>)
+    return {};
+  else
+    return decode_reply_as<Reply>(body);
+}
+
+template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) {
+  return address{K::kind_name}.append("/").append(name);
+}
+
+[[nodiscard]] inline std::string_view kind_in(std::string_view to) {
+  return to.substr(0, to.find('/'));
+}
+[[nodiscard]] inline std::string_view name_in(std::string_view to) {
+  return to.substr(to.find('/') + 1);
+}
+
+/// Encodes a state in the oldest version that holds it. Older clients can read its older fields.
+template <actor_kind K> [[nodiscard]] payload encode_state(const K& state) {
+  const auto version = version_of<K> > 1 ? wire::oldest_version_for(state) : 1;
+  return {wire::encode_layered(state, {version, version_of<K>}), version};
+}
+
+/// Returns the initial state for a name without a stored state.
+template <actor_kind K>
+[[nodiscard]] expected<K> decode_state(const std::optional<payload>& stored) {
+  return stored ? wire::decode_layered<K>(stored->data.view(), "state") : K{};
+}
+
+} // namespace mail
+
+/// Returns the command of `mailboxes` that sends a message, such as for `transaction::apply`.
+template <actor_kind K, message_of<K> M>
+[[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
+  constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
+  auto body = wire::encode_request(tag, what, version_of<K>);
+  const auto version
+      = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
+  return {mail::address_of<K>(name), {std::move(body), version}, delay};
+}
+
+} // namespace understudy::structures

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/structures/mailboxes.hpp>
+
+#include <doctest/doctest.h>
+
+#include "structures/support/mail_audit.hpp"
+#include "structures/support/mail_process.hpp"
+#include "structures/support/structure_run.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace mailboxes_runs_test {
+
+using namespace structure_support;
+using namespace std::chrono_literals;
+using structures::fencing_token;
+using structures::mailboxes;
+
+/// The events of all runs, which show that the rules had something to check.
+struct totals {
+  std::array<std::uint64_t, 4> verdicts = {};
+  std::uint64_t answers = 0;
+  std::uint64_t trials = 0;
+};
+
+/// Three processes host ten names and send to them. Handlers pass messages on, fail and hang.
+class mail_run : public structure_run<mailboxes, mail_audit> {
+public:
+  explicit mail_run(totals& all) : seen_{all} {}
+
+private:
+  static constexpr std::uint64_t names = 10;
+
+  struct actor {
+    mail_process* in = nullptr;
+    mail::activation_start start = {};
+    test_state state = {};
+  };
+
+  class modeled_actor final : public mail::activation {
+  public:
+    modeled_actor(mail_run& run, std::shared_ptr<actor> own) : run_{run}, own_{std::move(own)} {}
+
+    void handle(const mail::work& what, std::uint32_t) override {
+      if (!own_->in->is_held())
+        return;
+      if (const auto message = test_message::in(what.body); message.is_deadly)
+        return run_.die_of(message, *own_->in);
+      later([&run = run_, what](actor& self) { run.handle(self, what); });
+    }
+    [[nodiscard]] bool has_begun() const override { return true; }
+    void stop() override { later(end); }
+
+  private:
+    void later(const std::function<void(actor&)>& task) {
+      const auto time = run_.random().between(0ms, run_.fails(0.05) ? 900ms : 3ms);
+      own_->in->after(time, [task, weak = std::weak_ptr{own_}] {
+        if (const auto self = weak.lock())
+          task(*self);
+      });
+    }
+
+    mail_run& run_;
+    std::shared_ptr<actor> own_;
+  };
+
+  [[nodiscard]] bool fails(double chance) { return !is_stopped() && random().chance(chance); }
+  [[nodiscard]] bool trusts_clocks() const { return drift_permille() && !is_restored_; }
+
+  // -- processes ----------------------------------------------------------------------------------
+
+  void act() override {
+    if (all_.empty())
+      keep_processes();
+    auto& process = *running_.at(random().below(running_.size()));
+    if (random().chance(0.007))
+      process.crash();
+    else if (random().chance(0.01))
+      process.leave();
+    else if (random().chance(0.015))
+      process.pause_for(random().between(0ms, 1'500ms));
+    else if (random().chance(0.01))
+      send(any_caller(),
+           mailboxes::set_limits{{.mailbox_max = 2 + random().below(20),
+                                  .bytes_max = random().chance(0.2) ? 1'000U : 1'000'000U}});
+    else if (random().chance(0.02))
+      revive_harmless();
+    else
+      for (auto count = random().below(3); count > 0; --count)
+        process.after({}, [this, &process] { request(process); });
+  }
+
+  /// Replaces each process that has ended. After the faults, the processes run
+  /// until the mailboxes have drained, or for a minute.
+  void keep_processes() {
+    if (is_stopped() && calm_for_ % 500ms == 0ms)
+      look_for_rest();
+    calm_for_ += is_stopped() ? 20ms : 0ms;
+    const bool ends = undone_.empty() || calm_for_ > 1min;
+    for (auto*& one : running_) {
+      if (one && ends)
+        one->crash();
+      if (!ends && (!one || one->is_dead()))
+        one = &add_process();
+    }
+    if (!ends)
+      run().schedule(20ms, [this] { keep_processes(); });
+  }
+
+  mail_process& add_process() {
+    const auto slowest_clock = ((1'000 + drift_permille().value_or(0)) * 9 + 9) / 10 + 1;
+    const mail::host_terms terms{is_stopped() ? 2s : random().between(500ms, 1'200ms),
+                                 700ms,
+                                 300ms,
+                                 400ms,
+                                 2 + random().below(8),
+                                 {"k/0"}};
+    auto& added = all_.emplace_back(
+        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this)},
+        any_caller(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
+    senders_[&added] = names + all_.size();
+    return added;
+  }
+
+  /// The first command and the first query of a `modeled` are its own.
+  static request_body convert(const request_body& what) {
+    auto result = what;
+    auto* written = std::get_if<command>(&result);
+    auto& body = written ? written->body : std::get<query>(result).body;
+    std::string text{body.text()};
+    ++text.front();
+    body = bytes{text};
+    return result;
+  }
+
+  [[nodiscard]] mail::letter any_letter(const test_message& what) {
+    return {"k/" + std::to_string(random().below(names)),
+            {wire::encode(what)},
+            random().chance(0.1) ? random().between(1ms, 500ms) : 0ms};
+  }
+
+  void request(mail_process& from) {
+    const test_message what{senders_.at(&from), ++last_number_, fails(0.003)};
+    const bool wants_answer = random().chance(0.7);
+    from.sender.add(any_letter(what), wants_answer, from.now() + random().between(50ms, 4s),
+                    [=, this](const expected<bytes>& got) {
+                      if (got && wants_answer) {
+                        ++seen_.answers;
+                        require(*got == wire::encode(what) && finished_.contains(what.id()), "A2",
+                                "an answer is not that of a finished message");
+                      } else if (!got && got.error().code != errc::outcome_unknown
+                                 && got.error().code != errc::rejected) {
+                        unsent_.insert(what.id());
+                      }
+                    });
+  }
+
+  void revive_harmless() {
+    send(any_caller(), mailboxes::list_aside{}, [this](const auto& got) {
+      const auto page = got.reply.value_or(mailboxes::list_aside::reply{});
+      for (const auto& one : page.items)
+        if (!test_message::in(one.body.data).is_deadly && !is_stopped())
+          run().schedule(0ms, [this, id = one.id] { send(any_caller(), mailboxes::revive{id}); });
+    });
+  }
+
+  // -- actors -------------------------------------------------------------------------------------
+
+  std::unique_ptr<mail::activation> start(mail_process& in, const mail::activation_start& what) {
+    std::erase_if(actors_, [](const auto& one) { return one.expired(); });
+    for (const auto& weak : actors_)
+      if (const auto other = weak.lock(); other->start.name == what.name && trusts_clocks())
+        require(!other->in->is_held() || !in.is_held(), "A7", "two actors hold " + what.name);
+    if (what.token > lost_tokens_)
+      newest_[what.name] = std::max(newest_[what.name], what.token);
+    highest_ = std::max(highest_, what.token);
+    const auto added = std::make_shared<actor>(actor{&in, what, test_state::in(what.state)});
+    actors_.push_back(added);
+    return std::make_unique<modeled_actor>(*this, added);
+  }
+
+  static void end(actor& self) {
+    self.in->host->on_ended(self.start.name, self.start.number, "", self.in->now());
+  }
+
+  void handle(actor& self, const mail::work& what) {
+    if (fails(what.id.value % 16 == 0 ? 0.8 : 0.01))
+      return end(self);
+    mail::result done{what.of, fails(0.03) ? mail::ending::refused : mail::ending::handled,
+                      what.body};
+    if (done.how == mail::ending::handled) {
+      self.state = {self.state.count + 1, random().next(), self.state.mark};
+      done.state = {wire::encode(self.state)};
+      if (fails(0.3))
+        done.letters.push_back(any_letter({std::stoull(what.of.name.substr(2)), self.state.count}));
+    }
+    self.in->host->on_handled(self.start.number, done, self.in->now());
+  }
+
+  void die_of(const test_message& what, mail_process& in) {
+    require(++deaths_[what.id()] <= 2 || !trusts_clocks(), "A9", "a message has ended three hosts");
+    in.crash();
+  }
+
+  // -- rules --------------------------------------------------------------------------------------
+
+  void follow(const change<mailboxes>& what) override {
+    seen_.trials += what.as<mail::begin>() ? 1 : 0;
+    if (const auto* joined = what.as<mail::join>();
+        joined && hosts_.insert(joined->command.host).second)
+      require(std::exchange(highest_, joined->reply) < joined->reply, "A5",
+              "a token does not rise");
+    const auto* ended = what.as<mail::finish>();
+    for (std::size_t i = 0; ended && i < ended->reply.verdicts.size(); ++i) {
+      const auto& one = ended->command.results[i];
+      const auto verdict = ended->reply.verdicts[i];
+      ++seen_.verdicts.at(static_cast<std::size_t>(verdict));
+      require(verdict == mail::verdict::outdated || one.of.token >= newest_[one.of.name], "A4",
+              "a finish applies after a later actor of " + one.of.name + " has begun");
+      if (verdict == mail::verdict::done)
+        finished_.insert(test_message::in(one.reply).id());
+    }
+  }
+
+  void lose_history() override {
+    is_restored_ = true;
+    lost_tokens_ = highest_ + (std::uint64_t{1} << 32); // above all that the lost cluster drew
+    newest_.clear();
+  }
+
+  std::string left_in(const mailboxes& last) override {
+    return undone_.empty() ? structure_run::left_in(last) : undone_;
+  }
+
+  void look_for_rest() {
+    const auto open = std::make_shared<std::size_t>(running_.size() + 1);
+    const auto judge = [this, open](bool holds, const std::string& otherwise) {
+      if (!holds && !undone_.empty())
+        undone_ = "A8: " + otherwise;
+      else if (--*open == 0)
+        undone_.clear();
+    };
+    send(any_caller(), mailboxes::get_usage{}, [judge](const auto& got) {
+      judge(got.reply && got.reply->waiting + got.reply->delayed == 0, "messages still wait");
+    });
+    for (const auto* one : running_)
+      send(any_caller(), mail::take{one->token()}, [judge](const auto& got) {
+        const auto slots = got.reply.value_or(mail::take::reply{}).slots;
+        const auto owned
+            = std::ranges::count_if(slots, [](auto slot) { return slot.token.value != 0; });
+        judge(owned == 85 || owned == 86,
+              "one of three hosts has " + std::to_string(owned) + " slots");
+      });
+  }
+
+  void check_run() override {
+    for (const auto& id : unsent_)
+      require(!finished_.contains(id), "A1", "a message has run although its caller was refused");
+  }
+
+  totals& seen_;
+  std::deque<mail_process> all_;
+  std::array<mail_process*, 3> running_ = {};
+  std::map<const mail_process*, std::uint64_t> senders_;
+  std::vector<std::weak_ptr<actor>> actors_;
+  std::map<mail::address, fencing_token> newest_; ///< of each name's actors
+  fencing_token highest_;
+  fencing_token lost_tokens_;
+  std::set<structures::holder_id> hosts_;
+  std::set<test_message::key> finished_;
+  std::set<test_message::key> unsent_;
+  std::map<test_message::key, int> deaths_;
+  std::uint64_t last_number_ = 0;
+  bool is_restored_ = false;
+  std::string undone_ = "A8: there is no leader";
+  interval calm_for_{0};
+};
+
+TEST_CASE("A1 to A9: each message changes the state of its named actor once, under all faults") {
+  totals seen;
+  if (check_random_runs<mail_run>(20, seen) >= 10)
+    CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials}) > 0);
+  MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
+          " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials");
+}
+
+} // namespace mailboxes_runs_test

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Follows every message of `mailboxes` in a random run. It is replicated in place of a model, so
+/// it loses the same history in a restore. It refuses a command that breaks a rule.
+
+#include <understudy/structures/mailboxes.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace structure_support {
+
+using namespace understudy;
+namespace mail = structures::mail;
+
+/// A message of a run. Its handler replies with the message itself.
+struct test_message {
+  std::uint64_t sender = 0;
+  std::uint64_t number = 0; ///< rises with each message of its sender
+  bool is_deadly = false;   ///< its handler ends the process
+
+  using key = std::pair<std::uint64_t, std::uint64_t>;
+  [[nodiscard]] key id() const { return {sender, number}; }
+  [[nodiscard]] static test_message in(const bytes& body) {
+    return wire::decode<test_message>(body.view()).value();
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(sender, number, is_deadly); }
+};
+
+/// A state of a run. Handlers are random, so two attempts give different states.
+struct test_state {
+  std::uint64_t count = 0;
+  std::uint64_t mark = 0;
+  std::uint64_t previous_mark = 0;
+
+  [[nodiscard]] static test_state in(const std::optional<mail::payload>& stored) {
+    return stored ? wire::decode<test_state>(stored->data.view()).value() : test_state{};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(count, mark, previous_mark); }
+};
+
+class mail_audit {
+public:
+  template <class C> typename C::reply apply(const C& what, const applied_at& at) {
+    for (const auto& one : real_.query(mail::list_aside{}).items)
+      keeps_order_.at(test_message::in(one.body.data).id()) = false;
+    const auto reply = real_.apply(what, at);
+    follow(what, reply);
+    const auto all = real_.query(mail::get_usage{});
+    require(all.waiting + all.delayed + all.set_aside == keeps_order_.size(),
+            "A1: a message is lost");
+    for (const auto& [name, mark] : marks_)
+      require(test_state::in(real_.query(mail::read_states{{name}}).states.at(0)).mark == mark,
+              "A2: a state is not that of the last finished message");
+    return reply;
+  }
+
+  template <class Q> [[nodiscard]] typename Q::reply query(const Q& what) const {
+    return real_.query(what);
+  }
+  [[nodiscard]] std::optional<log_time> due() const { return real_.due(); }
+  structures::holder_id expire(const applied_at& at) { return real_.expire(at); }
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(real_, keeps_order_, newest_, marks_);
+  }
+
+private:
+  static void require(bool holds, const char* otherwise) {
+    if (!holds)
+      refuse(otherwise);
+  }
+
+  void accept(const mail::letter& what) {
+    require(keeps_order_.emplace(test_message::in(what.body.data).id(), what.delay == interval{0})
+                .second,
+            "A1: a message is accepted twice");
+  }
+
+  void follow(const auto&, const auto&) {}
+
+  void follow(const mail::send& what, const mail::send::reply& reply) {
+    for (const auto& one : what.items)
+      if (std::ranges::count(reply.refused, one.request, &mail::answer::request) == 0)
+        accept(one.what);
+  }
+
+  void follow(const mail::finish& what, const mail::finish::reply& reply) {
+    for (std::size_t i = 0; i < what.results.size(); ++i)
+      if (reply.verdicts.at(i) == mail::verdict::done)
+        finish(what.results[i]);
+  }
+
+  void finish(const mail::result& what) {
+    const auto message = test_message::in(what.reply);
+    const auto open = keeps_order_.extract(message.id());
+    require(!open.empty(), "A1: a message is finished twice");
+    require(!open.mapped()
+                || std::exchange(newest_[{message.sender, what.of.name}], message.number)
+                       < message.number,
+            "A6: a message has overtaken another");
+    if (what.how == mail::ending::refused)
+      return;
+    const auto state = test_state::in(what.state);
+    require(std::exchange(marks_[what.of.name], state.mark) == state.previous_mark,
+            "A3: a state does not derive from the stored state");
+    for (const auto& one : what.letters)
+      accept(one);
+  }
+
+  structures::mailboxes real_;
+  std::map<test_message::key, bool> keeps_order_; ///< all unfinished messages
+  std::map<std::pair<std::uint64_t, mail::address>, std::uint64_t> newest_; ///< by sender and name
+  std::map<mail::address, std::uint64_t> marks_;
+};
+
+} // namespace structure_support

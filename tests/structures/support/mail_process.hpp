@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the real host, its lease and the real sender in the simulator, as a process with its own
+/// clock that can pause or die. Only the actors are models.
+
+#include <understudy/structures/contender.hpp>
+#include <understudy/structures/mailboxes/host.hpp>
+#include <understudy/structures/mailboxes/sender.hpp>
+#include <understudy/structures/singleton_runner.hpp>
+#include <understudy/testing/simulator/pace.hpp>
+#include <understudy/testing/simulator/simulated_run.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace structure_support {
+
+using namespace understudy;
+namespace mail = structures::mail;
+
+class mail_process final : structures::detail::singleton_driver, mail::call_driver {
+public:
+  /// The parts of a run that its processes use.
+  struct surroundings {
+    testing::simulated_run* run = nullptr;
+    /// Converts a request for `mailboxes` to a request for the run's state machine.
+    std::function<request_body(const request_body&)> convert = {};
+    std::function<std::unique_ptr<mail::activation>(mail_process&, const mail::activation_start&)>
+        start = {};
+  };
+
+  mail_process(surroundings in, member_id node, std::int64_t clock_permille, mail::host_terms terms,
+               std::uint64_t seed)
+      : at{node}, sender{*this, {seed}}, in_{std::move(in)},
+        clock_{{.clock_permille = clock_permille}}, terms_{std::move(terms)},
+        runner_{*this, {terms_.lease, terms_.lease / 10, terms_.lease / 2}, seed}, holder_{seed} {
+    after({}, [] {});
+  }
+
+  [[nodiscard]] instant now() const { return clock_.local(in_.run->now()); }
+  [[nodiscard]] bool is_dead() const { return is_dead_; }
+  /// Returns what `singleton_lease::is_held` would return, even during a pause.
+  [[nodiscard]] bool is_held() const { return !is_dead_ && now() < held_until_; }
+  [[nodiscard]] structures::fencing_token token() const { return token_; }
+
+  void pause_for(interval time) { resumes_ = std::max(resumes_, in_.run->now() + time); }
+  void crash() { is_dead_ = true; }
+  void leave() {
+    after({}, [this] { runner_.stop(now()); });
+  }
+
+  /// Runs `task` in this process after `delay`, and after its pause.
+  void after(interval delay, std::function<void()> task) {
+    in_.run->schedule(delay, [this, task = std::move(task)] {
+      if (is_on_node_ && !in_.run->runs(at))
+        crash();
+      if (is_dead_)
+        return;
+      if (in_.run->now() < resumes_)
+        return after(resumes_ - in_.run->now(), task);
+      task();
+      step();
+    });
+  }
+
+  const member_id at;
+  mail::sender sender;
+  std::optional<mail::host> host;
+
+private:
+  /// Drops the replies for a host that has ended.
+  class lease_driver final : public mail::host_driver {
+  public:
+    explicit lease_driver(mail_process& in) : in_{in} {}
+
+    void call(request_body what, interval deadline, taker then) override {
+      in_.call(std::move(what), deadline,
+               [this, then, token = in_.token_](const auto& got, instant time) {
+                 if (in_.host && in_.token_ == token)
+                   then(got, time);
+               });
+    }
+    std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
+      return in_.in_.start(in_, what);
+    }
+    void warn(const std::string&) override {}
+    void on_unfit(errc) override {}
+
+  private:
+    mail_process& in_;
+  };
+
+  void step() {
+    if (is_dead_)
+      return;
+    auto wake = std::min(sender.step(now()),
+                         host && !host->has_ended() ? host->step(now()) : instant::max());
+    if (host && host->has_ended())
+      end_host();
+    runner_.on_time(now());
+    if (lease_)
+      step_lease();
+    wake = std::min({wake, runner_.wake_time().value_or(wake),
+                     lease_ ? lease_->wake_time().value_or(wake) : wake});
+    if (wake < timer_) {
+      timer_ = wake;
+      after(std::max(clock_.global(std::max(wake, now())) - in_.run->now(), interval{1}),
+            [this, wake] {
+              if (timer_ == wake)
+                timer_ = instant::max();
+            });
+    }
+  }
+
+  void step_lease() {
+    if (const auto due = lease_->next_call(now())) {
+      const auto take = [this, holder = holder_](const expected<reply>& got, instant time) {
+        const auto as_lease
+            = [](structures::fencing_token token) { return structures::lease_reply{token}; };
+        if (lease_ && holder == holder_)
+          lease_->on_result(got.map(&reply::body).and_then(decode_reply<mail::join>).map(as_lease),
+                            time);
+      };
+      mail::submit_lease_call(*due, 1, [&](const auto& what) {
+        call(command{.body = encode_command<structures::mailboxes>(what)}, due->deadline, take);
+      });
+    }
+    const auto state = *lease_;
+    if (state.state() == structures::contender::phase::ended)
+      lease_.reset();
+    runner_.on_lease(state, now());
+  }
+
+  void end_host() {
+    host.reset();
+    runner_.on_actor_ended("", now());
+  }
+
+  /// A command may still be applied after its deadline.
+  void call(request_body what, interval deadline, taker then) override {
+    const auto end
+        = [this, then, is_open = std::make_shared<bool>(true)](const expected<reply>& got) {
+            if (std::exchange(*is_open, false))
+              then(got, now());
+          };
+    after(deadline, [end] { end(fail(errc::outcome_unknown)); });
+    in_.run->call(at, in_.convert(what),
+                  [this, end](const expected<reply>& got) { after({}, [end, got] { end(got); }); });
+  }
+
+  void acquire_lock() override {
+    ++holder_.value;
+    lease_.emplace(holder_, structures::contender_terms{terms_.lease}, now());
+  }
+  void release_lock() override { lease_->release(now()); }
+
+  void start_actor(structures::fencing_token token, instant held_until) override {
+    token_ = token;
+    held_until_ = held_until;
+    host.emplace(driver_, token, terms_);
+    after({}, [] {});
+  }
+  void set_held_until(instant until) override { held_until_ = until; }
+  void stop_actor() override { host->stop(now()); }
+
+  /// The kill is slow, so that the host continues for a while without its lease.
+  void kill_actor() override {
+    after(terms_.lease / 5, [this, token = token_] {
+      if (host && token == token_)
+        end_host();
+    });
+  }
+  void warn(const std::string&) override {}
+  void finish(const expected<void>&) override { crash(); }
+
+  surroundings in_;
+  testing::pace clock_;
+  mail::host_terms terms_;
+  lease_driver driver_{*this};
+  structures::detail::singleton_runner runner_;
+  structures::holder_id holder_;
+  std::optional<structures::contender> lease_;
+  structures::fencing_token token_;
+  instant held_until_ = instant::min();
+  instant timer_ = instant::max();
+  instant resumes_ = {};
+  bool is_on_node_ = std::ranges::count(in_.run->nodes(), at) > 0;
+  bool is_dead_ = false;
+};
+
+} // namespace structure_support
