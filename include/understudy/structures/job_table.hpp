@@ -84,8 +84,9 @@ public:
     holder_id worker = {};  ///< of a claimed job
     std::shared_ptr<const job_extras> extras = nullptr;
 
-    [[nodiscard]] bool has_deadline() const {
-      return state == job_state::delayed || state == job_finished;
+    [[nodiscard]] std::optional<log_time> deadline() const {
+      const bool has_one = state == job_state::delayed || state == job_finished;
+      return has_one ? std::optional{ready_at} : std::nullopt;
     }
     [[nodiscard]] bool has_unique_id() const { return extras && !extras->unique_id.empty(); }
     [[nodiscard]] std::uint64_t all_bytes() const {
@@ -131,8 +132,8 @@ public:
   [[nodiscard]] std::uint64_t count(job_state state) const { return totals_[place_of(state)]; }
 
   [[nodiscard]] std::uint64_t count(const Key& key, job_state state) const {
-    const auto* found = counts_.find_value({key, state});
-    return found ? *found : 0;
+    const auto* found = counts_.find_value(key);
+    return found ? found->at(place_of(state)) : 0;
   }
 
   /// Returns an existing job.
@@ -180,12 +181,19 @@ public:
     return id;
   }
 
-  /// Calls `edit(record&)` for an existing job.
+  /// Calls `edit(record&)` for an existing job. It must keep the key and the unique id.
   template <class Edit> void change(job_id id, Edit edit) {
-    auto& changed = jobs_.at(id);
-    unindex(id, changed);
-    edit(changed);
-    index(id, changed);
+    auto& job = jobs_.at(id);
+    const auto state = job.state;
+    const auto deadline = job.deadline();
+    bytes_ -= job.all_bytes();
+    edit(job);
+    bytes_ += job.all_bytes();
+    delays_.move(id, deadline, job.deadline());
+    if (job.state != state) {
+      list(id, job.key, job.state);
+      unlist(id, job.key, state);
+    }
     jobs_.share();
   }
 
@@ -204,6 +212,8 @@ public:
   }
 
 private:
+  using by_state = std::array<std::uint64_t, static_cast<std::size_t>(job_finished) + 1>;
+
   static constexpr std::size_t extras_follow = 0x80;
 
   [[nodiscard]] static constexpr std::size_t place_of(job_state state) {
@@ -211,28 +221,34 @@ private:
   }
 
   void index(job_id id, const record& job) {
-    order_.insert({job.key, job.state, id});
-    if (job.has_deadline())
-      delays_.move(id, std::nullopt, job.ready_at);
-    counts_.insert_or_assign({job.key, job.state}, count(job.key, job.state) + 1);
+    list(id, job.key, job.state);
+    delays_.move(id, std::nullopt, job.deadline());
     if (job.has_unique_id())
       unique_ids_.insert_or_assign({job.key, job.extras->unique_id}, id);
-    ++totals_[place_of(job.state)];
     bytes_ += job.all_bytes();
   }
 
   void unindex(job_id id, const record& job) {
-    order_.erase({job.key, job.state, id});
-    if (job.has_deadline())
-      delays_.move(id, job.ready_at, std::nullopt);
-    if (const auto left = count(job.key, job.state) - 1; left > 0)
-      counts_.insert_or_assign({job.key, job.state}, left);
-    else
-      counts_.erase({job.key, job.state});
+    unlist(id, job.key, job.state);
+    delays_.move(id, job.deadline(), std::nullopt);
     if (job.has_unique_id())
       unique_ids_.erase({job.key, job.extras->unique_id});
-    --totals_[place_of(job.state)];
     bytes_ -= job.all_bytes();
+  }
+
+  void list(job_id id, const Key& key, job_state state) {
+    order_.insert({key, state, id});
+    ++counts_[key][place_of(state)];
+    counts_.share();
+    ++totals_[place_of(state)];
+  }
+
+  void unlist(job_id id, const Key& key, job_state state) {
+    order_.erase({key, state, id});
+    if (auto& left = counts_.at(key); --left[place_of(state)] == 0 && left == by_state{})
+      counts_.erase(key);
+    counts_.share();
+    --totals_[place_of(state)];
   }
 
   rising_numbers ids_;
@@ -241,9 +257,9 @@ private:
   // Derived from `jobs_`.
   cow_set<std::tuple<Key, job_state, job_id>> order_;
   deadline_index<job_id> delays_;
-  cow_map<std::pair<Key, job_state>, std::uint64_t> counts_;
+  cow_map<Key, by_state> counts_;
   cow_map<std::pair<Key, std::string>, job_id> unique_ids_;
-  std::array<std::uint64_t, static_cast<std::size_t>(job_finished) + 1> totals_ = {};
+  by_state totals_ = {};
   std::uint64_t bytes_ = 0;
 };
 
