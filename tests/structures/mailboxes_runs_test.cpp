@@ -127,8 +127,9 @@ private:
                                  400ms,
                                  2 + random().below(8),
                                  {"k/0"}};
+    const auto lag = [this] { return fails(0.04) ? random().between(0ms, 2s) : 0ms; };
     auto& added = all_.emplace_back(
-        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this)},
+        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag},
         any_caller(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
     senders_[&added] = names + all_.size();
     return added;
@@ -158,7 +159,9 @@ private:
                     [=, this](const expected<bytes>& got) {
                       if (got && wants_answer) {
                         ++seen_.answers;
-                        require(*got == wire::encode(what) && finished_.contains(what.id()), "A2",
+                        // A recovery can apply entries that no node has reported.
+                        const bool is_finished = finished_.contains(what.id()) || is_restored_;
+                        require(*got == wire::encode(what) && is_finished, "A2",
                                 "an answer is not that of a finished message");
                       } else if (!got && got.error().code != errc::outcome_unknown
                                  && got.error().code != errc::rejected) {
@@ -290,7 +293,7 @@ private:
 
 TEST_CASE("A1 to A9: each message changes the state of its named actor once, under all faults") {
   totals seen;
-  if (check_random_runs<mail_run>(20, seen) >= 10)
+  if (check_random_runs<mail_run>(24, seen) >= 10)
     CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials}) > 0);
   MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
           " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials");

@@ -57,12 +57,15 @@ public:
     detail::refuse_if(detail::check_duration("keep", c.keep));
     answers_.drop_seen(c.caller, c.seen);
     mail::send::reply reply;
+    bool expects = false;
     for (const auto& [what, request, wants_answer] : c.items) {
       if (const auto id = accept({what, wants_answer ? c.caller : holder_id{}, request}, at); !id)
         reply.refused.push_back({request, id.error().code, bytes{id.error().detail}});
-      else if (wants_answer)
-        answers_.expect(c.caller, at.stamp + c.keep);
+      else
+        expects = expects || wants_answer;
     }
+    if (expects)
+      answers_.expect(c.caller, at.stamp + c.keep);
     return reply;
   }
 

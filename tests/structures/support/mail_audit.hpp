@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -68,7 +69,7 @@ public:
   structures::holder_id expire(const applied_at& at) { return real_.expire(at); }
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(real_, keeps_order_, newest_, marks_);
+    archive(real_, hosts_, keeps_order_, newest_, marks_);
   }
 
 private:
@@ -85,6 +86,15 @@ private:
 
   void follow(const auto&, const auto&) {}
 
+  void follow(const mail::join&, structures::fencing_token host) { hosts_.insert(host); }
+
+  /// Returns false if the slot has moved, so that a later actor can have begun.
+  [[nodiscard]] bool has_slot(const mail::attempt& of) const {
+    return std::any_of(hosts_.rbegin(), hosts_.rend(), [&](auto host) {
+      return real_.query(mail::take{host}).slots.at(mail::slot_of(of.name)).token == of.token;
+    });
+  }
+
   void follow(const mail::send& what, const mail::send::reply& reply) {
     for (const auto& one : what.items)
       if (std::ranges::count(reply.refused, one.request, &mail::answer::request) == 0)
@@ -98,6 +108,7 @@ private:
   }
 
   void finish(const mail::result& what) {
+    require(has_slot(what.of), "A4: a finish applies after its slot has moved");
     const auto message = test_message::in(what.reply);
     const auto open = keeps_order_.extract(message.id());
     require(!open.empty(), "A1: a message is finished twice");
@@ -115,6 +126,7 @@ private:
   }
 
   structures::mailboxes real_;
+  std::set<structures::fencing_token> hosts_;
   std::map<test_message::key, bool> keeps_order_; ///< all unfinished messages
   std::map<std::pair<std::uint64_t, mail::address>, std::uint64_t> newest_; ///< by sender and name
   std::map<mail::address, std::uint64_t> marks_;

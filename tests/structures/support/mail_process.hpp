@@ -20,6 +20,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 
 namespace structure_support {
 
@@ -35,6 +36,8 @@ public:
     std::function<request_body(const request_body&)> convert = {};
     std::function<std::unique_ptr<mail::activation>(mail_process&, const mail::activation_start&)>
         start = {};
+    /// Returns the delay of a command of the host, which may then arrive after its own repetition.
+    std::function<interval()> lag = {};
   };
 
   mail_process(surroundings in, member_id node, std::int64_t clock_permille, mail::host_terms terms,
@@ -60,7 +63,7 @@ public:
   /// Runs `task` in this process after `delay`, and after its pause.
   void after(interval delay, std::function<void()> task) {
     in_.run->schedule(delay, [this, task = std::move(task)] {
-      if (is_on_node_ && !in_.run->runs(at))
+      if (!has_node())
         crash();
       if (is_dead_)
         return;
@@ -82,11 +85,12 @@ private:
     explicit lease_driver(mail_process& in) : in_{in} {}
 
     void call(request_body what, interval deadline, taker then) override {
-      in_.call(std::move(what), deadline,
-               [this, then, token = in_.token_](const auto& got, instant time) {
-                 if (in_.host && in_.token_ == token)
-                   then(got, time);
-               });
+      const auto lag = std::holds_alternative<command>(what) ? in_.in_.lag() : interval{0};
+      in_.call_after(lag, what, deadline,
+                     [this, then, token = in_.token_](const auto& got, instant time) {
+                       if (in_.host && in_.token_ == token)
+                         then(got, time);
+                     });
     }
     std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
       return in_.in_.start(in_, what);
@@ -97,6 +101,8 @@ private:
   private:
     mail_process& in_;
   };
+
+  [[nodiscard]] bool has_node() const { return !is_on_node_ || in_.run->runs(at); }
 
   void step() {
     if (is_dead_)
@@ -144,16 +150,24 @@ private:
     runner_.on_actor_ended("", now());
   }
 
-  /// A command may still be applied after its deadline.
   void call(request_body what, interval deadline, taker then) override {
+    call_after({}, what, deadline, then);
+  }
+
+  /// A command may still be applied after its deadline, and after the death of this process.
+  void call_after(interval lag, const request_body& what, interval deadline, const taker& then) {
     const auto end
         = [this, then, is_open = std::make_shared<bool>(true)](const expected<reply>& got) {
             if (std::exchange(*is_open, false))
               then(got, now());
           };
     after(deadline, [end] { end(fail(errc::outcome_unknown)); });
-    in_.run->call(at, in_.convert(what),
-                  [this, end](const expected<reply>& got) { after({}, [end, got] { end(got); }); });
+    in_.run->schedule(lag, [this, what, end] {
+      if (has_node())
+        in_.run->call(at, in_.convert(what), [this, end](const expected<reply>& got) {
+          after({}, [end, got] { end(got); });
+        });
+    });
   }
 
   void acquire_lock() override {

@@ -184,8 +184,9 @@ private:
   }
 
   stored_message take_first(turn_number turn) {
-    auto message = first().at(turn);
-    first_.erase(turn);
+    const auto found = first_.find(turn);
+    auto message = std::move(found->second);
+    first_.erase(found);
     return message;
   }
 
