@@ -6,6 +6,7 @@
 
 #include "coordination/support/small_cluster.hpp"
 #include "support/detached_task.hpp"
+#include "support/eventually.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -86,11 +87,7 @@ namespace named_test {
 using self_ptr = caf::event_based_actor*;
 using answer = caf::result<std::string>;
 
-void wait_until(const std::function<bool()>& holds) {
-  for (const auto end = std::chrono::steady_clock::now() + patience; !holds();
-       std::this_thread::sleep_for(1ms))
-    REQUIRE(std::chrono::steady_clock::now() < end);
-}
+using test_support::eventually;
 
 /// The data that actors use, which must outlive their system.
 struct counts {
@@ -125,7 +122,7 @@ struct hosting : counts, small_cluster<office> {
     options.log = {};
     const auto before = usage().hosts;
     auto added = spawn_host(system, on.member<entities>(), {what}, options).value();
-    wait_until([&] { return usage().hosts > before; });
+    REQUIRE(eventually([&] { return usage().hosts > before; }));
     return added;
   }
 
@@ -216,7 +213,7 @@ TEST_CASE_FIXTURE(hosting, "a delayed message survives the host that has sent it
   REQUIRE(write("a", "!"));
   CHECK(early.stop().get());
   const auto late = host(first, remind);
-  wait_until([&] { return text_of("a") == "!ring"; });
+  REQUIRE(eventually([&] { return text_of("a") == "!ring"; }));
 }
 
 TEST_CASE_FIXTURE(hosting, "an error consumes its message, and discards the changes and letters") {
@@ -286,22 +283,22 @@ TEST_CASE_FIXTURE(hosting, "idle actors stop, and a name that is always on start
     return std::string{me.is_held() ? "held" : ""};
   };
   const auto part = host(first, diaries(show, {.always_on = {"on"}}), {.idle_limit = 1ms});
-  wait_until([&] { return starts == 1; });
+  REQUIRE(eventually([&] { return starts == 1; }));
   for (const auto* text : {"1", "11"}) {
     CHECK(write("a", "1") == text);
-    wait_until([&] { return part.actors() == 1; });
+    REQUIRE(eventually([&] { return part.actors() == 1; }));
   }
   CHECK(starts == 3);
   CHECK(write("on", "!") == "held");
   understudy::kill(got(found.get_future()));
-  wait_until([&] { return starts > 3; });
+  REQUIRE(eventually([&] { return starts > 3; }));
 }
 
 TEST_CASE_FIXTURE(hosting, "a host serves more names than active_max") {
   const auto part = host(first, diaries(), {.active_max = 3});
   for (int i = 0; i < 50; ++i)
     static_cast<void>(names.send<diary>(std::to_string(i), append{"1"}));
-  wait_until([&] { return usage().states == 50 && part.actors() <= 3; });
+  REQUIRE(eventually([&] { return usage().states == 50 && part.actors() <= 3; }));
 }
 
 TEST_CASE_FIXTURE(hosting, "actors spread over the hosts, and move before their node leaves") {
@@ -315,11 +312,11 @@ TEST_CASE_FIXTURE(hosting, "actors spread over the hosts, and move before their 
     for (int i = 0; i < 20; ++i)
       results.push_back(names.request<diary>(std::to_string(i), append{"!"}));
   };
-  wait_until([&] {
+  REQUIRE(eventually([&] {
     send_round();
     results.back().wait();
     return staying.actors() > 0 && leaving.actors() > 0;
-  });
+  }));
   for (int i = 0; i < 5; ++i)
     send_round();
   CHECK(got(others[0].leave()));
@@ -335,7 +332,7 @@ TEST_CASE_FIXTURE(hosting, "a handler that outlasts stop_limit runs again at the
   auto result = names.request<diary>("a", append{"!"});
   for (int moves = 1; moves <= 4; ++moves) { // more than its attempts
     const auto part = host(first, hang, {.stop_limit = 1ms});
-    wait_until([&] { return specials == moves; });
+    REQUIRE(eventually([&] { return specials == moves; }));
     CHECK(part.stop().get());
   }
   is_mended = true;
@@ -350,7 +347,7 @@ TEST_CASE_FIXTURE(hosting, "a host whose threads are blocked leaves, and returns
   for (unsigned i = 0; i < 4 * std::max(4U, std::thread::hardware_concurrency()); ++i)
     system.spawn([released] { released.wait(); });
   auto result = names.request<diary>("a", append{"1"});
-  wait_until([&] { return usage().hosts == 0; });
+  REQUIRE(eventually([&] { return usage().hosts == 0; }));
   release.set_value();
   CHECK(got(std::move(result)) == "1");
 }

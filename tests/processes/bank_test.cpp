@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include "support/eventually.hpp"
 #include "support/free_port.hpp"
 #include "support/logged_process.hpp"
 #include "support/scratch.hpp"
@@ -22,7 +23,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 UNDERSTUDY_MESSAGES_OF(bank_test_messages, understudy::structures::mailboxes)
@@ -43,9 +43,7 @@ struct account {
 };
 
 void wait_until(const std::string& what, const std::function<bool()>& holds) {
-  for (const auto end = std::chrono::steady_clock::now() + 1min; !holds();
-       std::this_thread::sleep_for(50ms))
-    REQUIRE_MESSAGE(std::chrono::steady_clock::now() < end, what);
+  REQUIRE_MESSAGE(test_support::eventually(holds), what);
 }
 
 struct bank {
