@@ -7,7 +7,7 @@
 //   copies/N     a memcpy of the same bytes into each of three logs
 //   each         the time for one entry
 
-#include <understudy/core/payload_pool.hpp>
+#include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/raft/core.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// A live web page of the cluster, for any HTTP server. docs/page.md shows how to serve it.
 
-#include <understudy/core/enum_text.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/status/status.hpp>
 #include <understudy/ui/markup.hpp>
 #include <understudy/ui/script.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/backoff.hpp>
+#include <understudy/core/tools/backoff.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/latency_histogram.hpp>
+#include <understudy/core/tools/latency_histogram.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/divergence_watch.hpp>
+#include <understudy/membership/administration/divergence_watch.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/founding_together.hpp>
+#include <understudy/membership/founding/founding_together.hpp>
 #include <understudy/raft/first_entries.hpp>
 
 #include <doctest/doctest.h>

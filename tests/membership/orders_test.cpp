@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/orders.hpp>
+#include <understudy/membership/administration/orders.hpp>
 
 #include <doctest/doctest.h>
 

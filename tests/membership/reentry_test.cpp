@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/reentry.hpp>
+#include <understudy/membership/entering/reentry.hpp>
 
 #include <doctest/doctest.h>
 

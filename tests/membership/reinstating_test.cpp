@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/reinstating.hpp>
+#include <understudy/membership/leaving/reinstating.hpp>
 
 #include <doctest/doctest.h>
 

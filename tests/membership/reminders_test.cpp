@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/reminders.hpp>
+#include <understudy/membership/entering/reminders.hpp>
 
 #include <doctest/doctest.h>
 

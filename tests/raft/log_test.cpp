@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/log/recovered_members.hpp>
 #include <understudy/raft/log.hpp>
 
 #include <doctest/doctest.h>

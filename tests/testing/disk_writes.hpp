@@ -4,8 +4,8 @@
 /// \file
 /// Builds writes and formats recovered state for the tests of disks.
 
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_state.hpp>
 
 #include "raft/support/entries.hpp"
 

@@ -10,7 +10,7 @@
 #include <understudy/actors/shell/keeper_task.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/keeper_actor.hpp>
-#include <understudy/core/polling_rule.hpp>
+#include <understudy/core/tools/polling_rule.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>

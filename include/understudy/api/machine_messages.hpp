@@ -10,10 +10,10 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/bytes_pool.hpp>
 #include <understudy/machine.hpp>
 
 #include <iterator>

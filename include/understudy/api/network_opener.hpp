@@ -49,7 +49,7 @@ struct opened_network {
   any_actor exchange = nullptr;
   std::uint32_t protocol_version = 1; ///< the newest supported version
   actor_runner* loop = nullptr;       ///< the event loop that serves its sockets, if any
-  interval poll_limit{0};             ///< see core/polling_rule.hpp
+  interval poll_limit{0};             ///< see core/tools/polling_rule.hpp
 };
 
 /// Opens a network. Returns an error if it cannot listen at its address, and `not_trusted` if a

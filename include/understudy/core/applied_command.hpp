@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -7,10 +7,10 @@
 /// The roster (all members in join order) and the voters travel together, so a node never sees only
 /// one of them. This header has only the data. The rules are in `roster/`.
 
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 
 #include <algorithm>
 #include <cstdint>

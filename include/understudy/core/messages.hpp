@@ -11,20 +11,20 @@
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
 
-#include <understudy/core/backup_id.hpp>
-#include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/entry.hpp>
-#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/flat_variant.hpp>
+#include <understudy/core/log/backup_id.hpp>
+#include <understudy/core/log/ballot.hpp>
+#include <understudy/core/log/entry_run.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/core/tools/flat_variant.hpp>
 
 #include <array>
 #include <cstddef>
@@ -293,7 +293,7 @@ struct seat_request {
 };
 
 /// A heartbeat from every member to the leader, which can then tell failed from idle members.
-/// Voters in zones also send it to each other (membership/voter_links.hpp).
+/// Voters in zones also send it to each other (membership/seats/voter_links.hpp).
 struct presence {
   std::vector<member_id> unheard = {}; ///< the voters from which this voter receives nothing
 
@@ -324,7 +324,8 @@ struct digest_report {
   void fields(auto visit) { visit(is_reply, sums); }
 };
 
-/// A message between the leader and a member that cannot reach it (membership/relaying.hpp).
+/// A message between the leader and a member that cannot reach it
+/// (membership/entering/relaying.hpp).
 struct relayed {
   /// On the first hop, the receiver; none: the relay's leader. On the last hop, the origin.
   member_id peer = {};

@@ -8,16 +8,16 @@
 /// only these messages. Messages between two components arrive in order. An application's actor
 /// that handles them can replace any built-in component.
 
-#include <understudy/core/backup_id.hpp>
-#include <understudy/core/ballot.hpp>
-#include <understudy/core/flat_variant.hpp>
+#include <understudy/core/log/backup_id.hpp>
+#include <understudy/core/log/ballot.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
+#include <understudy/core/log/store_write.hpp>
+#include <understudy/core/log/stored_run.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/core/starts.hpp>
-#include <understudy/core/store_write.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/tools/flat_variant.hpp>
 
 #include <functional>
 #include <memory>

@@ -6,9 +6,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/entry.hpp>
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 
 #include <cstdint>
 #include <variant>

@@ -3,8 +3,8 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/core/payload_pool.hpp>
 #include <understudy/core/time.hpp>
 
 #include <cstddef>

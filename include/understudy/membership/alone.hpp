@@ -13,8 +13,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/membership/entering/seeds.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/seeds.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

@@ -8,10 +8,10 @@
 /// answered its open requests. The leader removes it only if it can no longer do so.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/leaving/replaced.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/replaced.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

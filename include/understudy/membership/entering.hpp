@@ -15,12 +15,12 @@
 /// A member without contact to a leader asks in the same way, because the members that it knows may
 /// have been replaced. It receives the current roster, or learns that it was evicted.
 
-#include <understudy/core/backoff.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/core/tools/backoff.hpp>
+#include <understudy/membership/entering/seeds.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/seeds.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

@@ -22,13 +22,13 @@
 /// replacement on this one request (raft/replacement.hpp).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/leaving/replaced.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
-#include <understudy/membership/replaced.hpp>
 #include <understudy/membership/replacement_tracker.hpp>
 #include <understudy/membership/seating.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/membership/plan_result.hpp>
+#include <understudy/membership/seats/plan_result.hpp>
 
 #include <cstdint>
 #include <optional>

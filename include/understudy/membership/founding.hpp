@@ -16,8 +16,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/membership/entering/seeds.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/seeds.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

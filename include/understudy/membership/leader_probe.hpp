@@ -7,9 +7,9 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/membership/entering/relaying.hpp>
+#include <understudy/membership/entering/reminders.hpp>
 #include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/relaying.hpp>
-#include <understudy/membership/reminders.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>

@@ -8,12 +8,12 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/dropping.hpp>
+#include <understudy/membership/entering/relocating.hpp>
 #include <understudy/membership/evicting.hpp>
 #include <understudy/membership/handing_over.hpp>
+#include <understudy/membership/leaving/reinstating.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/reinstating.hpp>
-#include <understudy/membership/relocating.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/signs.hpp>
 #include <understudy/membership/whatif.hpp>

@@ -10,10 +10,10 @@
 /// its open calls.
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/leave_step.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/orders.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>

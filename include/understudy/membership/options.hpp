@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/backup_id.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/backup_id.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/membership/admission_policy.hpp>
 
 #include <cstddef>
@@ -16,7 +16,8 @@
 
 namespace understudy {
 
-/// The cases in which a node that has lost its place enters again: see membership/reentry.hpp.
+/// The cases in which a node that has lost its place enters again: see
+/// membership/entering/reentry.hpp.
 enum class rejoin_rule : std::uint8_t {
   never,
   if_away, ///< if it was stopped meanwhile, or never learned of its admission

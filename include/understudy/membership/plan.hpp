@@ -19,7 +19,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
-#include <understudy/membership/plan_result.hpp>
+#include <understudy/membership/seats/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/spread.hpp>

@@ -7,8 +7,8 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/plan_result.hpp>
-#include <understudy/membership/sentences.hpp>
+#include <understudy/membership/seats/plan_result.hpp>
+#include <understudy/membership/seats/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
 

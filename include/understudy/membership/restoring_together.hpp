@@ -17,11 +17,11 @@
 /// A restore becomes durable in one step. A node that crashes earlier reports again after its
 /// restart. A node that crashes later resumes the new cluster, and never reports again.
 
-#include <understudy/core/backup_id.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/entering.hpp>
-#include <understudy/membership/founder_list.hpp>
+#include <understudy/membership/founding/founder_list.hpp>
 #include <understudy/membership/options.hpp>
 
 #include <algorithm>

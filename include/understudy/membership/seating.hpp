@@ -5,12 +5,12 @@
 /// Requests seats on listeners, and assigns them on the leader (S4, S8, S9).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/entering/reminders.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
-#include <understudy/membership/reminders.hpp>
-#include <understudy/membership/sentences.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
+#include <understudy/membership/seats/sentences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/spread.hpp>
 #include <understudy/roster/succession.hpp>

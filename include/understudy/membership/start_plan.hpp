@@ -12,9 +12,9 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/member_place.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/roster/roster.hpp>
 

@@ -4,8 +4,8 @@
 /// \file
 /// A metric with its current values. The library and applications use the same type.
 
-#include <understudy/core/enum_text.hpp>
-#include <understudy/core/latency_histogram.hpp>
+#include <understudy/core/tools/enum_text.hpp>
+#include <understudy/core/tools/latency_histogram.hpp>
 
 #include <cstdint>
 #include <initializer_list>

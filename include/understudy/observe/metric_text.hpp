@@ -4,8 +4,8 @@
 /// \file
 /// Writes metrics as text for Prometheus, and as a table for a manual.
 
-#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/core/tools/latency_histogram.hpp>
 #include <understudy/observe/metric.hpp>
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 /// \file
 /// Describes a part: code of the application that runs inside a node (docs/parts.md).
 
-#include <understudy/core/enum_text.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

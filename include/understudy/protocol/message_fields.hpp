@@ -10,10 +10,10 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
-#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/entry_run.hpp>
+#include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/core/payload_pool.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/wire/codec.hpp>

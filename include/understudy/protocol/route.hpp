@@ -7,9 +7,9 @@
 /// A route is active while there are frames to send, and becomes idle a while after the last frame.
 /// So it needs no member list.
 
-#include <understudy/core/backoff.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/backoff.hpp>
 #include <understudy/protocol/connection_options.hpp>
 #include <understudy/protocol/frame.hpp>
 

@@ -8,9 +8,9 @@
 /// A note is never synced or confirmed. A node that loses it only applies less at its next start.
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/log/store_write.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/recovered_state.hpp>
-#include <understudy/core/store_write.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/raft/core_state.hpp>
 

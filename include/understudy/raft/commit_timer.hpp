@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/latency_histogram.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/latency_histogram.hpp>
 
 #include <cstdint>
 #include <deque>

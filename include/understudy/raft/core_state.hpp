@@ -5,10 +5,10 @@
 /// The state of a raft core in every role: ballot, log, commit index, and their durability.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/raft/abstention.hpp>
 #include <understudy/raft/counters.hpp>

@@ -5,7 +5,7 @@
 /// Keeps the entries of a log in memory.
 
 #include <understudy/core/entry.hpp>
-#include <understudy/core/entry_run.hpp>
+#include <understudy/core/log/entry_run.hpp>
 
 #include <algorithm>
 #include <cstddef>

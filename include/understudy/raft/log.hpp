@@ -6,9 +6,9 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
-#include <understudy/core/entry_run.hpp>
 #include <understudy/core/hot_path.hpp>
-#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/log/entry_run.hpp>
+#include <understudy/core/log/recovered_members.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/raft/entry_blocks.hpp>
 #include <understudy/raft/stored_runs.hpp>

@@ -3,7 +3,7 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/log/stored_run.hpp>
 
 #include <algorithm>
 #include <cstdint>

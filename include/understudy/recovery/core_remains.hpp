@@ -5,9 +5,9 @@
 /// Takes the data of a running node from its raft core.
 
 #include <understudy/core/assert.hpp>
-#include <understudy/core/entry_run.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/log/entry_run.hpp>
+#include <understudy/core/log/stored_run.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/recovery/remains.hpp>
 

@@ -11,7 +11,7 @@
 /// - `aside-N/roster` replaces a log that had to make space. It has one encoded configuration.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/file_names.hpp>

@@ -20,11 +20,11 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/recovered_state.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/replay.hpp>
 #include <understudy/replica/replica.hpp>

@@ -6,11 +6,11 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
-#include <understudy/core/enum_text.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/log/stored_run.hpp>
 #include <understudy/core/seam.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/storage/load_progress.hpp>
 
 #include <algorithm>

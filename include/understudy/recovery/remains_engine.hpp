@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/log/recovered_members.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>

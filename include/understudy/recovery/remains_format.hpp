@@ -28,7 +28,7 @@
 ///
 /// A node cannot resume from this file under its old id, because a copy must never vote again.
 
-#include <understudy/core/enum_text.hpp>
+#include <understudy/core/tools/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

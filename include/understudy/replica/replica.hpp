@@ -10,14 +10,14 @@
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
-#include <understudy/core/bytes_pool.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/snapshot.hpp>
-#include <understudy/core/snapshot_draft.hpp>
+#include <understudy/core/tools/bytes_pool.hpp>
 #include <understudy/replica/applied_digests.hpp>
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>

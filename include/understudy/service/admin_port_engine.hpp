@@ -7,8 +7,8 @@
 #include <understudy/admin/current_api.hpp>
 #include <understudy/admin/leave_wish.hpp>
 #include <understudy/api/result_slot.hpp>
-#include <understudy/core/file_budget.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/http/common_headers.hpp>
 #include <understudy/http/guarded_port.hpp>
 #include <understudy/http/port_checks.hpp>

@@ -11,12 +11,12 @@
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/options.hpp>

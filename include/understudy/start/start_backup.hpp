@@ -6,8 +6,8 @@
 /// whether the node restores it.
 
 #include <understudy/api/node_options.hpp>
-#include <understudy/core/backup_id.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/backup_id.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/remains_image.hpp>
 

@@ -9,7 +9,7 @@
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/storage/peer_file.hpp>
 #include <understudy/storage/posix_directory.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/member_report.hpp>
 #include <understudy/membership/monitor.hpp>
-#include <understudy/membership/sentences.hpp>
+#include <understudy/membership/seats/sentences.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 

@@ -16,8 +16,8 @@
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
-#include <understudy/membership/plan_result.hpp>
-#include <understudy/membership/replaced.hpp>
+#include <understudy/membership/leaving/replaced.hpp>
+#include <understudy/membership/seats/plan_result.hpp>
 #include <understudy/roster/role_of.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>

@@ -14,8 +14,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recovered_state.hpp>
-#include <understudy/core/store_write.hpp>
+#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/log/store_write.hpp>
 #include <understudy/storage/counters.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>

@@ -11,7 +11,7 @@
 /// Each file consists of one header. The node overwrites and syncs the first file, then the second.
 /// So one of the two is always intact. Both files also identify the owner of the directory.
 
-#include <understudy/core/ballot.hpp>
+#include <understudy/core/log/ballot.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/new_file.hpp>

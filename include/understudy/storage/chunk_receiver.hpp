@@ -5,8 +5,8 @@
 /// Turns the chunks of a snapshot from another node into a file, or into an image in memory.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/storage/memory_draft.hpp>
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/latency_histogram.hpp>
+#include <understudy/core/tools/latency_histogram.hpp>
 
 namespace understudy {
 

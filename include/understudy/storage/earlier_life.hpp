@@ -6,8 +6,8 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/storage/any_store.hpp>
 
 #include <utility>

@@ -5,7 +5,7 @@
 /// Writes a snapshot to an unfinished file, while the log continues.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/snapshot_draft.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>

@@ -6,8 +6,8 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/snapshot.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 

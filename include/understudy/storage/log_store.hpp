@@ -5,10 +5,10 @@
 /// Defines the raft core's requirements for stable storage.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_state.hpp>
-#include <understudy/core/snapshot_draft.hpp>
-#include <understudy/core/store_write.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
+#include <understudy/core/log/store_write.hpp>
+#include <understudy/core/log/stored_run.hpp>
 
 #include <concepts>
 #include <functional>

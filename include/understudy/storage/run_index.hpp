@@ -6,7 +6,7 @@
 
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/stored_run.hpp>
+#include <understudy/core/log/stored_run.hpp>
 #include <understudy/storage/entry_record.hpp>
 #include <understudy/storage/little_endian.hpp>
 #include <understudy/storage/record.hpp>

@@ -9,8 +9,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/snapshot.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/piece_file.hpp>

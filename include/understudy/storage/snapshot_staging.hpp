@@ -5,8 +5,8 @@
 /// Lets other threads write snapshots to the disk while the log continues.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/snapshot.hpp>
-#include <understudy/core/snapshot_draft.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_draft.hpp>
 #include <understudy/storage/file_header.hpp>

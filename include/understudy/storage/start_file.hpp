@@ -10,7 +10,7 @@
 /// number. The next three are the term, the vote and the last index of that term.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_header.hpp>

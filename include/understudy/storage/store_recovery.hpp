@@ -7,8 +7,8 @@
 /// `recover_store` reads and verifies all files, and changes nothing. `restore_store` then repairs
 /// the directory and opens it for writing.
 
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/storage/ballot_pair.hpp>
 #include <understudy/storage/directory.hpp>
 #include <understudy/storage/file_names.hpp>

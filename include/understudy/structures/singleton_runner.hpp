@@ -8,11 +8,11 @@
 /// node. So the commands that a previous run has left in flight fail their guard. The lease is
 /// released only after the actor has ended, even if the lease seems lost.
 
-#include <understudy/core/backoff.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/backoff.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/lease.hpp>
 

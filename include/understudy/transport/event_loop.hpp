@@ -8,7 +8,7 @@
 /// would delay heartbeats, and a handler that waits for a call would wait forever.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/core/polling_rule.hpp>
+#include <understudy/core/tools/polling_rule.hpp>
 #include <understudy/transport/loop_jobs.hpp>
 #include <understudy/transport/loop_timers.hpp>
 #include <understudy/transport/single_read_scribe.hpp>

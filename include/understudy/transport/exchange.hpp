@@ -16,12 +16,12 @@
 #include <understudy/actors/shell/post.hpp>
 #include <understudy/actors/supervisor.hpp>
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/file_budget.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/polling_rule.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/file_budget.hpp>
+#include <understudy/core/tools/polling_rule.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/frame.hpp>

@@ -3,9 +3,9 @@
 
 #include <understudy/actors/shell/network.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/file_budget.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/start_report.hpp>

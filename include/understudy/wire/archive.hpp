@@ -13,7 +13,7 @@
 /// input, and could return an object of another type.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/bytes_pool.hpp>
+#include <understudy/core/tools/bytes_pool.hpp>
 
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>

@@ -9,10 +9,10 @@
 
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/flat_variant.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/core/tools/flat_variant.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/observe/events.hpp>
 

@@ -6,7 +6,7 @@
 ///
 /// Each incarnation has its own id, actors, store and connections. The next one starts when the
 /// previous one has released all of them. The status board, views, hooks and subscribers stay.
-/// membership/reentry.hpp makes the decision.
+/// membership/entering/reentry.hpp makes the decision.
 
 #include <understudy/actors/shell/leave_hooks.hpp>
 #include <understudy/actors/shell/node_context.hpp>

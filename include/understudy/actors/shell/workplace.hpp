@@ -23,7 +23,8 @@
 /// The nodes of one actor system share an event loop, which runs none of the application's brokers.
 /// A node without a network has none, and each of its actors has a thread instead.
 ///
-/// The event loop and the replica's own thread poll before they sleep: see core/polling_rule.hpp.
+/// The event loop and the replica's own thread poll before they sleep: see
+/// core/tools/polling_rule.hpp.
 
 #include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/api/caf_version.hpp>

@@ -10,8 +10,8 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/storage/entry_record.hpp>
 #include <understudy/storage/memory_store.hpp>
 

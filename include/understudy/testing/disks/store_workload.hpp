@@ -7,8 +7,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/disks/store_model.hpp>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/backup_id.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/backup_id.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/membership/start_plan.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/file_disk.hpp>

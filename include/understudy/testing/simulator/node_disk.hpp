@@ -6,8 +6,8 @@
 /// unsynced data may survive in part.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/storage/log_store.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/observation.hpp>

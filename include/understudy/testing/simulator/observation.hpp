@@ -6,10 +6,10 @@
 ///
 /// The view is rebuilt after every event, so it borrows all data from the node.
 
-#include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/ballot.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/raft/options.hpp>

@@ -5,9 +5,9 @@
 /// The cluster behind a `simulation`, for state machines of every type.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/testing/simulator/asking.hpp>
 #include <understudy/testing/simulator/event_notes.hpp>

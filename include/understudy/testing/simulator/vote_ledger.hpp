@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/ballot.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/ballot.hpp>
 #include <understudy/testing/simulator/history.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// Destroys the cluster of a random run, and founds a new one with its data (I19). The data comes
 /// from the survivors or from a backup.
 
-#include <understudy/core/recovered_members.hpp>
+#include <understudy/core/log/recovered_members.hpp>
 #include <understudy/membership/recovery_plan.hpp>
 #include <understudy/recovery/backup.hpp>
 #include <understudy/recovery/core_remains.hpp>

@@ -7,8 +7,8 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recovered_members.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_members.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/replica/replica.hpp>
 #include <understudy/testing/common/random.hpp>

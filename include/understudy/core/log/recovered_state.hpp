@@ -4,10 +4,10 @@
 /// \file
 /// The state that a node recovers from its store at startup.
 
-#include <understudy/core/ballot.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/ballot.hpp>
 #include <understudy/core/snapshot.hpp>
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/ballot.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/log/ballot.hpp>
 #include <understudy/core/snapshot.hpp>
 
 #include <memory>

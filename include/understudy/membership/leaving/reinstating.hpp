@@ -10,10 +10,10 @@
 /// stays, unless no member is in line.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/change_slot.hpp>
+#include <understudy/membership/entering/reminders.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/reminders.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>

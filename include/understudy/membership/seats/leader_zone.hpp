@@ -15,7 +15,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/voter_links.hpp>
+#include <understudy/membership/seats/voter_links.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
 #include <understudy/roster/survival.hpp>

@@ -8,8 +8,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/membership/entering/seeds.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/seeds.hpp>
 
 #include <algorithm>
 #include <chrono>

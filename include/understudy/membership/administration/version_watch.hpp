@@ -3,9 +3,9 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/membership/orders.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <memory>

@@ -10,9 +10,9 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/membership/change_slot.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <map>

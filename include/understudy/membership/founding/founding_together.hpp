@@ -18,8 +18,8 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/membership/entering.hpp>
-#include <understudy/membership/first_roster.hpp>
-#include <understudy/membership/founder_list.hpp>
+#include <understudy/membership/founding/first_roster.hpp>
+#include <understudy/membership/founding/founder_list.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
 

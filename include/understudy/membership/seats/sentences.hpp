@@ -6,7 +6,7 @@
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/membership/journal_line.hpp>
-#include <understudy/membership/plan_result.hpp>
+#include <understudy/membership/seats/plan_result.hpp>
 
 #include <algorithm>
 #include <cctype>

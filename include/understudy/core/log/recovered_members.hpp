@@ -7,7 +7,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recovered_state.hpp>
+#include <understudy/core/log/recovered_state.hpp>
 
 #include <algorithm>
 #include <optional>
