@@ -155,7 +155,7 @@ TEST_CASE_FIXTURE(bank, "each transfer happens once while processes die, pause a
   CHECK(std::ranges::all_of(booked, is_once));
   for (const auto& one : all)
     CHECK(std::ranges::all_of(confirmed(one.first), is_once));
-  MESSAGE(booked.size() / 2, " transfers");
+  MESSAGE("transfers: ", booked.size() / 2);
 
   const auto metrics = httplib::Client{"127.0.0.1", all["e"].probes}.Get("/metrics");
   REQUIRE(metrics);

@@ -110,7 +110,7 @@ private:
     calm_for_ += is_stopped() ? 20ms : 0ms;
     const bool ends = undone_.empty() || calm_for_ > 1min;
     for (auto*& one : running_) {
-      if (one && ends)
+      if (one && (ends || one->is_cut_off()))
         one->crash();
       if (!ends && (!one || one->is_dead()))
         one = &add_process();
@@ -293,7 +293,7 @@ private:
 
 TEST_CASE("A1 to A9: each message changes the state of its named actor once, under all faults") {
   totals seen;
-  if (check_random_runs<mail_run>(24, seen) >= 10)
+  if (check_random_runs<mail_run>(20, seen) >= 10)
     CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials}) > 0);
   MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
           " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials");

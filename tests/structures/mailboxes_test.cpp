@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/recovery/remains.hpp>
 #include <understudy/structures/mailboxes.hpp>
+#include <understudy/structures/mailboxes/host.hpp>
 #include <understudy/testing/compatibility.hpp>
 
 #include <doctest/doctest.h>
@@ -11,7 +13,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace mailboxes_test {
@@ -159,6 +163,26 @@ TEST_CASE("the first host sets the version, and older hosts are refused") {
   boxes.apply(mail::join{{2}, 1s, 3});
   CHECK(boxes.is_refused_for("version 2 is in use", mail::join{{3}, 1s, 1}));
   CHECK(boxes.is_refused_for("needs version 3", mail::letter{"a", {{}, 3}}));
+}
+
+TEST_CASE("a host ends when the indexes jump, because a restore has lost its actors' states") {
+  struct without_work final : mail::host_driver {
+    void call(request_body, interval, taker then) override { open = std::move(then); }
+    std::unique_ptr<mail::activation> start(const mail::activation_start&) override { return {}; }
+    void warn(const std::string&) override {}
+    void on_unfit(errc) override {}
+    taker open;
+  } driver;
+  mail::host host{driver, {1}, {.active_max = 1}};
+  const auto ends_at = [&](std::uint64_t index) {
+    static_cast<void>(host.step({}));
+    driver.open(reply{.body = wire::encode(mail::take::reply{}), .index = {index}}, {});
+    return host.has_ended();
+  };
+  constexpr auto jump = static_cast<std::uint64_t>(recovery_jump_min);
+  CHECK_FALSE(ends_at(jump));
+  CHECK_FALSE(ends_at(jump + 1'000'000));
+  CHECK(ends_at(2 * jump + 1));
 }
 
 /// Stored logs depend on these bytes: add samples, and never change a recorded line.

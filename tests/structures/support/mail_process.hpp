@@ -50,6 +50,8 @@ public:
 
   [[nodiscard]] instant now() const { return clock_.local(in_.run->now()); }
   [[nodiscard]] bool is_dead() const { return is_dead_; }
+  /// Returns true if its node has long failed all commands, such as after an eviction.
+  [[nodiscard]] bool is_cut_off() const { return failing_since_ < now() - std::chrono::seconds{5}; }
   /// Returns what `singleton_lease::is_held` would return, even during a pause.
   [[nodiscard]] bool is_held() const { return !is_dead_ && now() < held_until_; }
   [[nodiscard]] structures::fencing_token token() const { return token_; }
@@ -164,7 +166,10 @@ private:
     after(deadline, [end] { end(fail(errc::outcome_unknown)); });
     in_.run->schedule(lag, [this, what, end] {
       if (has_node())
-        in_.run->call(at, in_.convert(what), [this, end](const expected<reply>& got) {
+        in_.run->call(at, in_.convert(what), [this, end, what](const expected<reply>& got) {
+          if (std::holds_alternative<command>(what))
+            failing_since_ = got ? instant::max() : std::min(failing_since_, now());
+
           after({}, [end, got] { end(got); });
         });
     });
@@ -206,6 +211,7 @@ private:
   instant held_until_ = instant::min();
   instant timer_ = instant::max();
   instant resumes_ = {};
+  instant failing_since_ = instant::max();
   bool is_on_node_ = std::ranges::count(in_.run->nodes(), at) > 0;
   bool is_dead_ = false;
 };
