@@ -31,6 +31,7 @@ namespace understudy {
 
 /// The options for starting a node. A new node needs `found` or `seeds`, and all other fields can
 /// keep their defaults. With `expect`, it founds a cluster together with its seeds.
+/// docs/options.md lists all options. Leave the fields that are marked as internal alone.
 struct node_options {
   std::string name = {}; ///< human-readable; at most 255 bytes
   bool found = false;    ///< makes a new cluster, unless a seed belongs to one
@@ -61,11 +62,9 @@ struct node_options {
   /// The URLs of this node's `page`. The pages of other nodes continue there when their node ends.
   page_urls pages = {};
 
-  core_options core = {}; ///< the node overwrites `volatile_log` and `asks_to_lead_alone`
+  core_options core = {};
   puller_options puller = {};
   forwarder_options forwarder = {};
-  /// The node overwrites `self`, `returning`, `found`, `expect`, `restore`, `suspect_after`,
-  /// `rules`, `contacts`, `election_timeout`, `rejoin` and `relays`.
   monitor_options monitor = {};
 
   understudy::placement placement = placement::event_loop;
@@ -106,7 +105,7 @@ struct node_options {
   understudy::timing timing = timing::standard;
   /// The node starts pinned, so it gets no seat until `unpin`. It cannot found a cluster.
   bool listener = false;
-  /// The profile whose times `set_timing` has written.
+  /// Internal: the profile whose times `set_timing` has written.
   understudy::timing times_of = timing::standard;
 };
 

@@ -51,15 +51,15 @@ struct forwarder_options {
   bool accept_offline = false;
   /// Deadline of a command without one, if the node takes it without a known leader; > 0.
   interval offline_patience = std::chrono::minutes{5};
-  /// Returns the version of the state machine that introduced an encoded command. The leader
-  /// refuses commands that are too new. `spawn_node` sets this function; none: all commands are of
-  /// the first version.
+  /// Internal: returns the version of the state machine that introduced an encoded command. The
+  /// leader refuses commands that are too new. `spawn_node` sets this function; none: all commands
+  /// are of the first version.
   std::function<std::uint32_t(const bytes&)> since_of = {};
-  /// Fails for a command that must not enter the log. A node with parts sets this function, because
-  /// a part can make or change a command after the node has checked its input.
+  /// Internal: fails for a command that must not enter the log. A node with parts sets this
+  /// function, because a part can make or change a command after the node has checked its input.
   expected<void> (*check)(const bytes& command) = nullptr;
-  /// Time for which a result from the leader proves that the node is not cut off. `spawn_node` sets
-  /// it to twice `core.election_timeout_max`.
+  /// Internal: time for which a result from the leader proves that the node is not cut off.
+  /// `spawn_node` sets it to twice `core.election_timeout_max`.
   interval proof_time{0};
   /// Lets commands beyond `session_window` wait until their deadline, before they fail with
   /// `overloaded`. They leave a quarter of `calls_max` and of `bytes_max` to other calls.

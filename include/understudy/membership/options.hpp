@@ -27,21 +27,24 @@ enum class rejoin_rule : std::uint8_t {
   return "never if_away always";
 }
 
-/// The options of a node's membership monitor.
+/// The options of a node's membership monitor. `spawn_node` overwrites the fields marked as
+/// internal, from `node_options` and from the node's data.
 struct monitor_options {
-  member self = {};   ///< this incarnation, as the roster is to show it
-  bool found = false; ///< makes a new cluster, unless a seed knows one (S8, B1)
-  /// Number of nodes that found a cluster together, at most `contacts_limit`. Exactly that many
-  /// nodes with the same number must be in contact and know no cluster. 0: wait for a cluster.
+  member self = {};   ///< Internal: this incarnation, as the roster is to show it
+  bool found = false; ///< Internal: makes a new cluster, unless a seed knows one (S8, B1)
+  /// Internal: number of nodes that found a cluster together, at most `contacts_limit`. Exactly
+  /// that many nodes with the same number must be in contact and know no cluster. 0: wait for a
+  /// cluster.
   std::uint32_t expect = 0;
-  /// If set, the `expect` nodes found their cluster only with a backup. This is the node's own
-  /// file. The driver must handle `enter_again`.
+  /// Internal: if set, the `expect` nodes found their cluster only with a backup. This is the
+  /// node's own file. The driver must handle `enter_again`.
   std::optional<backup_offer> restore = {};
-  /// The node's record in its recovered log, if it resumes. `self` must have the same id and start.
+  /// Internal: the node's record in its recovered log, if it resumes. `self` must have the same id
+  /// and start.
   std::optional<own_record> returning = {};
   cluster_id cluster = {};              ///< the only cluster to enter; none: the one the seeds know
-  settings rules = {};                  ///< used by a founder; other nodes report differences
-  std::vector<member_id> contacts = {}; ///< the seeds, or the driver's ids for connections to them
+  settings rules = {};                  ///< Internal: the settings that a founder uses
+  std::vector<member_id> contacts = {}; ///< Internal: the seeds, or ids of connections to them
 
   /// Time before the first retry of a request to enter. It doubles with each retry; > 0.
   interval retry = std::chrono::milliseconds{50};
@@ -56,10 +59,10 @@ struct monitor_options {
   interval seat_retry = std::chrono::milliseconds{100};
   /// Time for a claimant to catch up, after which the next in line may ask for the seat; > 0.
   interval catch_up_limit = std::chrono::seconds{10};
-  /// Time after which a silent member is suspected to have failed; > 0.
+  /// Internal: time after which a silent member is suspected to have failed; > 0.
   interval suspect_after = std::chrono::milliseconds{300};
-  /// The core's `election_timeout_max`, which paces the `leader_probe`. 0: the node sends no
-  /// probes, and is never cut off.
+  /// Internal: the core's `election_timeout_max`, which paces the `leader_probe`. 0: the node sends
+  /// no probes, and is never cut off.
   interval election_timeout{0};
   /// Time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
   interval presence_every = std::chrono::seconds{1};
@@ -71,10 +74,11 @@ struct monitor_options {
   std::size_t entering_max = 256;
   /// Decides on newcomers while this node leads. Without a policy, all are admitted.
   admission_policy admission = {};
-  rejoin_rule rejoin = rejoin_rule::never; ///< other values need a driver for `enter_again`
+  /// Internal: other values than `never` need a driver for `enter_again`.
+  rejoin_rule rejoin = rejoin_rule::never;
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
-  bool relays = true; ///< the node's forwarder knows `relayed_requests`
+  bool relays = true; ///< Internal: the node's forwarder knows `relayed_requests`
   /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
   interval lag_max = std::chrono::seconds{10};
 };

@@ -22,7 +22,8 @@ struct switchboard_options {
   /// Set this to false behind a proxy that refuses connections for its hosts. Then a node without a
   /// directory counts as gone only after a long silence.
   bool refused_means_ended = true;
-  /// Certificates for TLS. Each connection uses the certificates that are current when it begins.
+  /// Internal: set from `tcp_options`. Each connection uses the certificates that are current when
+  /// it begins.
   std::optional<security::credentials> certificates = {};
 };
 

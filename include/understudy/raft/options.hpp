@@ -10,7 +10,7 @@
 namespace understudy {
 
 /// Times and limits of one node's raft core. Different times on different nodes are safe, but may
-/// slow down failover.
+/// slow down failover. `spawn_node` overwrites the fields marked as internal.
 struct core_options {
   /// Time between heartbeats; > 0 and less than `suspect_after`.
   interval heartbeat = std::chrono::milliseconds{50};
@@ -51,10 +51,10 @@ struct core_options {
   std::size_t retain_entries = 4'096;      ///< covered entries kept for lagging nodes
   std::size_t retain_bytes_max = 32 << 20; ///< maximum kept for slow pullers and peers
 
-  /// The log is only in memory. Entries count as stored immediately, without a log writer.
+  /// Internal: the log is only in memory. Entries count as stored at once, without a log writer.
   bool volatile_log = true;
 
-  /// A node that resumes as the only voter waits for `lead_alone` before it campaigns.
+  /// Internal: a node that resumes as the only voter waits for `lead_alone` before it campaigns.
   bool asks_to_lead_alone = false;
 
   /// Bytes of the log that a node keeps in memory if it can read older entries from its files.
@@ -66,7 +66,7 @@ struct core_options {
   /// Maximum time for which the turn of one voter delays the snapshots of the others; > 0.
   interval snapshot_turn_limit = std::chrono::seconds{30};
 
-  /// The state machine has `freeze()`, so it continues while its snapshot is written.
+  /// Internal: the state machine has `freeze()`, so it continues while its snapshot is written.
   bool machine_freezes = false;
 };
 

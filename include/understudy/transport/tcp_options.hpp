@@ -47,7 +47,7 @@ struct tcp_options {
   /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
   /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};
-  timing times_of = timing::standard; ///< the profile whose times `set_timing` has written
+  timing times_of = timing::standard; ///< Internal: the profile that `set_timing` has written
 };
 
 /// Writes the times of a profile now: see `set_timing` of `node_options`.
