@@ -26,6 +26,9 @@
 //              `of_etcd` are the median ratios of the rates. `failed` counts refused requests and
 //              broken connections in all rounds, and should be 0.
 //
+//   kernel     The writes of `server`. `sleeps` and `system_calls` are those of all three nodes for
+//              one write, including their polls. `system_calls` needs root and tracefs.
+//
 //   watchers   The writes of `server` at two clusters in turn. At one leader, 1,000 streams watch
 //              other prefixes. `cpu_us` is that leader's processor time for a write, and
 //              `cpu_ratio` divides it by the time at the leader without watchers.
@@ -64,6 +67,7 @@
 #include "figures.hpp"
 #include "guarded.hpp"
 #include "http_load.hpp"
+#include "kernel_counts.hpp"
 #include "neighbors.hpp"
 #include "node_cost.hpp"
 #include "node_processes.hpp"
@@ -374,6 +378,26 @@ void server(benchmark::State& state, request_kind what) {
   return (processor_time_of(process) - before) / static_cast<double>(round.waits.size());
 }
 
+void kernel(benchmark::State& state) {
+  guarded(state, [&] {
+    const auto nodes = make_nodes(medium::memory);
+    socket_callers callers{load_of(*nodes, request_kind::write),
+                           static_cast<std::size_t>(state.range(0))};
+    kernel_counts counts;
+    for (std::size_t i = 0; i < nodes->doors().size(); ++i)
+      counts.add(nodes->process_of(i));
+    double writes = 0;
+    for (auto _ : state) {
+      const auto round = callers.run(length);
+      writes += static_cast<double>(round.waits.size());
+      state.SetIterationTime(1 / round.per_second());
+    }
+    state.counters["sleeps"] = counts.sleeps() / writes;
+    if (counts.system_calls() > 0)
+      state.counters["system_calls"] = counts.system_calls() / writes;
+  });
+}
+
 void watchers(benchmark::State& state) {
   guarded(state, [&] {
     raise_descriptor_limit();
@@ -431,6 +455,7 @@ template <std::int64_t... Counts> void with_connections(benchmark::internal::Ben
 BENCHMARK_CAPTURE(server, writes, request_kind::write)
     ->Apply(with_connections<1, 64, 1'000, 5'000>);
 BENCHMARK_CAPTURE(server, reads, request_kind::read)->Apply(with_connections<1, 64, 1'000, 5'000>);
+BENCHMARK(kernel)->Apply(with_connections<1, 64>);
 BENCHMARK(watchers)->Apply(with_connections<1, 64>);
 BENCHMARK(beside<list_reader>)->Iterations(rounds)->UseManualTime();
 BENCHMARK(beside<idle_connections>)->Iterations(rounds)->UseManualTime();
