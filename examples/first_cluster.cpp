@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The program of the README: three nodes keep an inventory.
+// Three nodes in one process keep an inventory.
 
 #include <understudy/understudy.hpp>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the page docs/getting-started.md. It is compiled, and not run.
+// The code on the pages docs/getting-started.md and docs/caf.md. It is compiled, and not run.
 
 #include <understudy/understudy.hpp>
 
@@ -36,7 +36,7 @@ struct inventory {
   std::map<std::string, int> stock;
   template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
-UNDERSTUDY_MESSAGES(inventory_messages, inventory::restock, inventory::in_stock)
+UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 
 /// Stands for the application's own threads.
 struct thread_pool {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The producer of docs/getting-started.md.
+// The producer of docs/retries.md.
 
 #include <understudy/understudy.hpp>
 

@@ -1,34 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of the README and of docs/structures.md for the map and the rate limiter.
+// The code of docs/structures.md for the map and the rate limiter.
 
 #include <understudy/node.hpp>
-#include <understudy/structures/combined.hpp>
 #include <understudy/structures/limiter.hpp>
 #include <understudy/structures/map.hpp>
 
 #include <chrono>
 #include <iostream>
 #include <string>
-
-namespace first_screen {
-
-using namespace understudy;
-using namespace std::chrono_literals;
-
-using login_map = structures::map<std::string, std::string>;
-using limiter = structures::limiter<>;
-struct logins : as_member<1, login_map, 2> {};
-struct attempts : as_member<2, limiter, 2> {};
-struct shop : combined<shop, logins, attempts> {}; // each process calls spawn_node<shop>
-
-bool log_in(const node<shop>& here, const std::string& user, const std::string& token) {
-  const auto allowed = here.member<attempts>().submit(limiter::take{user, {5, 1min}}).get();
-  return allowed && allowed->granted
-         && here.member<logins>().submit(login_map::put{token, user, 30min}).get();
-}
-
-} // namespace first_screen
 
 namespace structures_page {
 
