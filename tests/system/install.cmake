@@ -33,7 +33,10 @@ if(TARGET node)
   understudy_system_test(install.starter 600 "${tests}/install/starter" $<TARGET_FILE_DIR:node>
     -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
     "-DCMAKE_PREFIX_PATH=${stage}")
-  set_tests_properties(install.starter PROPERTIES FIXTURES_REQUIRED stage PROCESSORS 2)
+  understudy_system_test(docs.tutorial 900 "${CMAKE_COMMAND}" -E env "CXX=${CMAKE_CXX_COMPILER}"
+    "${tests}/docs/tutorial" "${stage}" $<TARGET_FILE_DIR:node>)
+  set_tests_properties(install.starter docs.tutorial
+    PROPERTIES FIXTURES_REQUIRED stage PROCESSORS 2)
 endif()
 
 if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
