@@ -12,6 +12,8 @@ add_test(NAME style.reference
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/reference" "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.scenarios
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/scenarios" "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.tables
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/tables" "${PROJECT_SOURCE_DIR}")
 find_program(UNDERSTUDY_CLANG_FORMAT clang-format-19)
 mark_as_advanced(UNDERSTUDY_CLANG_FORMAT)
 if(UNDERSTUDY_CLANG_FORMAT)

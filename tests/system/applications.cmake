@@ -26,3 +26,5 @@ if(UNDERSTUDY_CAF)
   understudy_program(shown_on_pages understudy_public_code)
   add_dependencies(system_tests shown_on_pages)
 endif()
+
+understudy_system_test(docs.signatures 300 "${tests}/docs/signatures")
