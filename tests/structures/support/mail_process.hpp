@@ -120,7 +120,9 @@ private:
                      lease_ ? lease_->wake_time().value_or(wake) : wake});
     if (wake < timer_) {
       timer_ = wake;
-      after(std::max(clock_.global(std::max(wake, now())) - in_.run->now(), interval{1}),
+      after(std::max(clock_.global(std::clamp(wake, now(), now() + std::chrono::hours{1}))
+                         - in_.run->now(),
+                     interval{1}),
             [this, wake] {
               if (timer_ == wake)
                 timer_ = instant::max();
