@@ -63,7 +63,7 @@ TEST_CASE("T4: a connection refused at the limit leaks nothing") {
   const auto few = at_rest + 2; // a call that has just been answered
   for (const auto until = stranger::clock::now() + patience;
        node.open_files() > few && stranger::clock::now() < until;)
-    node.must_serve();
+    CHECK(has(node.ask("GET /livez"), " 200 ")); // callers are refused until the peers have gone
   CHECK(node.open_files() <= few);
   node.must_end_well();
 }
