@@ -14,12 +14,12 @@
 #include <understudy/api/contact.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/routing.hpp>
+#include <understudy/core/tools/fresh_seed.hpp>
 
 #include <cstddef>
 #include <cstdint>
 #include <future>
 #include <memory>
-#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,10 +30,7 @@ namespace detail {
 
 /// Returns `wanted`, or a random seed from the operating system if it is 0.
 [[nodiscard]] inline std::uint64_t draw_seed(std::uint64_t wanted) {
-  if (wanted != 0)
-    return wanted;
-  std::random_device source;
-  return std::uint64_t{source()} << 32 | source();
+  return wanted != 0 ? wanted : fresh_seed();
 }
 
 [[nodiscard]] inline std::uint64_t draw_nonzero(random_source& random) {

@@ -10,6 +10,7 @@
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/fresh_seed.hpp>
 #include <understudy/structures/contender_pool.hpp>
 
 #include <atomic>
@@ -21,7 +22,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <random>
 #include <stop_token>
 #include <string>
 #include <tuple>
@@ -77,11 +77,6 @@ private:
   };
 
   [[nodiscard]] static failure cancelled() { return {errc::stopped, "the wait was cancelled"}; }
-
-  [[nodiscard]] static std::uint64_t draw_seed() {
-    std::random_device source;
-    return std::uint64_t{source()} << 32 | source();
-  }
 
   /// Calls `what` in the keeper's thread, if the handler of `to` still exists.
   static void post(const lease_link& to, std::function<void(lease_handler&)> what,
@@ -178,7 +173,7 @@ private:
   const std::shared_ptr<lease_agenda> agenda_ = keeper_->agenda;
   const lease_source source_;
   std::shared_ptr<watch_cursor> changes_;
-  std::atomic<std::uint64_t> seed_ = draw_seed();
+  std::atomic<std::uint64_t> seed_ = understudy::detail::fresh_seed();
   contender_pool pool_{*this, waiter_calls_max};
   std::map<holder_id, open_order> orders_;
   lease_alarm alarm_;

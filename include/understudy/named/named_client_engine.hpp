@@ -6,6 +6,7 @@
 
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/fresh_seed.hpp>
 #include <understudy/named/driving_actor.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
@@ -13,13 +14,11 @@
 #include <understudy/structures/mailboxes/sender.hpp>
 
 #include <chrono>
-#include <cstdint>
 #include <exception>
 #include <functional>
 #include <future>
 #include <memory>
 #include <optional>
-#include <random>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,14 +37,9 @@ public:
 
   [[nodiscard]] const char* name() const override { return "understudy.sender"; }
 
-  mail::sender sender{*this, draw_id()};
+  mail::sender sender{*this, holder_id{understudy::detail::fresh_seed() | 1}};
 
 private:
-  [[nodiscard]] static holder_id draw_id() {
-    std::random_device random;
-    return {std::uint64_t{random()} << 32 | random() | 1};
-  }
-
   instant step(instant now) override {
     const auto wake = sender.step(now);
     while (!waiting_.empty() && sender.has_ended(waiting_.front().first)) {

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Takes a node's options from CAF's configuration file and command line (docs/caf.md).
+/// Takes a node's options from CAF's configuration file and command line (docs/options.md).
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>

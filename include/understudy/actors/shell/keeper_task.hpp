@@ -13,8 +13,8 @@ namespace understudy {
 struct keeper_task {
   std::shared_ptr<node_context> shared = nullptr;
   replica state;
-  interval poll_limit{
-      0}; ///< see core/tools/polling_rule.hpp; only for an actor with its own thread
+  /// See core/tools/polling_rule.hpp. Only for an actor with its own thread.
+  interval poll_limit{0};
 };
 
 } // namespace understudy
