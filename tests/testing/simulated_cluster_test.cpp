@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -289,6 +290,23 @@ TEST_CASE("B4: a durable node whose disk is lost restarts as a new incarnation")
   CHECK(next != x.b);
   CHECK(x.run.name_of(next) == "b.2");
   CHECK(x.run.run_until([&] { return x.run.settled(); }, 10s));
+}
+
+TEST_CASE("the callback of a call can make further calls, and can crash its node") {
+  bench s;
+  const command restock{.body = encode_command<inventory>(inventory::restock{"nut", 1})};
+  int applied = 0;
+  std::function<void(const expected<reply>&)> again = [&](const expected<reply>& got) {
+    if (got && ++applied < 100)
+      s.run.call(s.a, restock, again);
+    else if (s.run.runs(s.a))
+      s.run.crash(s.a);
+  };
+  for (int caller = 0; caller < 8; ++caller)
+    s.run.call(s.a, restock, again);
+  CHECK(s.run.run_until([&] { return s.run.open_calls() == 0; }, 10s));
+  CHECK(applied >= 100);
+  CHECK_FALSE(s.run.runs(s.a));
 }
 
 } // namespace simulated_cluster_test

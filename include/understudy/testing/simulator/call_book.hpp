@@ -27,17 +27,24 @@ public:
     return id;
   }
 
-  /// Ends a call, which must be open (I8). Stores the result if the call has no callback.
-  void close(ticket id, expected<reply> result) {
+  /// Ends a call, which must be open (I8). Returns the function that runs its callback. Without
+  /// a callback, it stores the result and returns none.
+  [[nodiscard]] std::function<void()> end(ticket id, expected<reply> result) {
     const auto found = open_.find(id);
     if (found == open_.end())
       throw invariant_violated{"I8", {}, "a reply to a call that is not open"};
-    const auto next = std::move(found->second.next);
+    auto next = std::move(found->second.next);
     open_.erase(found);
     if (next)
-      next(result);
-    else
-      answers_.emplace(id, std::move(result));
+      return std::bind_front(std::move(next), std::move(result));
+    answers_.emplace(id, std::move(result));
+    return nullptr;
+  }
+
+  /// Ends a call, and runs its callback at once.
+  void close(ticket id, expected<reply> result) {
+    if (const auto callback = end(id, std::move(result)))
+      callback();
   }
 
   /// Ends all open calls to a crashed node with `outcome_unknown`.

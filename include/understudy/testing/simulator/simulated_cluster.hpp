@@ -406,7 +406,7 @@ private:
 
   void observed(party& p, sibling_message&& what) {
     if (auto* a = what.as<local_answer>(); a && !is_part_ticket(a->id))
-      calls_.close(a->id, std::move(a->result));
+      base::after_step(calls_.end(a->id, std::move(a->result)));
     else if (auto* e = what.as<node_event>())
       note(p, *e);
     else if (auto* done = what.as<order_done>())

@@ -165,6 +165,13 @@ public:
     timeline_.add(now() + after, action{std::move(what)});
   }
 
+  /// Calls `what`, if it is set, when the present step of a party has ended. Only then can a party
+  /// be told something, or be killed.
+  void after_step(std::function<void()> what) {
+    if (what)
+      after_step_.push_back(std::move(what));
+  }
+
   /// Routes messages for `address` to the party `who`. `address` is not the id of a party.
   void answer_at(member_id address, member_id who) { addresses_[address] = who; }
 
@@ -286,6 +293,8 @@ private:
     for (auto& letter : sent_)
       post(p.id, std::move(letter));
     sent_.clear();
+    for (const auto& next : std::exchange(after_step_, {}))
+      next();
   }
 
   void post(member_id from, letter what) {
@@ -393,6 +402,7 @@ private:
   std::unordered_map<member_id, std::size_t> positions_;
   std::unordered_map<member_id, member_id> addresses_; ///< the party at each address
   std::vector<letter> sent_;
+  std::vector<std::function<void()>> after_step_;
 };
 
 } // namespace understudy::testing
