@@ -566,4 +566,16 @@ TEST_CASE("a name is called at its places, and what waited for it is sent there 
   CHECK(s.it.node() == c);
 }
 
+TEST_CASE("a query that has met a stopped state machine names the reason at its deadline") {
+  fixture s;
+  s.call(1, query{});
+  const auto [to, batch] = s.sent();
+  s.answer(to, batch.at(0).id, fail(errc::machine_stopped, "apply threw: boom"));
+  CHECK(s.told().empty());
+  s.pass(10s);
+  const auto ended = s.told().at(0);
+  REQUIRE(code_of(ended) == errc::timed_out);
+  CHECK(ended.result.error().detail.ends_with("apply threw: boom"));
+}
+
 } // namespace forwarding_client_test

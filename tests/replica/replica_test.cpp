@@ -800,7 +800,7 @@ TEST_CASE("a query that throws, or is none, fails alone") {
   for (const int how : {1, 2, 3}) {
     b.ask(1, encode_query<inventory>(inventory::misbehave{how}), {1});
     const auto answer = b.take<replica_answer>().at(0);
-    CHECK(answer.result.error().code == errc::machine_stopped);
+    CHECK(answer.result.error().code == errc::rejected);
     CHECK(answer.result.error().detail.find("the query threw") != std::string::npos);
   }
   b.ask(2, bytes{std::string_view{"nonsense"}}, {1});

@@ -24,7 +24,8 @@ namespace understudy {
 /// The reason why a call failed. The numbers are part of the wire format and are never reused.
 enum class errc : std::uint8_t {
   none = 0,
-  // The request was certainly not applied, except with `reply_too_large`.
+  // This attempt was certainly not applied, except with `reply_too_large`. With `session_unknown`
+  // and `already_answered`, an earlier attempt may have been.
   invalid_option = 1,       ///< options are invalid or in conflict; the text names them
   cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
   another_founder = 3,      ///< another node was started with `found` set, and goes first
@@ -37,7 +38,7 @@ enum class errc : std::uint8_t {
   no_leader = 10,           ///< the cluster has no leader at the moment
   not_leader = 11,          ///< the node is not the leader; `leader` may name the leader
   stopped = 12,             ///< the node is stopped
-  rejected = 13,            ///< the state machine's `check` or `apply` refused the command
+  rejected = 13,            ///< the state machine refused the request, or its query threw
   machine_stopped = 14,     ///< this node's state machine has stopped; the text has the reason
   undecodable = 15,         ///< the bytes are not a valid command, query or snapshot
   session_unknown = 16,     ///< no such session: expired, closed, or never opened

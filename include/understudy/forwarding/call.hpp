@@ -50,7 +50,8 @@ struct call {
   bool crowded = false;  ///< accepted although the window of the session was full
   bool reconciling = false;    ///< open when the node took its seat or found a leader again (S6)
   request_number follows = {}; ///< as in `request`
-  std::shared_ptr<const failure> refusal = nullptr; ///< the result if `settle` finds no effect
+  /// For a command, the result if `settle` finds no effect. For a query, a `machine_stopped`.
+  std::shared_ptr<const failure> refusal = nullptr;
 };
 
 /// A closed call whose result is still to be delivered.

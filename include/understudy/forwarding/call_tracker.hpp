@@ -236,6 +236,8 @@ public:
         result = tl::unexpected{*c->refusal};
       return close(id, std::move(result), retry_after);
     case next_step::again:
+      if (code == errc::machine_stopped)
+        c->refusal = std::make_shared<const failure>(std::move(result.error()));
       return pause(id, now + options_.retry_pause);
     case next_step::later:
       return pause(id, now + std::max(retry_after, options_.retry_after));

@@ -144,6 +144,9 @@ enum class next_step : std::uint8_t {
 [[nodiscard]] inline failure at_deadline(const call& c) {
   if (in_doubt(c))
     return {errc::outcome_unknown, "the deadline passed with the request in flight"};
+  if (c.refusal && !is_write(c.body))
+    return {errc::timed_out,
+            "the deadline passed at a stopped state machine: " + c.refusal->detail};
   if (c.phase != call_phase::held && c.phase != call_phase::paused && c.phase != call_phase::parked)
     return {errc::timed_out, "the deadline passed before a reply arrived"};
   if (c.crowded && !std::get<command>(c.body).session)

@@ -406,8 +406,11 @@ private:
     if (failed_)
       return std::nullopt;
     std::optional<log_time> due;
-    if (thrown_by([&] { due = machine_->due(); }))
+    try {
+      due = machine_->due();
+    } catch (...) {
       return stamp_; // the tick repeats the call, and stops all nodes at the same entry
+    }
     if (const auto session = sessions_.due())
       due = std::min(due.value_or(*session), *session);
     const auto& kind = machine_->kind();
@@ -567,8 +570,8 @@ private:
       out.tell(
           replica_answer{query.id, machine_->answer(query.body, {at_.index, stamp_}), at_.index});
     });
-    if (why)
-      refuse(query.id, {errc::machine_stopped, "the query threw: " + *why}, out);
+    if (why) // the state machine still runs, and a retry would throw again
+      refuse(query.id, {errc::rejected, "the query threw: " + *why}, out);
   }
 
   void refuse(ticket id, failure why, outbox& out) const {
