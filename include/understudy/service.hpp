@@ -73,7 +73,7 @@ private:
   detail::kept_metrics* metrics_;
 };
 
-/// Starts the application's actors. It should return soon, because its thread handles the signals.
+/// Starts the application's actors. The service is ready only after this function has returned.
 /// An exception stops the service with a log line, so `value()` suffices for an `expected`.
 template <class M> using service_starter = std::type_identity_t<std::function<void(service<M>&)>>;
 

@@ -260,17 +260,12 @@ private:
         return exit_code::undone;
       }
       const auto now = node.status();
-      if (now.ready && !run_.body)
-        start_application(node, now);
       if (manager_.is_there())
         manager_.tell_status(as_line(now));
-      const auto why = wait(now.ready ? clock::time_point::max() : clock::now() + ready_interval);
-      told_ = why == woken_by::signal;
-      if (why == woken_by::reload) {
-        manager_.tell_reloading();
-        reload();
-        manager_.tell("READY=1");
-      }
+      if (now.ready && !run_.body)
+        start_application(node, now);
+      else
+        take_signal(wait(now.ready ? clock::time_point::max() : clock::now() + ready_interval));
     }
     port_->begin_to_drain(false);
     if (fate_->outdated) {
@@ -284,6 +279,15 @@ private:
                     : fate_->left  ? "the node left after an admin request"
                                    : "the node has stopped; the log lines above have the reason"}});
     return fate_->left && !fate_->evicted ? exit_code::left : exit_code::undone;
+  }
+
+  void take_signal(woken_by why) {
+    told_ = why == woken_by::signal;
+    if (why == woken_by::reload) {
+      manager_.tell_reloading();
+      reload();
+      manager_.tell("READY=1");
+    }
   }
 
   [[nodiscard]] static std::string as_line(const node_status& now) {
@@ -304,10 +308,23 @@ private:
 
   // -- the application ----------------------------------------------------------------------------
 
+  /// Calls the application's function in a separate thread, so that this thread can handle signals.
   void start_application(const any_node& node, const node_status& now) {
     for (const auto& line : kind_->outdated_in(now.machine_version))
       log_.line(level::warning, "structure_outdated", {{"detail", line}});
     run_ = {node.body().shared_from_this(), raiser_of(must_stop_)};
+    std::atomic<bool> has_returned = false;
+    const std::jthread starter{[&] {
+      call_application();
+      raiser_of(has_returned)();
+    }};
+    while (!has_returned && !told_ && !must_leave_ && !fate_->over && !fate_->evicted)
+      take_signal(wait());
+    if (!wait_until([&] { return has_returned.load(); }, options_.stop_limit))
+      stop_at_once("the function of run_service has not returned; run its loop in a thread");
+  }
+
+  void call_application() {
     try {
       application_.start(run_);
       has_started_ = true;
@@ -317,7 +334,7 @@ private:
     } catch (...) {
       log_failure(log_, "application_failed", {errc::stopped, *thrown_by([] { throw; })});
     }
-    raiser_of(has_failed_)();
+    has_failed_ = true;
   }
 
   void stop_actors() {
