@@ -1,5 +1,7 @@
 """Starts processes of the node program for the Python tests of this directory."""
+import contextlib
 import os
+import random
 import re
 import shutil
 import socket
@@ -13,6 +15,7 @@ import requests
 
 NODE = sys.argv[1]
 PATIENCE = 60
+PORTS = iter(random.sample(range(10_000, 30_000), 1_000))
 PROJECT = Path(__file__).resolve().parents[2]
 NGINX = shutil.which(
     'nginx', path=f'{os.environ["PATH"]}:/usr/sbin:{PROJECT}/build/unpacked/nginx/usr/sbin')
@@ -35,8 +38,12 @@ def until(condition):
 
 
 def free_port():
-    with socket.create_server(('127.0.0.1', 0)) as unused:
-        return unused.getsockname()[1]
+    """Returns a port below the ephemeral ones, so that no outgoing connection takes it."""
+    for port in PORTS:
+        with contextlib.suppress(OSError), socket.socket() as probe:
+            probe.bind(('127.0.0.1', port))
+            return port
+    raise OSError('no port is free')
 
 
 class Node:

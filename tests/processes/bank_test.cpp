@@ -91,6 +91,11 @@ struct bank {
     wait_until(name + " makes transfers", [&] { return confirmed(name).size() >= before + 40; });
   }
 
+  [[nodiscard]] std::string metrics_of(const std::string& name) const {
+    const auto got = httplib::Client{"127.0.0.1", all.at(name).probes}.Get("/metrics");
+    return got ? got->body : "";
+  }
+
   test_support::scratch folder;
   std::map<std::string, process> all;
 };
@@ -124,6 +129,11 @@ TEST_CASE_FIXTURE(bank, "each transfer happens once while processes die, pause a
   };
 
   await_hosts(3);
+  wait_until("all three vote", [&] {
+    const auto text = metrics_of("c");
+    return text.find("\nunderstudy_voters 3\n") != text.npos
+           && text.find("\nunderstudy_voters_changing 0\n") != text.npos;
+  });
   all["a"].running = nullptr;
   await_hosts(2);
   start("a", "b");
@@ -157,10 +167,9 @@ TEST_CASE_FIXTURE(bank, "each transfer happens once while processes die, pause a
     CHECK(std::ranges::all_of(confirmed(one.first), is_once));
   MESSAGE("transfers: ", booked.size() / 2);
 
-  const auto metrics = httplib::Client{"127.0.0.1", all["e"].probes}.Get("/metrics");
-  REQUIRE(metrics);
-  CHECK(metrics->body.find("understudy_named_actors{kind=\"account\"} ") != std::string::npos);
-  CHECK(metrics->body.find("resource=\"set_aside\"} 0") != std::string::npos);
+  const auto metrics = metrics_of("e");
+  CHECK(metrics.find("understudy_named_actors{kind=\"account\"} ") != std::string::npos);
+  CHECK(metrics.find("resource=\"set_aside\"} 0") != std::string::npos);
 }
 
 } // namespace bank_test

@@ -3,6 +3,8 @@
 // A durable node keeps its identity at any address. These tests start copies of its directory
 // beside it and in its place, and restart nodes at other addresses.
 
+#include <understudy/protocol/connection_options.hpp>
+
 #include <doctest/doctest.h>
 
 #include "processes/support/durable_group.hpp"
@@ -133,13 +135,16 @@ TEST_CASE("a node that was stopped ends when it continues, if a copy has taken i
   auto& original = all.leader();
   write(original, "x", "1");
   const auto id = original.id();
-  auto data = all.copy_data(original);
   original.process->signal(SIGSTOP);
-  resident copy{.name = original.name, .data = std::move(data)};
+  resident copy{.name = original.name, .data = all.copy_files(original)};
   all.start(copy);
   REQUIRE(await([&] { return copy.status().value("ready", false); }));
   CHECK(copy.id() == id);
   write(copy, "x", "2");
+  // By design, the original also stops a copy that members have accepted for less than this time.
+  const auto probation = understudy::protocol::connection_options{}.silence_max;
+  for (const auto end = lives::clock::now() + probation; lives::clock::now() < end;)
+    CHECK(read(copy, "x") == "2");
   original.process->signal(SIGCONT);
   expect_stop(original, "directory_copied");
   CHECK(read(copy, "x") == "2");

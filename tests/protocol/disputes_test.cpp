@@ -280,6 +280,21 @@ TEST_CASE("an original that only new connections accept stops at the first objec
   CHECK(s.end_of(50) == end);
 }
 
+TEST_CASE("a copy survives its paused original only after a member has been accepting it") {
+  for (const auto accepted_for : {0s, 1s}) {
+    CAPTURE(accepted_for.count());
+    fixture s{1};
+    s.start(51, {1, 2});
+    s.meet(51, 1);
+    s.hall.run_for(accepted_for);
+    s.start(50, {1}); // continues, and has lost its connections
+    s.hall.send(51, exchange_hall::seed_at(50));
+    s.meet(50, 1);
+    CHECK(s.end_of(50) == errc::directory_copied);
+    CHECK(s.end_of(51) == (accepted_for == 0s ? errc::directory_copied : errc::none));
+  }
+}
+
 TEST_CASE("old copies stop at one verdict, even if they have been accepting each other") {
   fixture s{1};
   s.resume(5, 5, {1, 2});

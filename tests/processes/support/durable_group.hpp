@@ -137,13 +137,19 @@ public:
 
   /// Copies a directory as a volume snapshot does: with its state at one moment.
   [[nodiscard]] std::string copy_data(const resident& of) {
-    const auto to = disk_.path("copy" + std::to_string(++copies_));
     const bool runs = of.process && of.process->is_running();
     if (runs)
       of.process->signal(SIGSTOP);
-    std::filesystem::copy(of.data, to, std::filesystem::copy_options::recursive);
+    auto to = copy_files(of);
     if (runs)
       of.process->signal(SIGCONT);
+    return to;
+  }
+
+  /// Copies the directory of a process that is paused or has ended.
+  [[nodiscard]] std::string copy_files(const resident& of) {
+    auto to = disk_.path("copy" + std::to_string(++copies_));
+    std::filesystem::copy(of.data, to, std::filesystem::copy_options::recursive);
     return to;
   }
 
