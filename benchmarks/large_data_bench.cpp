@@ -57,6 +57,7 @@
 #include <set>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -177,6 +178,7 @@ named_figures embedded(std::uint64_t megabytes, bool durable) {
   std::vector<std::uint64_t> snapshots;
   for (const auto& one : nodes) {
     static_cast<void>(checked(one.snapshot_now().get()));
+    std::this_thread::sleep_for(500ms); // the status counts the snapshot only after its reply
     snapshots.push_back(one.status().measures.snapshots());
   }
   const auto has_new_snapshot = [](const auto& one, std::uint64_t before) {
