@@ -12,11 +12,15 @@
 /// named actors, or a single type. A combined machine stands for its members too. Types that
 /// already have an id keep it. So lines that share a type must have the same order in all files,
 /// and follow `UNDERSTUDY_MESSAGES`.
+///
+/// The line precedes the uses of a state machine. So it also explains a mistake in one, before the
+/// compiler lists the consequences.
 
 #include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_check.hpp>
 
 #include <type_traits>
 
@@ -47,6 +51,18 @@ template <template <class...> class List, class... Rs> constexpr auto with_repli
 template <class M> constexpr auto requests_and_replies() {
   return with_replies(typename M::commands{}) + with_replies(typename queries_of<M>::type{});
 }
+
+/// Fails to compile, with the reason, if `T` lists commands but is not a valid state machine.
+template <class T> constexpr bool explain_argument() {
+  if constexpr (combined_machine<T>)
+    return std::is_empty_v<combination<T>>; // its instantiation checks `T`
+  else if constexpr (requires { commands_traits<T>::size; } && !state_machine<T>)
+    return explain_machine<T>();
+  else
+    return true;
+}
+
+template <class... Ts> inline constexpr bool are_valid_arguments = (explain_argument<Ts>() && ...);
 
 #if UNDERSTUDY_CAF_1
 
@@ -111,6 +127,7 @@ template <class List> inline constexpr bool are_messages = true;
 
 #if UNDERSTUDY_CAF_1
 #define UNDERSTUDY_MESSAGES_OF(name, ...)                                                          \
+  static_assert(::understudy::detail::are_valid_arguments<__VA_ARGS__>);                           \
   struct name##_place;                                                                             \
   using name##_types = ::understudy::detail::new_messages<name##_place, __VA_ARGS__>;              \
   template <class T>                                                                               \
@@ -126,6 +143,7 @@ template <class List> inline constexpr bool are_messages = true;
   struct caf::allowed_unsafe_message_type<T> : std::true_type {};
 #else
 #define UNDERSTUDY_MESSAGES_OF(name, ...)                                                          \
+  static_assert(::understudy::detail::are_valid_arguments<__VA_ARGS__>);                           \
   namespace understudy_messages {                                                                  \
   template <class T>                                                                               \
     requires is_one_of<T, __VA_ARGS__>                                                             \
