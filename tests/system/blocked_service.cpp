@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A service whose function blocks until its standard input ends.
+// A service whose function blocks until its standard input ends. Any input calls `stopper()`.
 
 #include <understudy/service.hpp>
 #include <understudy/structures/counters.hpp>
@@ -11,8 +11,9 @@ using counters = understudy::structures::counters<>;
 UNDERSTUDY_MESSAGES_OF(counter_messages, counters)
 
 int main(int argc, char** argv) {
-  return understudy::run_service<counters>(argc, argv, [](understudy::service<counters>&) {
+  return understudy::run_service<counters>(argc, argv, [](understudy::service<counters>& here) {
     std::cerr << "blocks\n";
-    std::cin.get();
+    for (char input = 0; std::cin.get(input);)
+      here.stopper()();
   });
 }

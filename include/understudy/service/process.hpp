@@ -250,10 +250,12 @@ private:
       wake_.notify();
   }
 
+  [[nodiscard]] bool is_asked_to_stop() const { return told_ || must_stop_ || must_leave_; }
+
   /// Waits until the node stops or has to stop. The result is empty if the node must restart.
   std::optional<exit_code> go_on_until_told(const any_node& node) {
     while (!fate_->over && !fate_->evicted) {
-      if (told_ || must_stop_ || must_leave_)
+      if (is_asked_to_stop())
         return end_in_order(node);
       if (has_failed_) {
         end_in_order(node);
@@ -315,26 +317,28 @@ private:
     run_ = {node.body().shared_from_this(), raiser_of(must_stop_)};
     std::atomic<bool> has_returned = false;
     const std::jthread starter{[&] {
-      call_application();
+      has_started_ = call_application();
       raiser_of(has_returned)();
     }};
-    while (!has_returned && !told_ && !must_leave_ && !fate_->over && !fate_->evicted)
+    while (!has_returned && !is_asked_to_stop() && !has_failed_ && !fate_->over && !fate_->evicted)
       take_signal(wait());
     if (!wait_until([&] { return has_returned.load(); }, options_.stop_limit))
       stop_at_once("the function of run_service has not returned; run its loop in a thread");
+    if (!has_started_)
+      has_failed_ = true;
   }
 
-  void call_application() {
+  /// Returns false if the application's function throws.
+  bool call_application() {
     try {
       application_.start(run_);
-      has_started_ = true;
-      return;
+      return true;
     } catch (const tl::bad_expected_access<failure>& thrown) {
       log_failure(log_, "application_failed", thrown.error());
     } catch (...) {
       log_failure(log_, "application_failed", {errc::stopped, *thrown_by([] { throw; })});
     }
-    has_failed_ = true;
+    return false;
   }
 
   void stop_actors() {

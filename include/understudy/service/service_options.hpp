@@ -37,6 +37,7 @@ struct service_options {
   /// Time for which `/readyz` fails before the node stops. A service without a port skips it.
   interval drain = std::chrono::seconds{5};
   /// Time for the actors of `service::spawn` to end after their exit message. Then they are killed.
+  /// The function of `run_service` gets the same time to return.
   interval stop_limit = std::chrono::seconds{5};
   /// At a signal, a node with a directory leaves instead of keeping its seat.
   bool leave_on_stop = false;
