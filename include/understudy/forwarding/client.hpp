@@ -70,6 +70,7 @@ public:
   }
 
   void on(member_id from, answers& m, instant now, outbox&) {
+    has_heard_ = true;
     for (auto& a : m.batch) {
       auto* c = calls_.find(a.id);
       if (!c || c->phase != call_phase::sent || c->at != from)
@@ -92,6 +93,7 @@ public:
   /// Accepts the member list of any cluster from the current node. From other nodes it accepts only
   /// lists of the known cluster. While no cluster is known, it also accepts the last polled node.
   void on(member_id from, members_reply& m, instant now, outbox& out) {
+    has_heard_ = true;
     const bool same = known_.cluster() ? m.cluster == known_.cluster() : from == asked_;
     if (!options_.follow_members || !(same || from == current_) || !known_.learn(m))
       return;
@@ -106,6 +108,7 @@ public:
 
   /// Refers to a node by the contact at which it was reached, and keeps its open attempts.
   void on(seed_met& m, instant, outbox&) {
+    has_heard_ = true;
     refused_.erase(m.contact);
     const auto before = known_.met(m.contact, m.who);
     calls_.rename_node(before, m.contact);
@@ -274,9 +277,17 @@ private:
                    .internal = true});
   }
 
+  static void hint_at_seeds(failure& why) {
+    if (why.code == errc::timed_out || why.code == errc::no_leader)
+      why.detail += "; no node has replied to this client yet, so check its seeds";
+  }
+
   void deliver(outbox& out) {
-    for (auto& e : calls_.ended())
+    for (auto& e : calls_.ended()) {
+      if (!has_heard_ && !e.result)
+        hint_at_seeds(e.result.error());
       out.tell(local_answer{e.caller, std::move(e.result), e.retry_after});
+    }
     calls_.ended().clear();
   }
 
@@ -290,6 +301,7 @@ private:
   instant news_since_ = {};
   int news_ = 0;                     ///< newer member lists since `news_since_`
   bool has_called_ = false;          ///< polling begins with the first call
+  bool has_heard_ = false;           ///< any node has replied
   std::set<member_id> refused_ = {}; ///< seeds of another service
   std::size_t failures_ = 0;         ///< consecutive nodes that have failed
   instant rests_until_ = {};
