@@ -165,14 +165,34 @@ TEST_CASE("the first host sets the version, and older hosts are refused") {
   CHECK(boxes.is_refused_for("needs version 3", mail::letter{"a", {{}, 3}}));
 }
 
+namespace {
+
+struct scripted_driver final : mail::host_driver {
+  void call(request_body, interval, taker then) override { open = std::move(then); }
+  std::unique_ptr<mail::activation> start(const mail::activation_start&) override { return {}; }
+  void warn(const std::string&) override {}
+  void on_unfit(errc why) override { unfit = why; }
+
+  taker open;
+  errc unfit = errc::none;
+};
+
+} // namespace
+
+TEST_CASE("a host ends at a stopped state machine, but not at a timeout") {
+  for (const auto code : {errc::machine_stopped, errc::timed_out}) {
+    CAPTURE(code);
+    scripted_driver driver;
+    mail::host host{driver, {1}, {.active_max = 1}};
+    static_cast<void>(host.step({}));
+    driver.open(fail(code, "from the test"), {});
+    CHECK(host.has_ended() == (code == errc::machine_stopped));
+    CHECK(driver.unfit == (host.has_ended() ? code : errc::none));
+  }
+}
+
 TEST_CASE("a host ends when the indexes jump, because a restore has lost its actors' states") {
-  struct without_work final : mail::host_driver {
-    void call(request_body, interval, taker then) override { open = std::move(then); }
-    std::unique_ptr<mail::activation> start(const mail::activation_start&) override { return {}; }
-    void warn(const std::string&) override {}
-    void on_unfit(errc) override {}
-    taker open;
-  } driver;
+  scripted_driver driver;
   mail::host host{driver, {1}, {.active_max = 1}};
   const auto ends_at = [&](std::uint64_t index) {
     static_cast<void>(host.step({}));
