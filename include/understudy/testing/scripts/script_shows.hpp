@@ -43,7 +43,7 @@ inline shown show_logs(script_words&, script_state& on) {
     if (const auto base = seen.log.base().index; base != log_index{})
       row += " .." + std::to_string(base.value) + (base == seen.commit ? " |" : "");
     for (auto i = seen.log.base().index.next(); i <= seen.log.last().index; ++i)
-      row += " " + std::to_string(seen.log.at(i).term.value) + (i == seen.commit ? " |" : "");
+      row += ' ' + std::to_string(seen.log.at(i).term.value) + (i == seen.commit ? " |" : "");
     rows.push_back(std::move(row));
   }
   return rows;
