@@ -89,16 +89,19 @@ public:
   }
 
   void wrote(const process& by, line_id over, const protocol::frame& what) override {
-    if (share_ == 0)
-      return;
     const auto& listener = all_.back();
     const auto& peer = dynamic_cast<const process&>(net_.peer_at(over));
+    if (&peer == &listener && what.kind == protocol::frame_kind_of<pull_reply>)
+      last_to_reply_ = &by;
+    if (share_ == 0)
+      return;
     const auto& other = &by == &listener ? peer : by;
-    const bool is_regular
-        = protocol::message_index(what.kind) || what.kind == protocol::frame_kind::ping
-          || what.kind == protocol::frame_kind::pong; // not the start of a connection
-    if (is_regular && (&by == &listener || &peer == &listener)
-        && other.self().id == listener.source())
+    // Until a new source has replied, the pings are still those of an unused connection.
+    const bool is_probe
+        = what.kind == protocol::frame_kind::ping || what.kind == protocol::frame_kind::pong;
+    const bool counts
+        = protocol::message_index(what.kind) || (is_probe && &other == last_to_reply_);
+    if (counts && (&by == &listener || &peer == &listener) && other.self().id == listener.source())
       rates_.with_source += share_;
     for (auto [who, sent] :
          {std::pair{&all_[0], &rates_.leader}, std::pair{&all_[1], &rates_.follower},
@@ -127,7 +130,8 @@ private:
   simulation_options options_;
   std::deque<process> all_;
   rates rates_;
-  double share_ = 0; ///< of one frame in the rates; 0: nothing is counted
+  const process* last_to_reply_ = nullptr; ///< to a pull of the last listener
+  double share_ = 0;                       ///< of one frame in the rates; 0: nothing is counted
   std::uint64_t calls_ = 0;
   int replies_ = 0;
 };
