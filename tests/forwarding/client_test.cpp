@@ -579,19 +579,27 @@ TEST_CASE("a query that has met a stopped state machine names the reason at its 
 }
 
 TEST_CASE("a deadline's error points to the seeds until a node has replied") {
-  for (const auto& body : {request_body{command{}}, request_body{query{}}}) {
-    fixture s;
-    const auto names_seeds = [&](std::uint64_t id) {
-      s.call(id, body);
-      s.pass(10s);
-      const auto ended = s.told().at(0);
-      REQUIRE(!ended.result);
-      return ended.result.error().detail.ends_with("check its seeds");
-    };
-    CHECK(names_seeds(1));
+  fixture s;
+  const auto names_seeds = [&](std::uint64_t id, request_body body) {
+    s.call(id, std::move(body));
+    s.pass(10s);
+    const auto ended = s.told().at(0);
+    REQUIRE(!ended.result);
+    return ended.result.error().detail.ends_with("check its seeds");
+  };
+  CHECK(names_seeds(1, query{}));
+  CHECK(names_seeds(2, command{}));
+  SUBCASE("with the members") {
     s.tell_ids(s.it.node(), 1, {a, b, c});
-    CHECK(!names_seeds(2));
   }
+  SUBCASE("with a late reply") {
+    s.answer(a, {}, reply{});
+  }
+  SUBCASE("with its hello") {
+    s.meet(a, {9});
+  }
+  CHECK(!names_seeds(3, query{}));
+  CHECK(!names_seeds(4, command{}));
 }
 
 } // namespace forwarding_client_test
