@@ -1,5 +1,5 @@
-# The examples of the releases must compile and work unchanged. compatibility/ has a folder with all
-# examples of each release.
+# The examples of the releases must compile and work unchanged. compatibility/ has a folder for each
+# release, with the examples that differ from those of all earlier releases.
 
 if(NOT UNDERSTUDY_CAF)
   return()
@@ -11,31 +11,37 @@ function(understudy_released target source library)
   add_dependencies(system_tests ${target})
   understudy_program(${target} ${library})
   target_link_libraries(${target} PRIVATE SQLite::SQLite3 ${ARGN})
+  file(STRINGS "${source}" is_service REGEX "<understudy/service.hpp>")
+  if(is_service AND library STREQUAL "understudy::understudy")
+    target_link_libraries(${target} PRIVATE understudy::service)
+  elseif(is_service)
+    target_link_libraries(${target} PRIVATE understudy::compiled_service)
+  endif()
   if(name STREQUAL "job_service")
     understudy_system_test(compatibility.${target} 300
       "${tests}/system/job_service" $<TARGET_FILE:${target}>)
     set_tests_properties(compatibility.${target} PROPERTIES RUN_SERIAL ON)
-  else()
+  elseif(NOT name MATCHES "^(bank|client|service)$") # these need a cluster, and are only built
     understudy_example_test(compatibility ${target} ${name})
   endif()
 endfunction()
 
-# Most files equal a current example or a file of another release, and are built only once.
+# A file that equals a current example is built only once.
 understudy_glob(current "${PROJECT_SOURCE_DIR}" examples/*.cpp examples/service/*.cpp)
-understudy_glob(released "${PROJECT_SOURCE_DIR}" tests/compatibility/*/*.cpp)
+understudy_glob(released "${PROJECT_SOURCE_DIR}"
+  tests/compatibility/*_release/*.cpp tests/compatibility/*_release/starter/*.cpp)
 foreach(file IN LISTS current released)
   set(source "${PROJECT_SOURCE_DIR}/${file}")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${source}")
   file(SHA1 "${source}" hash)
   if(file MATCHES "^tests/compatibility/(.*)/(.*)[.]cpp$")
-    set(target ${CMAKE_MATCH_1}_${CMAKE_MATCH_2})
+    string(MAKE_C_IDENTIFIER ${CMAKE_MATCH_1}_${CMAKE_MATCH_2} target)
     if(NOT hash IN_LIST built)
       understudy_released(${target} "${source}" understudy_public_code understudy::compiled_testing)
     endif()
     # A header-only build takes a minute or more.
-    if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT hash IN_LIST built_header_only)
+    if(CMAKE_BUILD_TYPE STREQUAL "Release")
       understudy_released(${target}_header_only "${source}" understudy::understudy)
-      list(APPEND built_header_only ${hash})
     endif()
   endif()
   list(APPEND built ${hash})

@@ -27,7 +27,7 @@ understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${P
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
-understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run" ${PROJECT_VERSION}
+understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run"
   -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 if(TARGET node)
   understudy_system_test(install.starter 600 "${tests}/install/starter" $<TARGET_FILE_DIR:node>

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// One node of the guest book. --help lists its options.
+
+#include <understudy/service.hpp>
+
+#include "guest_book.hpp"
+
+#include <chrono>
+#include <iostream>
+
+UNDERSTUDY_MESSAGES_OF(guest_messages, guest_book)
+
+/// Your own actors take its place.
+void greeter(caf::event_based_actor* self, const understudy::node<guest_book>& node) {
+  understudy::ask(self, node.actor(), std::chrono::seconds{30}, guest_book::sign{"a node"})
+      .then([](int visits) { std::cout << "nodes that have started: " << visits << std::endl; },
+            [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
+}
+
+int main(int argc, char** argv) {
+  return understudy::run_service<guest_book>(argc, argv, [](understudy::service<guest_book>& here) {
+    here.spawn(greeter, here.node()); // stopped before the node leaves
+  });
+}
