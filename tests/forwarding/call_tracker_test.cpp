@@ -24,7 +24,7 @@ struct fixture {
 
   /// Sends all ready calls to `to`.
   std::vector<request> send(member_id to, std::uint32_t window = 1'024) {
-    it.regroup();
+    it.regroup(now);
     it.number_waiting(window);
     std::vector<request> sent;
     it.each_held([&](ticket id, call&) { sent.push_back(it.begin_attempt(id, to, now)); });
@@ -189,7 +189,7 @@ TEST_CASE("beyond its limits the tracker reports overload and a time to retry") 
     const bytes data{std::string_view{"0123456789"}};
     d.own(1);
     d.it.take({.caller = {3},
-               .body = query{.body = bytes{std::string(500, 'x')}},
+               .body = query{.body = bytes{std::string(400, 'x')}},
                .deadline = d.now + 1s});
   }
   const auto ended = d.ended();
@@ -275,7 +275,7 @@ TEST_CASE("C6: a command in doubt at its session's end is settled, and resent if
   }
   SUBCASE("it was not: it goes under the next session") {
     d.it.end_attempt(sent[0].id, fail(errc::not_applied), 0ms, d.now);
-    d.it.regroup();
+    d.it.regroup(d.now);
     CHECK(d.ended().empty());
     CHECK(d.it.waits_for_session());
     CHECK(!d.it.window().open());
@@ -300,7 +300,7 @@ TEST_CASE("a command known to be unapplied at its session's end uses the next se
   d.own(1);
   const auto sent = d.send(a);
   d.it.end_attempt(sent[0].id, fail(errc::session_unknown), 0ms, d.now);
-  d.it.regroup();
+  d.it.regroup(d.now);
   CHECK(d.ended().empty());
   CHECK(!d.it.window().open());
   CHECK(d.it.waits_for_session());
@@ -355,7 +355,7 @@ TEST_CASE("a retry follows the commands that are open or in doubt, but not those
   std::vector<std::uint64_t> follows;
   for (const auto& r : d.send(a))
     follows.push_back(r.follows.value);
-  CHECK(follows == std::vector<std::uint64_t>{1, 2, 5});
+  CHECK(follows == std::vector<std::uint64_t>{1, 2, 5, 0}); // the last request settles number 4
 }
 
 TEST_CASE("resume_all retries paused calls immediately, and leaves calls in flight alone") {
@@ -420,6 +420,73 @@ TEST_CASE("the leader does not count the refusal of a call that another node for
   CHECK(d.it.counters().refused.of(errc::too_large) == 0);
   d.it.refuse({.origin = a}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 1);
+}
+
+TEST_CASE("a call beyond the caller's own limits fails at once, and takes no number") {
+  for (const auto& limits : {call_options{.bytes_max = 1'000}, {.body_bytes_max = 1'000}}) {
+    fixture d{.options = limits};
+    d.it.window().opened({40});
+    const bytes large{std::string(990, 'x')};
+    d.it.take({.body = command{.body = large}, .deadline = d.now + 1s, .own = true});
+    d.it.take({.body = query{large}, .deadline = d.now + 1s});
+    d.own(3);
+    const auto ended = d.ended();
+    REQUIRE(ended.size() == 2);
+    for (const auto& one : ended) {
+      REQUIRE(code_of(one) == errc::too_large);
+      CHECK(one.result.error().detail.ends_with("bytes_max is 1000"));
+    }
+    CHECK(std::get<command>(d.send(a).at(0).body).number == request_number{1});
+  }
+}
+
+TEST_CASE("a query whose reply is too large does not count as applied") {
+  fixture d;
+  d.it.take({.body = query{}, .deadline = d.now + 1s});
+  d.it.end_attempt(d.send(a).at(0).id, fail(errc::reply_too_large), 0ms, d.now);
+  CHECK(code_of(d.ended().at(0)) == errc::too_large);
+}
+
+TEST_CASE("a command passes an expired predecessor only after the log has decided its number") {
+  fixture d;
+  d.it.window().opened({40});
+  for (std::uint64_t caller = 1; caller <= 5; ++caller)
+    d.own(caller, caller % 2 == 0 ? 10ms : 60s);
+  d.send(a);
+  d.pass(350ms);
+  const auto sent = d.send(b);
+  REQUIRE(sent.size() == 5);
+  CHECK(std::get<settle>(sent[3].body) == settle{{40}, {2}});
+  CHECK(std::get<settle>(sent[4].body) == settle{{40}, {4}});
+  CHECK(d.it.waited_for() == 3);
+  d.it.end_attempt(sent[3].id, fail(errc::not_applied), 0ms, d.now);
+  d.pass(d.options.deadline_default); // the second gap gets no reply
+  const auto again = d.send(b);
+  REQUIRE(again.size() == 4);
+  CHECK(again[1].follows == request_number{2});
+  CHECK(again[2].follows == request_number{5});
+  CHECK(std::get<settle>(again[3].body) == settle{{40}, {4}});
+}
+
+TEST_CASE("a command that waits for its number learns why the leader refuses its predecessor") {
+  for (const auto why : {errc::storage_full, errc::overloaded, errc::busy})
+    for (const bool has_session : {false, true}) {
+      fixture d;
+      if (has_session) {
+        d.it.window().opened({40});
+        d.own(1);
+        d.it.lose_attempt(d.send(a).at(0).id);
+      }
+      d.own(2, 500ms);
+      d.it.want_session(d.now);
+      d.it.end_attempt(d.send(a, 1).at(0).id, fail(why, "the reason"), 0ms, d.now);
+      if (why != errc::storage_full) // only a full disk is unlikely to pass
+        d.pass(500ms);
+      const auto ended = d.ended();
+      REQUIRE(ended.size() == 1);
+      REQUIRE(code_of(ended[0]) == (why == errc::busy ? errc::no_leader : why));
+      CHECK(ended[0].result.error().detail.ends_with("the reason"));
+    }
 }
 
 } // namespace call_tracker_test

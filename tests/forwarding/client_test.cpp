@@ -602,4 +602,80 @@ TEST_CASE("a deadline's error points to the seeds until a node has replied") {
   CHECK(!names_seeds(4, command{}));
 }
 
+TEST_CASE("a query that waits for an entry tries other nodes alone, and avoids a silent node") {
+  fixture s;
+  s.call(1, query{.consistency = consistency::session, .at_least = {9}});
+  for (const auto node : {a, b, c, a, b, a}) {
+    const auto [to, batch] = s.sent();
+    REQUIRE(to == node);
+    s.pass(batch.at(0).time_left);
+    if (to != c)
+      s.answer(to, batch[0].id, fail(errc::timed_out));
+    s.pass(s.options.calls.answer_grace);
+    CHECK(s.it.node() == a);
+  }
+}
+
+TEST_CASE("a client with only session queries leaves a node that sends nothing") {
+  fixture s;
+  for (std::uint64_t id = 1; id <= 2; ++id) {
+    CHECK(s.it.node() == a);
+    s.call(id, query{.consistency = consistency::session}, 100ms);
+    s.pass(100ms);
+  }
+  CHECK(s.it.node() == b);
+}
+
+TEST_CASE("short deadlines move a client only while its node serves nothing") {
+  fixture s;
+  for (std::uint64_t id = 1; id <= 10; ++id) {
+    s.call(id, query{}, 100ms);
+    const auto [to, batch] = s.sent();
+    REQUIRE(to == a);
+    if (id % 2 == 0)
+      s.answer(a, batch.at(0).id, reply{});
+    s.pass(100ms);
+  }
+  for (std::uint64_t id = 11; id <= 13; ++id) {
+    s.call(id, query{}, 100ms);
+    s.pass(100ms);
+  }
+  CHECK(s.it.node() == b);
+}
+
+TEST_CASE("a client forgets the members of a replaced cluster once the new cluster serves it") {
+  fixture s{.nodes = {{100}}};
+  s.call(1, query{});
+  s.meet({100}, a);
+  s.tell_ids({100}, 5, {a, b});
+  s.meet({100}, c);
+  s.tell_ids({100}, 9, {c}, {8});
+  s.answer({100}, s.sent().second.at(0).id, reply{});
+  s.lose({100});
+  CHECK(s.it.node() == member_id{100});
+}
+
+TEST_CASE("a client calls no member whose seed has answered with a new id") {
+  fixture s{.nodes = {{100}}};
+  s.call(1, query{});
+  s.meet({100}, a);
+  s.tell_ids({100}, 5, {a});
+  s.meet({100}, c);
+  s.lose({100});
+  CHECK(s.it.node() == member_id{100});
+}
+
+TEST_CASE("only session queries avoid a node that lacks a committed entry") {
+  fixture s;
+  s.call(1, query{});
+  s.answer(a, s.sent().second.at(0).id, reply{.index = {9}});
+  const query own_write{.consistency = consistency::session, .at_least = {9}};
+  s.call(2, own_write);
+  s.answer(a, s.sent().second.at(0).id, fail(errc::timed_out));
+  s.call(3, own_write);
+  CHECK(s.sent().first == b);
+  s.call(4, query{});
+  CHECK(s.sent().first == a);
+}
+
 } // namespace forwarding_client_test

@@ -761,4 +761,46 @@ TEST_CASE("a node can ask to enter only under the name of its hello") {
   CHECK_FALSE(a.it.send(presence{}));
 }
 
+TEST_CASE("an oversized request or reply fails its call, and the connection continues") {
+  const connection_options small{
+      .body_bytes_max = 1'000, .queue_bytes_max = 5'000, .unread_bytes_max = 5'000};
+  auto asks = node(2);
+  asks.role = peer_role::client;
+  end server{node(1), small};
+  end caller{asks, small, side::acceptor};
+  exchange(server, caller);
+  const auto data = [](std::size_t size) { return bytes{std::string(size, 'x')}; };
+  caller.it.send(requests{.batch = {{{7}, command{.body = data(2'000)}}}});
+  caller.it.send(requests{.batch = {{{8}, query{}}}});
+  for (const auto one : caller.take_output())
+    server.receive({one});
+  server.it.send(answers{{{{8}, reply{data(2'000)}}}});
+  server.it.send(answers{{{{9}, reply{data(6'000)}}}});
+  exchange(server, caller);
+  REQUIRE(server.messages.size() == 1);
+  CHECK(server.messages[0].get<requests>().batch.at(0).id == ticket{8});
+  REQUIRE(caller.messages.size() == 3);
+  for (std::uint64_t i = 0; i < 3; ++i) {
+    const auto& got = caller.messages[i].get<answers>().batch.at(0);
+    CHECK(got.id == ticket{7 + i});
+    REQUIRE_FALSE(got.result);
+    CHECK(got.result.error().code == (i == 0 ? errc::too_large : errc::reply_too_large));
+  }
+  CHECK_FALSE(caller.over);
+  REQUIRE_FALSE(server.over);
+
+  SUBCASE("but not if the frame has several calls") {
+    caller.it.send(requests{.batch = {{{10}, query{data(2'000)}}, {{11}, query{}}}});
+    exchange(server, caller);
+    CHECK(server.over.value_or(failure{}).code == errc::too_large);
+  }
+  SUBCASE("or if its skipped part is damaged") {
+    caller.it.send(requests{.batch = {{{10}, query{data(2'000)}}}});
+    auto sent = caller.take_output();
+    sent.at(1'500) = {};
+    server.receive(sent);
+    CHECK(server.over.value_or(failure{}).code == errc::undecodable);
+  }
+}
+
 } // namespace connection_test

@@ -516,4 +516,15 @@ TEST_CASE("a member that has moved is tried at its new address until the roster 
   CHECK(one.reached.size() <= 1); // one may have been under way
 }
 
+TEST_CASE("a client stops dialing a member whose address another node has taken") {
+  exchange_hall hall{17};
+  auto own = exchange_hall::hello_of(1);
+  own.role = peer_role::client;
+  hall.open(own);
+  hall.open_at(2, exchange_hall::hello_of(3));
+  hall.send(1, exchange_hall::address_of(2));
+  hall.run_for(5s);
+  CHECK(hall.at(1).switchboard.counters().dialed == 1);
+}
+
 } // namespace switchboard_test

@@ -10,6 +10,7 @@
 #include <understudy/core/timing.hpp>
 #include <understudy/observe/events.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -47,9 +48,10 @@ struct opened_network {
   /// The actor with the connections, or null if the network needs none. It receives
   /// `connect_receivers`, and runs as long as the node.
   any_actor exchange = nullptr;
-  std::uint32_t protocol_version = 1; ///< the newest supported version
-  actor_runner* loop = nullptr;       ///< the event loop that serves its sockets, if any
-  interval poll_limit{0};             ///< see core/tools/polling_rule.hpp
+  std::uint32_t protocol_version = 1;    ///< the newest supported version
+  actor_runner* loop = nullptr;          ///< the event loop that serves its sockets, if any
+  interval poll_limit{0};                ///< see core/tools/polling_rule.hpp
+  std::size_t body_bytes_max = SIZE_MAX; ///< maximum size of a message
 };
 
 /// Opens a network. Returns an error if it cannot listen at its address, and `not_trusted` if a

@@ -38,7 +38,7 @@ struct call {
   instant sent_at = {};         ///< time of the last attempt
   std::size_t weight_bytes = 0; ///< counts towards `bytes_max`
   std::uint32_t attempts = 0;   ///< consecutive attempts at the same node
-  std::uint32_t misses = 0;     ///< nodes that could not serve this watcher
+  std::uint32_t misses = 0;     ///< nodes that lacked the entries for this session query
   call_phase phase = call_phase::held;
   bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
   bool relayed = false;  ///< made by a member that cannot reach the leader
@@ -75,14 +75,20 @@ struct ended_call {
   return is_write(c.body) && (c.doubtful || out);
 }
 
+namespace detail {
+
+/// Upper bound for the encoded size of a request or a reply, without its data.
+inline constexpr std::size_t call_overhead_bytes = 64;
+
+} // namespace detail
+
 /// Returns the bytes that a request counts towards limits: its data and a fixed overhead.
 [[nodiscard]] inline std::size_t weight_of(const request_body& body) {
-  constexpr std::size_t overhead = 64;
   if (const auto* c = std::get_if<command>(&body))
-    return overhead + c->body.size();
+    return detail::call_overhead_bytes + c->body.size();
   if (const auto* q = std::get_if<query>(&body))
-    return overhead + q->body.size();
-  return overhead;
+    return detail::call_overhead_bytes + q->body.size();
+  return detail::call_overhead_bytes;
 }
 
 /// Returns a request as a log payload. The request must not be a query.

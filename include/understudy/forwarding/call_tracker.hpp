@@ -10,6 +10,9 @@
 ///
 /// The leader takes own commands only in their order (raft/command_order.hpp). So one failed
 /// attempt stops all of them. Once none is in flight, they start again with the oldest.
+///
+/// A command that expires in doubt leaves a gap, which its successors cannot pass while an older
+/// command is open. So a retry also settles all gaps, and the next retry passes them together.
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>
@@ -37,8 +40,11 @@ public:
 
   // -- new calls ---------------------------------------------------------------------------------
 
-  /// Adds a call to be sent, or closes it at once if there is no space.
+  /// Adds a call to be sent, or closes it at once if there is no space. A call that fits no
+  /// message gets no number, because it would block all later commands.
   void take(call&& c) {
+    if (weight_of(c.body) > detail::message_space(options_))
+      return refuse_size(c, "body_bytes_max", options_.body_bytes_max);
     if (const auto id = admit(std::move(c)))
       hold(id);
   }
@@ -46,10 +52,13 @@ public:
   /// Adds a call whose next phase the owner sets. Returns none if there was no space for it.
   [[nodiscard]] ticket admit(call&& c) {
     c.weight_bytes = weight_of(c.body);
-    const bool room = calls_.size() < options_.calls_max
+    const bool room = calls_.size() - gaps_open_ < options_.calls_max
                       && calls_.bytes() + c.weight_bytes <= options_.bytes_max;
     if (!room && !c.internal) {
-      refuse(c, errc::overloaded, "too many open calls: calls_max or bytes_max is reached");
+      if (c.weight_bytes > options_.bytes_max)
+        refuse_size(c, "bytes_max", options_.bytes_max);
+      else
+        refuse(c, errc::overloaded, "too many open calls: calls_max or bytes_max is reached");
       return {};
     }
     own_open_ += c.own ? 1 : 0;
@@ -112,7 +121,7 @@ public:
 
   /// Queues the parked commands in the order of their numbers. Waits while any numbered command of
   /// this component is in flight or paused.
-  void regroup() {
+  void regroup(instant now) {
     if (!regroups_)
       return;
     auto line = calls_.select(has_number);
@@ -126,11 +135,12 @@ public:
     regroups_ = false;
     for (const auto id : line)
       queue(id);
+    settle_gaps(now);
   }
 
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
-    if (!window_.open() && internal_open_ == 0 && !waiting_.empty())
+    if (!window_.open() && !asks_for_session() && !waiting_.empty())
       take_internal(open_session{}, now);
   }
 
@@ -138,7 +148,7 @@ public:
   /// `first`. Opens a session if there is none. Returns the time at which to repeat a failed step.
   [[nodiscard]] std::optional<instant> want_resumed(session_id first, instant now) {
     const auto current = window_.session();
-    if (internal_open_ > 0 || (current && (current == first || current == resumed_)))
+    if (asks_for_session() || (current && (current == first || current == resumed_)))
       return std::nullopt;
     if (current == resuming_ && now < resume_again_)
       return resume_again_;
@@ -197,14 +207,15 @@ public:
   }
 
   /// Begins an attempt at another node. Returns the request to send.
-  [[nodiscard]] request begin_attempt(ticket id, member_id at, instant now) {
+  [[nodiscard]] request begin_attempt(ticket id, member_id at, instant now,
+                                      interval limit = interval::max()) {
     const auto fresh = calls_.rename(id);
     auto& c = *calls_.find(fresh);
     retries_ += c.at ? 1 : 0;
     if (c.at != at)
       c.attempts = 0;
-    const auto time_left = std::min(c.deadline - now,
-                                    first_attempt_ * (1 << std::min<std::uint32_t>(c.attempts, 3)));
+    const auto time_left = std::min(
+        {c.deadline - now, limit, first_attempt_ * (1 << std::min<std::uint32_t>(c.attempts, 3))});
     ++c.attempts;
     c.at = at;
     c.sent_at = now;
@@ -229,17 +240,21 @@ public:
     if (c->own && code == errc::session_unknown)
       lose_session(command_of(id).session);
     if (step != next_step::answer && step != next_step::give_up)
-      counters_.retried.add(code);
+      note_retry(*c, result.error(), now);
     switch (step) {
     case next_step::answer:
       if (c->refusal && code == errc::not_applied)
         result = tl::unexpected{*c->refusal};
+      if (code == errc::reply_too_large && !is_write(c->body))
+        result.error().code = errc::too_large; // a query has applied nothing
       return close(id, std::move(result), retry_after);
     case next_step::again:
       if (code == errc::machine_stopped)
         c->refusal = std::make_shared<const failure>(std::move(result.error()));
       return pause(id, now + options_.retry_pause);
     case next_step::later:
+      if (code == errc::storage_full && blocks_commands(*c))
+        fail_waiting(result.error());
       return pause(id, now + std::max(retry_after, options_.retry_after));
     case next_step::renew:
       c->doubtful = c->settling = false;
@@ -318,11 +333,11 @@ public:
           calls_.schedule(*c, until);
           continue;
         }
-        silent(std::as_const(*c));
+        silent(*c);
         own_is_lost = own_is_lost || (c->own && now < c->deadline);
       }
       if (now >= c->deadline)
-        close(id, tl::unexpected{at_deadline(*c)});
+        close(id, tl::unexpected{why_expired(*c, now)});
       else if (c->phase == call_phase::sent)
         lose_attempt(id, errc::timed_out);
       else
@@ -389,6 +404,45 @@ private:
 
   /// Minimum time between two equal steps of `want_resumed`, each of which may append an entry.
   static constexpr interval resume_pause = std::chrono::seconds{1};
+
+  /// Time after `retry_after` for which a refusal explains why commands expire.
+  static constexpr interval obstacle_time = std::chrono::seconds{1};
+
+  void refuse_size(const call& c, const char* limit, std::size_t value) {
+    refuse(c, errc::too_large,
+           "the request has " + std::to_string(weight_of(c.body) - detail::call_overhead_bytes)
+               + " bytes and a header, but " + limit + " is " + std::to_string(value));
+  }
+
+  /// Returns true if new commands wait while `c` is repeated.
+  [[nodiscard]] static bool blocks_commands(const call& c) {
+    return c.own || (c.internal && std::holds_alternative<open_session>(c.body));
+  }
+
+  void note_retry(const call& c, const failure& why, instant now) {
+    counters_.retried.add(why.code);
+    if (blocks_commands(c) && why.code != errc::out_of_order) {
+      obstacle_ = why;
+      obstacle_until_ = now + options_.retry_after + obstacle_time;
+    }
+  }
+
+  [[nodiscard]] failure why_expired(const call& c, instant now) const {
+    return c.own && now < obstacle_until_ ? detail::explained(at_deadline(c), obstacle_)
+                                          : at_deadline(c);
+  }
+
+  [[nodiscard]] bool asks_for_session() const { return internal_open_ > gaps_open_; }
+
+  /// Lets the log decide the numbers in doubt, unless an earlier attempt at that is open.
+  void settle_gaps(instant now) {
+    if (gaps_open_ > 0)
+      return;
+    for (const auto number : window_.gaps()) {
+      ++gaps_open_;
+      take_internal(settle{window_.session(), number}, now);
+    }
+  }
 
   void take_internal(request_body body, instant now) {
     take({.body = std::move(body), .deadline = now + options_.deadline_default, .internal = true});
@@ -483,6 +537,15 @@ private:
       end_resuming(resuming->successor, result ? errc::none : result.error().code);
     else if (std::holds_alternative<open_session>(c.body))
       end_opening(result);
+    else if (const auto* gap = std::get_if<settle>(&c.body))
+      end_settling(*gap, result ? errc::none : result.error().code);
+  }
+
+  /// Takes the result for a gap. Only these codes prove that no late copy can still be applied.
+  void end_settling(const settle& gap, errc code) {
+    --gaps_open_;
+    if (code == errc::none || code == errc::not_applied || code == errc::reply_too_large)
+      window_.close({.session = gap.session, .number = gap.number});
   }
 
   /// Takes the result of `resume_session`. A rejected session stays portable.
@@ -524,6 +587,9 @@ private:
   std::pair<session_id, request_number> last_effect_ = {};
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
+  std::size_t gaps_open_ = 0; ///< the internal calls that settle a gap
+  failure obstacle_ = {};     ///< the newest error that has made own commands wait
+  instant obstacle_until_ = {};
   session_id resumed_ = {};  ///< the last session for which `resume_session` has a final result
   session_id resuming_ = {}; ///< the session in use at the last step of `want_resumed`
   instant resume_again_ = {};

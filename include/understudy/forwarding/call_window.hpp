@@ -16,9 +16,11 @@
 #include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <vector>
 
 namespace understudy {
 
@@ -69,6 +71,15 @@ public:
     return first;
   }
 
+  /// Returns the closed numbers that may still be applied, and so block their successors.
+  [[nodiscard]] std::vector<request_number> gaps() const {
+    std::vector<request_number> found;
+    for (std::size_t i = 0; i < std::min(numbers_.size(), gaps_max); ++i)
+      if (numbers_[i] == fate::in_doubt)
+        found.push_back(base_ + i);
+    return found;
+  }
+
   /// Closes the number of `c`, because its caller no longer waits for a reply.
   void close(const command& c, bool is_in_doubt = false) {
     if (!c.session || c.session != session_ || c.number < base_)
@@ -81,6 +92,8 @@ public:
   }
 
 private:
+  static constexpr std::size_t gaps_max = 1 << 16; ///< the widest window of any session
+
   enum class fate : std::uint8_t { open, in_doubt, final };
 
   session_id session_ = {};

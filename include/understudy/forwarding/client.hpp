@@ -9,6 +9,9 @@
 /// once (C6). If the session expires, the client opens a new session and settles the commands in
 /// doubt. It resends only the commands that were not applied.
 ///
+/// A node may lack the entries that a session query or a watcher needs. Then only that query tries
+/// the other members.
+///
 /// From its first call on, the client also long-polls its node for the member list. A node that
 /// stays silent may be cut off, so the client then polls the next node as well. Until the first
 /// reply it polls all nodes in turn, because older releases do not support this request.
@@ -18,6 +21,7 @@
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/known_nodes.hpp>
 #include <understudy/forwarding/peer_batches.hpp>
+#include <understudy/forwarding/silence_watch.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
@@ -69,24 +73,25 @@ public:
     calls_.take(std::move(c));
   }
 
-  void on(member_id from, answers& m, instant now, outbox&) {
+  void on(member_id from, answers& m, instant now, outbox& out) {
     has_heard_ = true;
+    silence_.heard(from);
     for (auto& a : m.batch) {
       auto* c = calls_.find(a.id);
       if (!c || c->phase != call_phase::sent || c->at != from)
         continue; // a reply to an abandoned attempt
+      if (a.result)
+        take_success(*c, a.result->index, out);
       if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
         failures_ = 0;
-      else if (a.result.error().code == errc::timed_out)
-        leave_after_wait(*c, now);
+      else if (a.result.error().code == errc::timed_out && waits_for_entry(*c))
+        take_miss(*c, now);
       else
         leave(from, now);
-      if (is_watch_miss(*c, a) && ++c->misses < known_.size()) {
-        leave(from, now);
+      if (is_watch_miss(*c, a) && ++c->misses < known_.size())
         calls_.lose_attempt(a.id);
-        continue;
-      }
-      calls_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
+      else
+        calls_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
     }
   }
 
@@ -140,6 +145,7 @@ public:
   void on(peer_lost& m, instant now, outbox&) {
     if (m.who == current_)
       asked_for_ = {}; // the node may have lost the `members_request`, so repeat it
+    note_missed(m.who, now, now);
     leave(m.who, now);
     calls_.lose_attempts_at([&](member_id at) { return at == m.who; });
   }
@@ -148,8 +154,8 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    calls_.look_at_due(now, [&](const call& c) { leave_after_wait(c, now); });
-    calls_.regroup();
+    calls_.look_at_due(now, [&](call& c) { take_silence(c, now); });
+    calls_.regroup(now);
     calls_.want_session(now);
     calls_.number_waiting(options_.window);
     if (closing_)
@@ -188,6 +194,8 @@ private:
   /// times within this time, in case a faulty node always reports a newer list.
   static constexpr interval question_pause = std::chrono::seconds{1};
   static constexpr int news_max = 32;
+  /// Time for which session queries avoid the current node after it has lacked a committed entry.
+  static constexpr interval lag_detour = std::chrono::seconds{10};
 
   /// Returns true if a node with a longer history, or a newer release, may serve this watcher.
   [[nodiscard]] static bool is_watch_miss(const call& c, const answer& a) {
@@ -226,17 +234,65 @@ private:
     if (node != current_ || known_.size() == 0)
       return;
     current_ = known_.after(node);
+    lags_until_ = {};
+    silence_.served();
     if (++failures_ % known_.size() == 0)
       rests_until_ = now + options_.calls.retry_after;
   }
 
-  /// A session query may wait for an entry that no node has yet. That must not pause other calls.
-  void leave_after_wait(const call& c, instant now) {
+  [[nodiscard]] static bool waits_for_entry(const call& c) {
     const auto* asked = std::get_if<query>(&c.body);
-    if (!asked || asked->consistency != consistency::session)
+    return asked && asked->consistency == consistency::session;
+  }
+
+  void take_success(const call& c, log_index index, outbox& out) {
+    newest_index_ = std::max(newest_index_, index);
+    const auto* asked = std::get_if<query>(&c.body);
+    if (!asked || asked->consistency == consistency::linearizable)
+      silence_.served();
+    if (known_.forget_former(c.at))
+      out.tell(members_heard{known_.places()});
+  }
+
+  /// Takes an attempt without a reply in time, and leaves its node if that has failed.
+  void take_silence(call& c, instant now) {
+    const bool stays_silent = note_missed(c.at, c.sent_at, now);
+    if (waits_for_entry(c)) {
+      ++c.misses;
+      if (stays_silent)
+        leave(c.at, now);
+    } else if (c.at == current_
+               && (now < c.deadline
+                   || silence_.expired(c.sent_at, now) >= options_.attempt_timeout / 2)) {
       leave(c.at, now);
-    else if (c.at == current_ && known_.size() > 0)
-      current_ = known_.after(c.at);
+    }
+  }
+
+  bool note_missed(member_id node, instant sent_at, instant now) {
+    silence_.keep_only([this](member_id other) { return known_.has(other); });
+    return silence_.missed(node, sent_at, now);
+  }
+
+  /// Takes the reply that a node lacks the entry of a session query.
+  void take_miss(call& c, instant now) {
+    ++c.misses;
+    if (c.at == current_ && std::get<query>(c.body).at_least <= newest_index_)
+      lags_until_ = now + lag_detour;
+  }
+
+  /// Returns the node for the next attempt. A watcher tries silent members too, because only one
+  /// member may have its history.
+  [[nodiscard]] member_id target_of(const call& c, instant now) const {
+    if (c.misses == 0 && (now >= lags_until_ || !waits_for_entry(c)))
+      return current_;
+    const bool tries_all = wire::is_watch(std::get<query>(c.body).body);
+    auto node = c.at ? c.at : current_;
+    for (auto left = known_.size(); left > 0; --left) {
+      node = known_.after(node);
+      if (node == current_ || (known_.counts(node) && (tries_all || !silence_.avoids(node, now))))
+        return node;
+    }
+    return current_;
   }
 
   void ask_for_members(instant now, outbox& out) {
@@ -262,7 +318,10 @@ private:
       return out.wake(rests_until_);
     calls_.each_held([&](ticket id, call& c) {
       const auto bytes = c.weight_bytes;
-      to_nodes_.add(current_, calls_.begin_attempt(id, current_, now), bytes, out);
+      const auto to = target_of(c, now);
+      // The first wait for an entry leaves time to ask another node.
+      const auto limit = !c.at && waits_for_entry(c) ? (c.deadline - now) / 2 : interval::max();
+      to_nodes_.add(to, calls_.begin_attempt(id, to, now, limit), bytes, out);
     });
     to_nodes_.flush(out);
   }
@@ -293,6 +352,7 @@ private:
 
   client_options options_;
   known_nodes known_;
+  detail::silence_watch silence_;
   member_id current_ = {};
   member_id asked_ = {};     ///< target of the last poll for the member list
   member_id asked_for_ = {}; ///< `current_` at the last poll; none: a new poll is needed
@@ -305,6 +365,8 @@ private:
   std::set<member_id> refused_ = {}; ///< seeds of another service
   std::size_t failures_ = 0;         ///< consecutive nodes that have failed
   instant rests_until_ = {};
+  log_index newest_index_ = {}; ///< in any reply
+  instant lags_until_ = {};     ///< until then, session queries begin at another node
   bool closing_ = false;
   bool closed_session_ = false;
   call_tracker calls_;

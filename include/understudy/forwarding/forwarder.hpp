@@ -234,7 +234,7 @@ public:
         finder_.silent(c.at);
     });
     reconcile_offline();
-    calls_.regroup();
+    calls_.regroup(now);
     number_own(now, out);
     send_held(now, out);
     serving_.flush(out);
@@ -493,7 +493,8 @@ private:
         continue;
       }
       const auto bytes = e.result ? e.result->body.size() : e.result.error().detail.size();
-      to_callers_.add(e.origin, answer{e.caller, std::move(e.result), e.retry_after}, bytes, out);
+      to_callers_.add(e.origin, answer{e.caller, std::move(e.result), e.retry_after},
+                      detail::call_overhead_bytes + bytes, out);
     }
     calls_.ended().clear();
     to_callers_.flush(out);

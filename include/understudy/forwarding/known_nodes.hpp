@@ -45,8 +45,11 @@ public:
   /// as their sender. Returns the node's previous name.
   member_id met(member_id contact, member_id who) {
     const auto before = called(who);
-    if (const auto earlier = who_is(contact); earlier != who && called(earlier) == contact)
+    if (const auto earlier = who_is(contact); earlier != who && called(earlier) == contact) {
       called_.erase(earlier); // the earlier node has stopped or moved
+      if (!is_member(who))
+        drop_replaced(earlier);
+    }
     met_[contact] = who;
     called_[who] = contact;
     put_in_order();
@@ -73,6 +76,16 @@ public:
     cluster_ = what.cluster;
     index_ = what.index;
     members_ = what.members;
+    put_in_order();
+    return true;
+  }
+
+  /// Drops the members of the previous cluster if `server`, which has served a call, belongs to the
+  /// new cluster. Other nodes may have their addresses by now. Returns true if it drops any.
+  bool forget_former(member_id server) {
+    if (former_.empty() || !counts(server))
+      return false;
+    former_.clear();
     put_in_order();
     return true;
   }
@@ -139,6 +152,13 @@ private:
       else
         all.push_back(n);
     return all;
+  }
+
+  /// Drops a member until the next list names it. A call to its address would reach its successor,
+  /// and break the connection to that node.
+  void drop_replaced(member_id who) {
+    if (std::erase_if(members_, [who](const member_place& m) { return m.id == who; }) > 0)
+      index_ = index_.previous(); // so that the same list is new again
   }
 
   /// Drops an address to which no name resolves any longer.

@@ -31,7 +31,20 @@ struct call_options {
   /// Maximum number of actors' requests that wait for space, instead of failing with `overloaded`.
   /// Each waits at most `deadline_default`, and then has its whole deadline.
   std::size_t waiting_max = 0;
+  /// Internal: maximum size of a message to another process. The network sets it.
+  std::size_t body_bytes_max = SIZE_MAX;
 };
+
+namespace detail {
+
+/// Returns the maximum weight of the calls in one message. The rest is for its own fields, also
+/// when the leader replicates a command.
+[[nodiscard]] constexpr std::size_t message_space(const call_options& o) {
+  constexpr std::size_t envelope_bytes = 128;
+  return o.body_bytes_max - envelope_bytes;
+}
+
+} // namespace detail
 
 /// The number of further calls that a node or client accepts.
 struct call_space {

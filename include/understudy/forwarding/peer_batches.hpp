@@ -4,6 +4,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/forwarding/options.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <unordered_map>
 #include <utility>
@@ -16,8 +17,9 @@ template <class Batch> class peer_batches {
 public:
   /// Every message starts as a copy of `blank`.
   explicit peer_batches(const call_options& limits, Batch blank = {})
-      : count_max_{limits.batch_max}, bytes_max_{limits.batch_bytes_max}, blank_{std::move(blank)} {
-  }
+      : count_max_{limits.batch_max},
+        bytes_max_{std::min(limits.batch_bytes_max, detail::message_space(limits))},
+        blank_{std::move(blank)} {}
 
   /// Adds an item to the message for `to`. Sends a full message immediately.
   template <class Item> void add(member_id to, Item item, std::size_t bytes, outbox& out) {

@@ -11,6 +11,7 @@
 #include <understudy/forwarding/call.hpp>
 
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -153,5 +154,20 @@ enum class next_step : std::uint8_t {
     return {errc::overloaded, "earlier commands have filled session_window until the deadline"};
   return {errc::no_leader, "the deadline passed before a leader was available"};
 }
+
+namespace detail {
+
+/// Returns the error of a command that has expired while `obstacle` held up its session.
+[[nodiscard]] inline failure explained(failure expired, const failure& obstacle) {
+  const auto meaning = meaning_of(obstacle.code);
+  if (meaning == attempt_meaning::crowded && !is_uncertain(expired.code))
+    return obstacle;
+  if (obstacle.code != expired.code)
+    expired.detail += "; the last attempt failed with " + std::string{to_string(obstacle.code)}
+                      + (obstacle.detail.empty() ? "" : ": " + obstacle.detail);
+  return expired;
+}
+
+} // namespace detail
 
 } // namespace understudy

@@ -23,6 +23,7 @@
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/message_codec.hpp>
+#include <understudy/protocol/oversized_call.hpp>
 #include <understudy/protocol/send_queue.hpp>
 #include <understudy/protocol/start_report.hpp>
 #include <understudy/security/side.hpp>
@@ -118,6 +119,9 @@ public:
       return false;
     if (version() < protocol_newest)
       what = for_version(version(), std::move(what));
+    if (what.kind == frame_kind_of<understudy::answers>
+        && what.body.size() > options_.body_bytes_max)
+      what = unless_hopeless(std::move(what));
     return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
   }
 
@@ -214,6 +218,8 @@ private:
       return give_up({errc::undecodable, "the peer sent " + describe(what) + ", which version "
                                              + std::to_string(version()) + " does not have"},
                      out);
+    if (what.body.size() < reader_.length())
+      return take_oversized(what, out);
     if (what.kind == frame_kind::peer_news)
       return add(decode_peer_news(what), out.news, out);
     if (what.kind == frame_kind::outlived_starts)
@@ -227,6 +233,29 @@ private:
         && asked->newcomer.name != introduction_.theirs().name)
       return give_up({errc::not_trusted, "the peer asks to enter under another name"}, out);
     add(std::move(message), out.messages, out);
+  }
+
+  /// Replaces a reply beyond `body_bytes_max` with its error. Only a client may have a higher
+  /// limit, so it gets the reply if that fits into the queue.
+  [[nodiscard]] frame unless_hopeless(frame large) const {
+    const auto size = large.body.size();
+    const bool to_node = introduction_.theirs().role == peer_role::node;
+    if (!to_node && queue_.bytes_waiting() + frame_header_bytes + size <= options_.unread_bytes_max)
+      return large;
+    const auto refusal
+        = detail::refusal_of(large, size, "the node's body_bytes_max", options_.body_bytes_max);
+    return refusal ? protocol::encode(peer_message{*refusal}) : std::move(large);
+  }
+
+  void take_oversized(const frame& cut, connection_outbox& out) {
+    auto refusal = detail::refusal_of(cut, reader_.length(), "the receiver's body_bytes_max",
+                                      options_.body_bytes_max);
+    if (!refusal)
+      give_up(std::move(refusal.error()), out);
+    else if (cut.kind == frame_kind_of<understudy::answers>)
+      out.messages.emplace_back(std::move(*refusal));
+    else
+      send(peer_message{std::move(*refusal)});
   }
 
   template <class T> void add(expected<T> read, std::vector<T>& to, connection_outbox& out) {
@@ -268,7 +297,7 @@ private:
   }
 
   void begin_messages(connection_outbox& out) {
-    reader_.allow(options_.body_bytes_max);
+    reader_.allow(options_.body_bytes_max, detail::carries_calls);
     out.introduced = introduction_.theirs();
   }
 

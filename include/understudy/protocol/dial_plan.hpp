@@ -80,6 +80,9 @@ public:
     return found->second.to.was_connected();
   }
 
+  /// Ends the attempts at `where`, until there is a new frame for it.
+  void abandon(const endpoint& where) { routes_.erase(where); }
+
   /// Returns the frames that waited for a connection to `peer`.
   [[nodiscard]] std::vector<frame> connected(member_id peer) {
     std::vector<frame> held;

@@ -100,6 +100,12 @@ template <class T> [[nodiscard]] T get(const frame_header& from, std::size_t at)
 /// Holds no more than one unfinished frame, whose body is within the limit.
 class frame_reader {
 public:
+  /// Returns true if an oversized frame of this kind is cut, instead of being an error.
+  using cut_rule = bool (*)(frame_kind);
+
+  static constexpr std::size_t cut_bytes = 16; ///< size of a body after the cut
+  static constexpr std::size_t cuttable_bytes_max = std::size_t{1} << 30;
+
   explicit frame_reader(std::size_t body_bytes_max) : body_bytes_max_{body_bytes_max} {}
 
   /// Returns the next frame, or none if more data is needed. Removes the consumed bytes from
@@ -113,7 +119,10 @@ public:
       if (auto good = begin_body(); !good)
         return tl::unexpected<failure>{std::move(good.error())};
     }
-    take(data, {body_.get(), length_}, body_held_);
+    if (cut_digest_)
+      skip(data);
+    else
+      take(data, {body_.get(), length_}, body_held_);
     if (body_held_ < length_)
       return std::nullopt;
     return finish();
@@ -121,7 +130,13 @@ public:
 
   /// Changes the limit for bodies once the peer is identified. A body that has begun keeps its
   /// limit.
-  void allow(std::size_t body_bytes_max) { body_bytes_max_ = body_bytes_max; }
+  void allow(std::size_t body_bytes_max, cut_rule cuts = nullptr) {
+    body_bytes_max_ = body_bytes_max;
+    cuts_ = cuts;
+  }
+
+  /// Returns the whole size of the body that `next` has just returned. It is larger after a cut.
+  [[nodiscard]] std::size_t length() const { return length_; }
 
   /// Returns true if a frame is partly received.
   [[nodiscard]] bool is_within_frame() const { return header_held_ > 0; }
@@ -134,24 +149,46 @@ private:
     from = from.subspan(part.size());
   }
 
+  /// Keeps only the first bytes of the body, but verifies all.
+  void skip(std::span<const std::byte>& from) {
+    const auto part = from.first(std::min(from.size(), length_ - body_held_));
+    cut_digest_->add(part);
+    if (body_held_ < cut_bytes)
+      std::copy_n(part.begin(), std::min(part.size(), cut_bytes - body_held_),
+                  body_.get() + body_held_);
+    body_held_ += part.size();
+    from = from.subspan(part.size());
+  }
+
+  [[nodiscard]] frame_kind kind() const {
+    return static_cast<frame_kind>(detail::get<std::uint8_t>(header_, 5));
+  }
+
+  [[nodiscard]] std::size_t kept_bytes() const {
+    return cut_digest_ ? std::min(cut_bytes, length_) : length_;
+  }
+
   expected<void> begin_body() {
     if (const auto* why = detail::complaint(header_))
       return fail(errc::undecodable, why);
     length_ = detail::get<std::uint32_t>(header_, 8);
-    if (length_ > body_bytes_max_)
+    if (length_ > body_bytes_max_ && length_ <= cuttable_bytes_max && cuts_ && cuts_(kind()))
+      cut_digest_ = std::make_shared<running_digest>();
+    else if (length_ > body_bytes_max_)
       return fail(errc::too_large, "the body of a frame has " + std::to_string(length_)
                                        + " bytes, but the limit is "
                                        + std::to_string(body_bytes_max_));
-    body_ = allocate_bytes(std::max<std::size_t>(length_, 1));
+    body_ = allocate_bytes(std::max<std::size_t>(kept_bytes(), 1));
     body_held_ = 0;
     return {};
   }
 
   expected<std::optional<frame>> finish() {
-    frame done{static_cast<frame_kind>(detail::get<std::uint8_t>(header_, 5)),
-               bytes::adopt(std::exchange(body_, nullptr), length_)};
+    frame done{kind(), bytes::adopt(std::exchange(body_, nullptr), kept_bytes())};
     header_held_ = 0;
-    if (understudy::digest_of(done.body.view()) != detail::get<std::uint64_t>(header_, 16))
+    const auto digest = cut_digest_ ? std::exchange(cut_digest_, nullptr)->value()
+                                    : understudy::digest_of(done.body.view());
+    if (digest != detail::get<std::uint64_t>(header_, 16))
       return fail(errc::undecodable, "the body of a frame is damaged");
     return done;
   }
@@ -162,6 +199,8 @@ private:
   std::size_t length_ = 0;
   std::size_t body_held_ = 0;
   std::shared_ptr<std::byte[]> body_;
+  cut_rule cuts_ = nullptr;
+  std::shared_ptr<running_digest> cut_digest_; ///< set while a body is being cut
 };
 
 } // namespace understudy::protocol

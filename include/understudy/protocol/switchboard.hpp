@@ -256,6 +256,8 @@ private:
     if (!l.dialed || !l.dialed->who || l.dialed->who == theirs.id)
       return true;
     const auto wanted = l.dialed->who;
+    if (own_.role == peer_role::client) // each attempt replaces its connection to the other node
+      plan_.abandon(*l.dialed);
     refuse(id, l, "expected another node at this address", now, out);
     if (!peers_.contains(wanted))
       out.lost.push_back({wanted, false});

@@ -157,6 +157,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
   options.forwarder.proof_time = 2 * options.core.election_timeout_max;
   options.forwarder.since_of = kind.since_in;
+  options.forwarder.calls.body_bytes_max = start->network.body_bytes_max;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;
   auto shared = std::make_shared<node_context>(
@@ -314,11 +315,13 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   for (const auto& n : nodes)
     ids.push_back(n.id);
   shared->calls.allow(options.calls.calls_max);
+  auto limited = options;
+  limited.calls.body_bytes_max = opened->body_bytes_max;
   member_handles actors;
   actors.forwarder = detail::join<client>(
       all, spawn_typed<forwarder_actor<client>>(
                system, threads.replaceable(machine.kind->calls_check), shared,
-               client{options, std::move(ids), random_source{random.next()}}, machine));
+               client{limited, std::move(ids), random_source{random.next()}}, machine));
   if (opened->exchange)
     all.add_exchange(opened->exchange, actors);
   all.connect_and_start(nodes);

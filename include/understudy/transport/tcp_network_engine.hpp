@@ -93,7 +93,8 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                         .exchange = exchange,
                         .protocol_version = o.protocol_max,
                         .loop = &loop,
-                        .poll_limit = o.poll_limit};
+                        .poll_limit = o.poll_limit,
+                        .body_bytes_max = o.limits.connection.body_bytes_max};
 }
 
 } // namespace detail

@@ -21,10 +21,11 @@ public:
   /// Receives the reply to a call, or `outcome_unknown` if the called node crashed.
   using then = call_book::then;
 
-  /// Sends a request to a node or a client.
-  ticket call(member_id at, request_body what, then next = {}) {
+  /// Sends a request to a node or a client. `deadline` is on the clock of `at`.
+  ticket call(member_id at, request_body what, then next = {}, instant deadline = {}) {
     const auto id = calls_.open(at, std::move(next));
-    static_cast<Run*>(this)->tell(at, local_call{.id = id, .body = std::move(what)});
+    static_cast<Run*>(this)->tell(
+        at, local_call{.id = id, .body = std::move(what), .deadline = deadline});
     return id;
   }
 

@@ -316,6 +316,14 @@ public:
     return party_of(node).as<node_host>()->get<C>();
   }
 
+  /// Returns the time on the clock of a node or client.
+  [[nodiscard]] instant clock_of(member_id who) { return party_of(who).pace.local(now()); }
+
+  /// Returns the node to which a client sends its calls.
+  [[nodiscard]] member_id node_of(member_id caller) {
+    return party_of(caller).as<client_host>()->get<client>().node();
+  }
+
   /// Returns the session that a client uses now, if any.
   [[nodiscard]] session_id session_of(member_id caller) {
     return party_of(caller).as<client_host>()->get<client>().session();

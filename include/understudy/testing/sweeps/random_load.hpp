@@ -11,6 +11,7 @@
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/linearizability.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/call_trial.hpp>
 #include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
 #include <understudy/testing/sweeps/run_summary.hpp>
@@ -239,7 +240,11 @@ private:
     tally::bump what{c.who, std::string(random_.below(plan_.ballast_max + 1), 'b')};
     if (what.ballast.size() % 4 == 3)
       what.ballast.back() = 'r';
-    run_.submit(at, what, [this, &c, floor, at, turn = c.ledger.asked()](const expected<reply>& r) {
+    const bool mixes = plan_.mixes && !c.persists;
+    if (mixes && random_.chance(0.03))
+      what.ballast = detail::oversized_ballast(random_);
+    const auto deadline = mixes && random_.chance(0.3) ? soon(at) : instant{};
+    const auto then = [this, &c, floor, at, turn = c.ledger.asked()](const expected<reply>& r) {
       auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
       if (const auto wrong = c.ledger.bumped(floor, count); wrong && !c.is_lost)
         throw invariant_violated{"I8", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
@@ -254,7 +259,13 @@ private:
         c.newest = r->index;
         c.counted = *count;
       }
-    });
+    };
+    run_.call(at, command{.body = encode_command<tally>(what)}, then, deadline);
+  }
+
+  /// Returns a deadline that an election outlasts.
+  instant soon(member_id at) {
+    return run_.clock_of(at) + random_.between(interval{1}, plan_.options.core.suspect_after);
   }
 
   /// Checks that the commands through one node or client are applied in their order (I25). The

@@ -11,6 +11,7 @@
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/simulated_run.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/call_trial.hpp>
 #include <understudy/testing/sweeps/operator_trials.hpp>
 #include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/random_faults.hpp>
@@ -96,6 +97,9 @@ private:
       if (plan.disasters > 0)
         plan.faults[fault::update] = 0;
     }
+    plan.mixes = plan.mixes && plan.options.parts.empty() && !plan.guest;
+    if (plan.mixes)
+      detail::limit_sizes(plan.options);
     return plan;
   }
 
@@ -261,6 +265,10 @@ private:
     if (!ended() && plan_.starves
         && source_trial{run_, random_stream{plan_.seed}.fork("sources")}.execute())
       converge();
+    if (!ended() && plan_.mixes && plan_.calm > 0) {
+      detail::call_trial{run_, random_stream{plan_.seed}.fork("calls")}.execute();
+      converge();
+    }
     if (!ended() && plan_.thins_out)
       thin_out();
     if (!ended() && plan_.replaces)

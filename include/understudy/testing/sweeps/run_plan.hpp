@@ -52,6 +52,7 @@ struct run_plan {
   guest_maker guest = {}; ///< if set, provides the state machine and further callers
   std::size_t zones = 0;  ///< number of zones in which nodes start; 0: no node names one
   bool starves = false;   ///< keeps entries from a source, or sources from the listeners
+  bool mixes = false;     ///< some commands are oversized, and some have short deadlines
 
   /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {
@@ -78,7 +79,7 @@ struct run_plan {
            + ", drop " + std::to_string(static_cast<int>(drop * 100)) + "%, trouble " + ms(trouble)
            + (locks ? ", locks" : "")
            + (disasters == 0 ? "" : ", " + std::to_string(disasters) + " disasters")
-           + (copies ? ", copies" : "")
+           + (copies ? ", copies" : "") + (mixes ? ", mixed calls" : "")
            + (zones == 0 ? "" : ", " + std::to_string(zones) + " zones");
   }
 };
@@ -268,6 +269,7 @@ inline void draw_extras(run_plan& plan, random_stream random) {
     plan.disasters = random.chance(0.3) ? 2 : 1;
   plan.locks = random.chance(updates ? 0.5 : 0.15) || (updates && plan.disasters > 0);
   plan.copies = random.chance(0.2);
+  plan.mixes = random.chance(0.25);
 }
 
 /// Places the nodes of some larger clusters in zones, mostly in three.
