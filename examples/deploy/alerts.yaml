@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: "{{ or $labels.peer $labels.instance }} lags by {{ humanize $value }} entries. Check its load and network."
 
+      - alert: UnderstudyDiskFull
+        expr: understudy_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full. Free some space."
+
       - alert: UnderstudySlowDisk
         expr: histogram_quantile(0.99, rate(understudy_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m

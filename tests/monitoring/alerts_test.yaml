@@ -292,6 +292,19 @@ tests:
             exp_annotations:
               summary: The slowest 1 % of the syncs on a take over 175ms. Check its disk.
 
+  - name: a full disk fires until it has space
+    interval: 1m
+    input_series:
+      - {series: 'understudy_disk_full{job="understudy",instance="a"}', values: 0 1 1 0}
+    alert_rule_test:
+      - alertname: UnderstudyDiskFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy, instance: a}
+            exp_annotations:
+              summary: The disk of a is full. Free some space.
+      - {alertname: UnderstudyDiskFull, eval_time: 3m, exp_alerts: []}
+
   - name: a certificate fires from 14 days before its end until it is renewed
     interval: 1m
     input_series:

@@ -5,7 +5,9 @@
 #include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
+#include <understudy/client.hpp>
 #include <understudy/node.hpp>
+#include <understudy/status/own_report.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/store_in.hpp>
 
@@ -183,6 +185,29 @@ TEST_CASE_FIXTURE(fixture,
   a = spawn_node<inventory>(system, store()).value();
   wait(a, [](const node_status& s) { return s.ready; });
   CHECK(stock(a) == 2);
+  end(a, true); // before its file system is unmounted
+}
+
+TEST_CASE_FIXTURE(fixture, "D5: the status and the error of a new client name a full disk") {
+  const test_support::mounted small{disk, "size=2m"};
+  if (!small)
+    return;
+  auto first = options("a");
+  std::filesystem::create_directory(small.path() + "/a");
+  first.store = store_in(small.path() + "/a", 64 << 10);
+  first.found = true;
+  auto& a = add(std::move(first));
+  wait(a, [](const node_status& s) { return s.ready; });
+  const auto filler = small.path() + "/filler";
+  std::ofstream{filler} << std::string(2 << 20, 'x');
+  auto large = a.submit(inventory::restock{std::string(256 << 10, 'x'), 1}, 2min);
+  wait(a, [](const node_status& s) { return s.disk_full; });
+  CHECK(problem_of(a.status()) == "its disk is full");
+  const auto newcomer = spawn_client<inventory>(system, {a}).value();
+  CHECK(newcomer.submit(inventory::restock{"pear", 1}).get().error().code == errc::storage_full);
+  std::filesystem::remove(filler);
+  CHECK(large.get());
+  wait(a, [](const node_status& s) { return !s.disk_full; });
   end(a, true); // before its file system is unmounted
 }
 

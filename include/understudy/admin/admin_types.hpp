@@ -23,7 +23,7 @@ namespace understudy::web {
                  "copies:integer voters:[string] changing:boolean plan:string "
                  "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
                  "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
-                 "sessions:integer open_calls:integer retries:integer"},
+                 "sessions:integer open_calls:integer retries:integer disk_full:boolean"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean protocol_version:integer "
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean|null"

@@ -90,6 +90,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"stopped", s.stopped},
       {"trouble", detail::as_json(s.trouble)},
       {"obstacle", detail::as_json(s.obstacle)},
+      {"disk_full", s.disk_full},
       {"divergences", std::move(divergences)},
       {"role", to_string(s.role)},
       {"rank", s.rank},

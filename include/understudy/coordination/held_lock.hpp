@@ -75,8 +75,10 @@ struct lock_news {
     if (state.state() != contender::phase::holding)
       ended.set(state.why().code == errc::none ? expected<void>{} : tl::unexpected{state.why()});
     if (state.state() == contender::phase::ended)
-      released.set(state.may_have_lease() ? fail(errc::outcome_unknown, "the release got no reply")
-                                          : verdict);
+      released.set(state.may_have_lease()
+                       ? fail(errc::outcome_unknown,
+                              state.with_last_failure("the release was not confirmed"))
+                       : verdict);
   }
 
   /// Sets the results that are still open at the end of the order.

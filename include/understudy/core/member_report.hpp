@@ -41,7 +41,7 @@ struct member_report {
   term_number term = {};
   log_index commit = {};
   log_index applied = {};
-  std::string problem = {}; ///< the reason why the member is not ready
+  std::string problem = {}; ///< the reason why the member is not ready, or its full disk
   std::string why_not_voter = {};
   page_urls pages = {};
   std::uint64_t requests = 0;                     ///< taken from its application and its clients

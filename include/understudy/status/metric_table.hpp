@@ -212,6 +212,8 @@ struct table {
       {"understudy_fsync_duration_seconds", histogram, "seconds",
        "time to write and sync one batch of the log; only on durable nodes",
        [](status s) -> samples { return s.measures.store.sync_latency; }},
+      {"understudy_disk_full", gauge, "", "1 if this node's log waits for space on its disk",
+       [](status s) -> samples { return s.disk_full; }},
       {"understudy_snapshots_total", counter, "snapshots",
        "snapshots that this node has taken or received",
        [](status s) -> samples { return s.measures.snapshots(); }},

@@ -15,11 +15,13 @@
 
 namespace understudy {
 
-/// Returns the reason why a node is not ready, and its progress if it catches up. Returns an empty
-/// text if there is neither.
+/// Returns the reason why a node is not ready, and its progress if it catches up. A full disk is a
+/// problem too. Returns an empty text if there is none.
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
   const auto state = readiness_of(now);
   const auto progress = progress_of(now);
+  if (now.disk_full && state != readiness::failed)
+    return "its disk is full";
   if (state == readiness::ready && progress.empty())
     return {};
   if (state == readiness::failed)

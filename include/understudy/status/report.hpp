@@ -57,6 +57,7 @@ inline void report(const raft_core& from, status_board& board) {
 
 inline void report(const log_writer<any_store>& from, status_board& board) {
   board.update([&](status_notes& notes) {
+    notes.disk_full = from.is_full();
     notes.measures.store = from.store().counters();
     if (notes.measures.snapshots() == 0)
       notes.measures.last_snapshot = from.store().first_snapshot_time();

@@ -154,6 +154,7 @@ struct node_status {
   member_id predecessor = {}; ///< a replaced voter whose seat must pass before this node is ready
   std::vector<std::string> unmet_wishes = {}; ///< the pins and the `leader_zone` without an effect
   std::vector<std::string> update_steps = {}; ///< the steps that remain of an update, in order
+  bool disk_full = false;                     ///< this node's log waits for space
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

@@ -81,6 +81,7 @@ struct status_notes {
   std::string zone = {};
   bool trails = false;            ///< as in `membership_status`
   bool heeds_predecessor = false; ///< as in `membership_status`
+  bool disk_full = false;
 };
 
 namespace detail {
@@ -178,6 +179,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.leaving = notes.leaving;
   s.divergences = notes.divergences;
   s.relay = notes.relay;
+  s.disk_full = notes.disk_full;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;

@@ -29,6 +29,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ", " << wish;
   for (const auto& d : s.divergences)
     out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
+  if (s.disk_full)
+    out << ", its disk is full";
   if (s.stopped)
     out << ", stopped";
   if (s.trouble.code != errc::none)

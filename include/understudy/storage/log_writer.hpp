@@ -66,6 +66,9 @@ public:
     confirm(out);
   }
 
+  /// Returns true while writes wait for space.
+  [[nodiscard]] bool is_full() const { return full_; }
+
   [[nodiscard]] Store& store() { return store_; }
   [[nodiscard]] const Store& store() const { return store_; }
 

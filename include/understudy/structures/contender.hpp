@@ -120,6 +120,13 @@ public:
   /// Returns the reason why the wait has failed or the lease is lost. Its code is `none` otherwise.
   [[nodiscard]] const failure& why() const { return why_; }
 
+  /// Returns `text`, and the error of the newest command if that has failed.
+  [[nodiscard]] std::string with_last_failure(std::string text) const {
+    if (last_failure_ != errc::none)
+      text += "; the last command failed with " + std::string{to_string(last_failure_)};
+    return text;
+  }
+
   /// Returns true if the log may have a lease of this contender that no release has ended.
   [[nodiscard]] bool may_have_lease() const { return may_have_lease_; }
 
@@ -296,9 +303,7 @@ private:
   }
 
   [[nodiscard]] failure timed_out(std::string text) const {
-    if (last_failure_ != errc::none)
-      text += "; the last command failed with " + std::string{to_string(last_failure_)};
-    return {errc::timed_out, std::move(text)};
+    return {errc::timed_out, with_last_failure(std::move(text))};
   }
 
   holder_id holder_;
