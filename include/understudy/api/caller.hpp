@@ -118,6 +118,8 @@ public:
 
   /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
   /// when the last actor of the node or client has ended. Waiting for it is optional.
+  ///
+  /// Jobs and locks that the application has ended get up to three seconds to reach the cluster.
   std::shared_future<void> stop() const {
     body_->stop(false);
     return ended();

@@ -37,8 +37,9 @@ class incarnations;
 class node_actors;
 
 namespace detail {
+class open_endings;
 class view_shelf;
-}
+} // namespace detail
 
 /// The actors that applications send to. Their types depend on the state machine.
 struct entry_points {
@@ -71,6 +72,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void call(std::span<outside_call> calls, interval deadline) const;
   /// Begins one call, or passes the error to `slot`.
   void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
+  /// Begins a call for one of `endings`, even while a stop waits for them.
+  void call_for_ending(request_body&& what, interval deadline, call_slot&& slot) const;
   void reserve(std::size_t count, result_taker<reservation> then) const;
 
   [[nodiscard]] std::shared_ptr<detail::view_shelf> views() const;
@@ -83,7 +86,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void before_leave(const std::weak_ptr<std::function<void(interval)>>& task, interval limit) const;
   void update_nodes(const std::vector<contact>& nodes) const;
 
-  /// Begins to stop. `over` completes when all actors have ended.
+  /// Begins to stop. `over` completes when all actors have ended. Only an abrupt stop does not wait
+  /// for `endings`.
   void stop(bool abrupt) const;
 
   /// If `then` is set, it receives the result in place of the future.
@@ -116,6 +120,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   const std::shared_ptr<incarnations> lives; ///< set in the first incarnation of a node
   const std::shared_future<void> over;
   caf::actor_system& system;
+  const std::shared_ptr<detail::open_endings> endings;
 };
 
 } // namespace understudy

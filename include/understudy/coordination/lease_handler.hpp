@@ -27,6 +27,7 @@ struct lease_link {
   std::shared_ptr<lease_agenda> agenda = nullptr;
   std::weak_ptr<lease_handler> handler = {};
   holder_id who = {};
+  std::shared_ptr<understudy::detail::open_endings> endings = nullptr;
 
   // Only the order may call the next four functions, in the keeper's thread.
 
@@ -51,7 +52,7 @@ struct lease_link {
   /// Runs a further order, for a lease that this order has got.
   [[nodiscard]] lease_link keep(std::shared_ptr<lease_order> order, const contender& state) const;
 
-  /// Ends the wait or the lease.
+  /// Ends the wait or the lease. A stop of the node or client waits for the result.
   void release() const;
   /// Stops renewing the lease, so that it lasts until its deadline.
   void drop() const;

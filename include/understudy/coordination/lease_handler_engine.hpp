@@ -4,6 +4,7 @@
 /// \file
 /// Runs the waits and the leases for one structure of one node or client, in the keeper's thread.
 
+#include <understudy/api/open_endings.hpp>
 #include <understudy/api/watch_cursor.hpp>
 #include <understudy/coordination/lease_clock.hpp>
 #include <understudy/coordination/lease_handler.hpp>
@@ -71,7 +72,10 @@ private:
   friend lease_link;
   friend lease_alarm;
 
+  using ending = understudy::detail::open_endings::token;
+
   struct open_order {
+    ending ends = nullptr; ///< closes after the order has set its results
     std::shared_ptr<lease_order> order = nullptr;
     std::optional<std::stop_callback<std::function<void()>>> on_stop = {};
   };
@@ -90,7 +94,9 @@ private:
     to.agenda->post(std::move(task), in);
   }
 
-  [[nodiscard]] lease_link link_to(holder_id who) { return {agenda_, weak_from_this(), who}; }
+  [[nodiscard]] lease_link link_to(holder_id who) {
+    return {agenda_, weak_from_this(), who, source_.body->endings};
+  }
 
   void admit(const std::shared_ptr<lease_order>& order, const contender_terms& terms,
              const std::stop_token& stop) {
@@ -104,7 +110,10 @@ private:
       if (stop.stop_possible())
         orders_[who].on_stop.emplace(stop, [own = link_to(who)] {
           post(
-              own, [name = own.who](lease_handler& self) { self.cancel(name); },
+              own,
+              [name = own.who, ends = own.endings->open()](lease_handler& self) {
+                self.cancel(name, ends);
+              },
               lease_agenda::lane::routine);
         });
       add(who, order, {who, terms, lease_clock_now()});
@@ -117,10 +126,16 @@ private:
     settle();
   }
 
-  void cancel(holder_id who) {
+  void cancel(holder_id who, const ending& ends) {
     const auto found = orders_.find(who);
     if (found != orders_.end() && found->second.order->fail_wait(cancelled()))
-      pool_.release(who, lease_clock_now());
+      release(who, ends);
+  }
+
+  void release(holder_id who, const ending& ends) {
+    if (const auto found = orders_.find(who); found != orders_.end() && !found->second.ends)
+      found->second.ends = ends;
+    pool_.release(who, lease_clock_now());
   }
 
   void on_time() {
@@ -201,7 +216,10 @@ UNDERSTUDY_SEAM void lease_link::send(expected<request_body>&& what, interval de
   const auto at = handler.lock();
   if (at->source_.route)
     understudy::detail::address_to(*at->source_.route, what);
-  at->source_.body->call(std::move(what), deadline, std::move(slot));
+  if (what && at->orders_.at(who).ends)
+    at->source_.body->call_for_ending(std::move(*what), deadline, std::move(slot));
+  else
+    at->source_.body->call(std::move(what), deadline, std::move(slot));
 }
 
 UNDERSTUDY_SEAM void lease_link::post_while_open(std::function<void()> task) const {
@@ -221,8 +239,9 @@ UNDERSTUDY_SEAM void lease_link::take_result(const expected<lease_reply>& result
 }
 
 UNDERSTUDY_SEAM void lease_link::release() const {
-  lease_handler::post(
-      *this, [name = who](lease_handler& self) { self.pool_.release(name, lease_clock_now()); });
+  lease_handler::post(*this, [name = who, ends = endings->open()](lease_handler& self) {
+    self.release(name, ends);
+  });
 }
 
 UNDERSTUDY_SEAM void lease_link::drop() const {

@@ -7,7 +7,9 @@
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
+#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/node_body.hpp>
+#include <understudy/api/open_endings.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/membership/monitor.hpp>
@@ -15,6 +17,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <future>
 #include <memory>
@@ -61,6 +64,36 @@ inline void refuse(const node_body& at, std::span<outside_call> calls, errc code
       answer_async(at.system, std::move(one.slot), why);
 }
 
+inline void begin_calls(const node_body& at, std::span<outside_call> calls, interval deadline) {
+  if (is_between_lives(*at.shared))
+    return refuse(at, calls, errc::removed, "this node enters again: try again later");
+  if (at.shared->closed) // the slots report `stopped` when they are destroyed
+    return at.shared->board.count_refused(errc::stopped, calls.size());
+  const auto until
+      = deadline > interval{0} ? end_of_wait(at.system.clock().now(), deadline) : instant{};
+  for (auto& one : calls)
+    one.deadline = until;
+  const auto how = at.shared->calls.add(
+      calls, [&at] { post_from_outside(at.engine->forwarder, forwarder_control{calls_wait{}}); });
+  if (how == call_intake::result::full)
+    refuse(at, calls, errc::overloaded, "too many open calls: calls_max is reached");
+}
+
+/// Maximum time for which a stop waits for the endings of jobs and locks. It outlasts an election.
+inline constexpr interval endings_limit = std::chrono::seconds{3};
+
+/// Calls `then` when the endings that are open now have their results, or after `limit`.
+inline void after_endings(caf::actor_system& system, open_endings& endings, interval limit,
+                          std::function<void()> then) {
+  const auto closed = endings.all_closed();
+  if (closed.wait_for(interval{0}) == std::future_status::ready)
+    return then();
+  spawn_function(system, true, [closed, limit, then = std::move(then)](caf::event_based_actor*) {
+    closed.wait_for(std::min(limit, endings_limit));
+    then();
+  });
+}
+
 } // namespace detail
 
 UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
@@ -70,7 +103,8 @@ UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
     : shared{std::move(node_context)}, supervisor{all.supervisor_actor()}, actors{all.actors()},
       engine{std::make_unique<member_handles>(started)},
       doors{forget_type(started.forwarder), std::move(keeper)}, lives{std::move(of_node)},
-      over{lives ? lives->over() : all.over()}, system{in} {}
+      over{lives ? lives->over() : all.over()}, system{in},
+      endings{std::make_shared<detail::open_endings>()} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
   if (lives)
@@ -103,20 +137,16 @@ node_body::wait_until(const std::function<bool(const node_status&)>& condition,
 }
 
 UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval deadline) const {
-  if (const auto now = newest(); now.get() != this)
-    return now->call(calls, deadline);
-  if (is_between_lives(*shared))
-    return detail::refuse(*this, calls, errc::removed, "this node enters again: try again later");
-  if (shared->closed) // the slots report `stopped` when they are destroyed
-    return shared->board.count_refused(errc::stopped, calls.size());
-  const auto until
-      = deadline > interval{0} ? end_of_wait(system.clock().now(), deadline) : instant{};
-  for (auto& one : calls)
-    one.deadline = until;
-  const auto how = shared->calls.add(
-      calls, [this] { post_from_outside(engine->forwarder, forwarder_control{calls_wait{}}); });
-  if (how == call_intake::result::full)
-    detail::refuse(*this, calls, errc::overloaded, "too many open calls: calls_max is reached");
+  if (const auto now = newest(); now->shared->stopping)
+    shared->board.count_refused(errc::stopped, calls.size());
+  else
+    detail::begin_calls(*now, calls, deadline);
+}
+
+UNDERSTUDY_SEAM void node_body::call_for_ending(request_body&& what, interval deadline,
+                                                call_slot&& slot) const {
+  outside_call one{std::move(what), std::move(slot)};
+  detail::begin_calls(*newest(), {&one, 1}, deadline);
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
@@ -181,8 +211,15 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
   if (lives)
     lives->end();
   const auto now = newest();
-  now->shared->closed = true;
-  post_from_outside(now->supervisor, supervisor_control{stop_node{abrupt}});
+  now->shared->stopping = true;
+  const auto end = [context = now->shared, to = now->supervisor, abrupt] {
+    context->closed = true;
+    post_from_outside(to, supervisor_control{stop_node{abrupt}});
+  };
+  if (abrupt || now->shared->closed)
+    end();
+  else
+    detail::after_endings(system, *endings, interval::max(), end);
 }
 
 UNDERSTUDY_SEAM std::future<expected<leave_result>>
@@ -200,11 +237,14 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
   auto begin
       = [=, to = now->engine->monitor, &clock = system.clock(), asked = system.clock().now()] {
           const auto rest
-              = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 2) : limit;
+              = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 4 * 3) : limit;
           post_from_outside(to, monitor_control{leave_from_outside{rest, keep_seat, slot}});
         };
-  lives->hooks().run(system, has_limit ? limit / 2 : interval::max(), std::move(begin),
-                     shared->detaches);
+  const auto whole = has_limit ? limit : interval::max();
+  auto after_hooks = [&in = system, open = endings, whole, begin = std::move(begin)] {
+    detail::after_endings(in, *open, whole / 4, begin);
+  };
+  lives->hooks().run(system, whole / 2, std::move(after_hooks), shared->detaches);
   return result;
 }
 

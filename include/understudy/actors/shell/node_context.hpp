@@ -44,6 +44,7 @@ struct node_context {
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles
   std::atomic<bool> frozen{false};      ///< injected fault: the components ignore all input
+  std::atomic<bool> stopping{false};    ///< the node takes only the calls of open endings
   std::atomic<bool> closed{false};      ///< the node refuses new calls
   std::atomic<bool> outgoing{false};    ///< another incarnation is to replace this one
 
