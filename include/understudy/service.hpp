@@ -23,6 +23,10 @@
 
 #include <functional>
 #include <memory>
+#include <source_location>
+#include <span>
+#include <string>
+#include <thread>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -52,9 +56,18 @@ public:
 
   /// Keeps an object, such as a `singleton`, until the node has stopped. If the object has
   /// `metrics()`, the thread of the ports calls that for `/metrics`.
-  template <class T> T& keep(T object) {
+  ///
+  /// A `std::jthread` is asked to stop together with the actors, and a vector or an array of them
+  /// after the actors. The node continues until the threads have ended, for at most `stop_limit`.
+  template <class T> T& keep(T object, std::source_location at = std::source_location::current()) {
     const auto kept = std::make_shared<T>(std::move(object));
     run_->kept.push_back(kept);
+    if constexpr (std::is_same_v<T, std::jthread>) {
+      run_->thread_stops.push_back(kept->get_stop_source());
+      keep_threads([kept] { return std::span{kept.get(), 1}; }, at);
+    }
+    if constexpr (std::is_convertible_v<T&, std::span<std::jthread>>)
+      keep_threads([kept] { return std::span<std::jthread>{*kept}; }, at);
     if constexpr (requires { std::vector<metric>{kept->metrics()}; }) {
       const auto read
           = std::make_shared<detail::kept_metrics::reader>([kept] { return kept->metrics(); });
@@ -69,6 +82,13 @@ public:
   [[nodiscard]] std::function<void()> stopper() const { return run_->stop; }
 
 private:
+  void keep_threads(std::function<std::span<std::jthread>()> list, std::source_location at) {
+    const auto threads = std::make_shared<detail::kept_threads>(
+        std::move(list), std::string{at.file_name()} + ':' + std::to_string(at.line()));
+    run_->kept.push_back(threads);
+    run_->threads.push_back(threads.get());
+  }
+
   detail::application_run* run_;
   detail::kept_metrics* metrics_;
 };

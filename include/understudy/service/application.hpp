@@ -8,11 +8,13 @@
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/start.hpp>
 #include <understudy/observe/metric.hpp>
+#include <understudy/service/kept_threads.hpp>
 
 #include <algorithm>
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
@@ -24,6 +26,8 @@ struct application_run {
   std::function<void()> stop = {};
   std::vector<caf::actor> actors = {};
   std::vector<std::shared_ptr<void>> kept = {};
+  std::vector<kept_threads*> threads = {};         ///< not yet joined; `kept` owns them
+  std::vector<std::stop_source> thread_stops = {}; ///< of the threads that are kept singly
 };
 
 /// The metrics of the objects that a service keeps. Thread-safe.

@@ -85,6 +85,8 @@ private:
   };
 
   static constexpr interval stop_limit = std::chrono::seconds{10};
+  /// Minimum wait for kept threads, if the actors have used all of their common time.
+  static constexpr interval join_time = std::chrono::milliseconds{100};
   static constexpr interval pause_between_lives = std::chrono::seconds{1};
   static constexpr interval ready_interval = std::chrono::milliseconds{100};
 
@@ -128,13 +130,12 @@ private:
     pulse_.emplace(node);
 
     const auto end = go_on_until_told(node);
-    stop_actors();
+    stop_application();
     pulse_.reset();
     node.stop();
     if (!wait_until_over(stop_limit))
       stop_at_once("the node did not stop in time");
-    while (!run_.kept.empty())
-      run_.kept.pop_back();
+    release_kept();
     run_ = {};
     has_started_ = false;
     return end;
@@ -341,6 +342,30 @@ private:
     return false;
   }
 
+  /// Asks the actors and the kept threads to stop, and waits `stop_limit` for them.
+  void stop_application() {
+    const auto until = clock::now() + options_.stop_limit;
+    for (auto& one : std::exchange(run_.thread_stops, {}))
+      one.request_stop();
+    stop_actors();
+    stop_threads(std::max<interval>(until - clock::now(), join_time));
+  }
+
+  void stop_threads(interval limit) {
+    const auto threads = std::exchange(run_.threads, {});
+    for (auto* some : threads)
+      some->stop([this] { wake_.notify(); });
+    const auto have_ended = [](const auto* some) { return some->have_ended(); };
+    wait_until([&] { return std::ranges::all_of(threads, have_ended); }, limit);
+    for (const auto* some : threads)
+      if (!some->have_ended()) {
+        has_late_thread_ = true;
+        log_.line(level::warning, "thread_still_runs",
+                  {{"kept_at", some->place()},
+                   {"detail", "stop_limit has passed, so the node stops before this thread"}});
+      }
+  }
+
   void stop_actors() {
     const auto actors = std::exchange(run_.actors, {});
     const auto running = std::make_shared<std::atomic<std::size_t>>(actors.size());
@@ -358,16 +383,35 @@ private:
       understudy::detail::kill_urgently(forget_type(one));
   }
 
+  /// Destroys the kept objects, the newest first. That waits for each kept thread.
+  void release_kept() {
+    const auto release = [this] {
+      while (!run_.kept.empty())
+        run_.kept.pop_back();
+    };
+    if (std::exchange(has_late_thread_, false))
+      finish_or_exit(release, "a kept thread still runs; let it check its stop token",
+                     exit_code::undone);
+    else
+      release();
+  }
+
   /// The destructor of the actor system would wait for them without a limit, and without signals.
   void await_other_actors(caf::actor_system& system, exit_code status) {
     has_failed_ = status != exit_code::left;
-    std::atomic<bool> have_ended = false;
+    finish_or_exit([&] { system.await_all_actors_done(); },
+                   "actors of the application still run; start them with service::spawn", status);
+  }
+
+  /// Runs `task` in a separate thread, and ends the process if that takes too long.
+  void finish_or_exit(const std::function<void()>& task, const std::string& why, exit_code status) {
+    std::atomic<bool> is_done = false;
     const std::jthread waiter{[&] {
-      system.await_all_actors_done();
-      raiser_of(have_ended)();
+      task();
+      raiser_of(is_done)();
     }};
-    if (!wait_until([&] { return have_ended.load(); }, stop_limit))
-      stop_at_once("actors of the application still run; start them with service::spawn", status);
+    if (!wait_until([&] { return is_done.load(); }, stop_limit))
+      stop_at_once(why, status);
   }
 
   // -- stopping -----------------------------------------------------------------------------------
@@ -394,7 +438,7 @@ private:
         stop_at_once("received a second signal");
     port_->close_probes();
     log_.line(level::info, "http_closed");
-    stop_actors();
+    stop_application();
 
     pulse_.reset(); // its actors end one after the other
     const bool leaves = must_leave_ || leaves_at_signal();
@@ -479,7 +523,8 @@ private:
   std::atomic<bool> has_started_ = false;   ///< the application runs
   std::optional<admin_port> port_;
   bool first_life_ = true;
-  bool told_ = false; ///< the process has received a signal to stop
+  bool has_late_thread_ = false; ///< a kept thread has exceeded `stop_limit`
+  bool told_ = false;            ///< the process has received a signal to stop
   clock::time_point next_beat_
       = manager_.beat() > interval{0} ? clock::now() : clock::time_point::max();
 };

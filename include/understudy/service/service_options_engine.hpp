@@ -40,7 +40,7 @@ void each_service_option(service_options& o, std::string& level, Visit& option) 
   option("recover", o.recover, "backup or remains from which this start founds a cluster");
   option("verify", o.verify, "only check that this backup can be restored");
   option("drain", o.drain, "time for which /readyz fails before the node stops");
-  option("stop-limit", o.stop_limit, "time for the application's actors to end");
+  option("stop-limit", o.stop_limit, "time for the application's actors and threads to end");
   option("leave-on-stop", o.leave_on_stop, "leave at a signal, even with a directory");
   option("leave-limit", o.leave_limit, "time to leave the cluster; 0s: never leave at a signal");
   option("log-level", level, "debug, info, warning or error");
