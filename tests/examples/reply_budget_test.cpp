@@ -1,47 +1,77 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
+#include <node/store/budget_line.hpp>
 #include <node/store/reply_budget.hpp>
 
+#include <chrono>
 #include <cstddef>
+#include <future>
+#include <memory>
 #include <string>
 
 namespace reply_budget_test {
 
-TEST_CASE("commands begin in their order, as soon as their replies fit") {
-  node_program::reply_budget budget{10};
-  std::string begun;
-  const auto add = [&](char name, std::size_t bytes) {
-    const auto place = budget.add({}, bytes, [&begun, name] { begun += name; });
+using namespace std::chrono_literals;
+using node_program::reply_budget;
+using enum reply_budget::lane;
+
+struct fixture {
+  void add(char name, std::size_t bytes, std::chrono::seconds limit = 9s,
+           reply_budget::lane in = transactions) {
+    budget.add(in, bytes, reply_budget::time_point{limit},
+               [this, name](bool has_space) { (has_space ? begun : expired) += name; });
     budget.advance();
-    return place;
-  };
-  const auto first = add('a', 6);
-  const auto large = add('b', 6);
+  }
+
+  void release(std::size_t bytes) {
+    budget.release(bytes);
+    budget.advance();
+  }
+
+  reply_budget budget{10};
+  std::string begun;
+  std::string expired;
+};
+
+TEST_CASE_FIXTURE(fixture, "commands begin in their order, as soon as their replies fit") {
+  add('a', 6, 1s);
+  add('b', 6, 1s);
   add('c', 4);
   add('d', 6);
   CHECK(begun == "a");
-  CHECK_FALSE(budget.withdraw(first));
-  CHECK(budget.withdraw(large));
+  budget.expire(reply_budget::time_point{1s});
+  budget.advance();
+  CHECK(expired == "b");
   CHECK(begun == "ac");
-  budget.release(4);
+  release(4);
   CHECK(begun == "ac");
-  budget.release(6);
+  release(6);
   CHECK(begun == "acd");
 }
 
-TEST_CASE("a long line of claims delays a transaction by at most one claim") {
-  using enum node_program::reply_budget::lane;
-  node_program::reply_budget budget{1};
-  std::string begun;
-  for (const char name : std::string{"cccccccctt"}) {
-    static_cast<void>(
-        budget.add(name == 'c' ? claims : transactions, 1, [&begun, name] { begun += name; }));
-    budget.advance();
-  }
+TEST_CASE_FIXTURE(fixture, "a long line of claims delays a transaction by at most one claim") {
+  for (const char name : std::string{"cccccccctt"})
+    add(name, 10, 9s, name == 'c' ? claims : transactions);
   for (int i = 0; i < 5; ++i)
-    budget.release(1);
+    release(10);
   CHECK(begun == "ctctcc");
+}
+
+TEST_CASE("a line ends a wait at its limit, and begins the next command after a release") {
+  std::promise<bool> hasty;
+  std::promise<bool> patient;
+  node_program::io_loop loop;
+  const auto line = std::make_shared<node_program::budget_line>(loop, 1);
+  REQUIRE(line->try_take(1));
+  loop.call([&] {
+    const auto now = std::chrono::steady_clock::now();
+    line->add(reads, 1, now + 1h, [&](bool has_space) { patient.set_value(has_space); });
+    line->add(reads, 1, now + 30ms, [&](bool has_space) { hasty.set_value(has_space); });
+  });
+  CHECK_FALSE(hasty.get_future().get());
+  loop.call([&] { line->release(1); });
+  CHECK(patient.get_future().get());
 }
 
 } // namespace reply_budget_test

@@ -8,8 +8,8 @@
 #include <understudy/structures/lease_request.hpp>
 
 #include "../library.hpp"
+#include "budget_line.hpp"
 #include "key_effects.hpp"
-#include "reply_budget.hpp"
 #include "service.hpp"
 
 #include <algorithm>
@@ -178,31 +178,29 @@ private:
 
   /// Calls `begin(remaining time, taker)` once `budget` has space, and holds that until the reply.
   template <class Begin>
-  void within(const std::shared_ptr<reply_budget>& budget, reply_budget::lane lane,
-              std::size_t bytes, interval limit, taker<store_reply> then, Begin begin) {
-    auto finish = [weak = std::weak_ptr{budget}, bytes, then](answer_of<store_reply> got) {
-      if (const auto space = weak.lock())
-        space->release(bytes);
-      then(std::move(got));
+  static void within(const std::shared_ptr<budget_line>& budget, reply_budget::lane lane,
+                     std::size_t bytes, interval limit, taker<store_reply> then, Begin begin) {
+    const auto releasing = [weak = std::weak_ptr{budget}, bytes](taker<store_reply> to) {
+      return [weak, bytes, to = std::move(to)](answer_of<store_reply> got) {
+        if (const auto space = weak.lock())
+          space->release(bytes);
+        to(std::move(got));
+      };
     };
     if (budget->try_take(bytes))
-      return begin(limit, std::move(finish));
-    const auto alarm = std::make_shared<io_loop::timer>();
-    const auto place = budget->add(
-        lane, bytes,
-        [this, alarm, begin = std::move(begin), finish = std::move(finish),
-         until = clock::now() + limit]() mutable {
-          loop_.cancel(*alarm);
-          begin(std::max<interval>(until - clock::now(), interval{1}), std::move(finish));
+      return begin(limit, releasing(std::move(then)));
+    const auto until = clock::now() + limit;
+    budget->add(
+        lane, bytes, until,
+        [=, begin = std::move(begin), then = std::move(then)](bool has_space) mutable {
+          if (has_space)
+            return begin(std::max<interval>(until - clock::now(), interval{1}),
+                         releasing(std::move(then)));
+          then(understudy::fail(understudy::errc::overloaded,
+                                lane == reply_budget::lane::reads
+                                    ? "too many reads are open at this node"
+                                    : "too many transactions and claims are open at this node"));
         });
-    *alarm = loop_.after(limit, [weak = std::weak_ptr{budget}, place, then = std::move(then)] {
-      if (const auto space = weak.lock(); space && space->withdraw(place))
-        then(understudy::fail(understudy::errc::overloaded,
-                              place.second == reply_budget::lane::reads
-                                  ? "too many reads are open at this node"
-                                  : "too many transactions and claims are open at this node"));
-    });
-    budget->advance();
   }
 
   void query_any(const store_query& what, const understudy::read_options& how, interval limit,
@@ -217,10 +215,10 @@ private:
               std::move(then)));
     auto& budget = read_budgets_[how.consistency]; // local reads never wait for a leader
     if (!budget)
-      budget = std::make_shared<reply_budget>(open_reads_bytes);
+      budget = std::make_shared<budget_line>(loop_, open_reads_bytes);
     within(budget, reply_budget::lane::reads, key_value::value_bytes_max, limit, std::move(then),
-           [this, what, how](interval left, taker<store_reply> finish) {
-             query_now(what, how, left, std::move(finish));
+           [this, asked = what, how](interval left, taker<store_reply> finish) {
+             query_now(asked, how, left, std::move(finish));
            });
   }
 
@@ -270,8 +268,8 @@ private:
   node node_;
   understudy::async_node<store_machine> calls_;
   io_loop& loop_;
-  std::shared_ptr<reply_budget> budget_ = std::make_shared<reply_budget>(large_replies_bytes);
-  std::map<understudy::consistency, std::shared_ptr<reply_budget>> read_budgets_;
+  std::shared_ptr<budget_line> budget_ = std::make_shared<budget_line>(loop_, large_replies_bytes);
+  std::map<understudy::consistency, std::shared_ptr<budget_line>> read_budgets_;
 };
 
 } // namespace node_program

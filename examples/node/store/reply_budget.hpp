@@ -10,6 +10,7 @@
 /// Reads have budgets too, because their replies use memory before the server can count them.
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -23,9 +24,11 @@ namespace node_program {
 class reply_budget {
 public:
   enum class lane : std::uint8_t { transactions, claims, reads };
-  using place = std::pair<std::uint64_t, lane>; ///< ordered by the turn
+  using time_point = std::chrono::steady_clock::time_point;
 
   explicit reply_budget(std::size_t bytes) : free_{bytes} {}
+
+  [[nodiscard]] bool has_waiters() const { return !line_.empty(); }
 
   /// Takes space at once, unless it is missing or others wait for it.
   [[nodiscard]] bool try_take(std::size_t bytes) {
@@ -34,40 +37,40 @@ public:
     return fits;
   }
 
-  /// Adds a command to the line. Call `advance` next. `bytes` must not exceed the whole budget.
-  [[nodiscard]] place add(lane in, std::size_t bytes, std::function<void()> begin) {
+  /// Adds a command to the line. `bytes` must not exceed the whole budget. `then` receives true
+  /// when the command has its space, or false after `until`.
+  void add(lane in, std::size_t bytes, time_point until, std::function<void(bool)> then) {
     auto& turn = last_turns_[in];
     turn = std::max(turn, served_turn_) + 1;
-    return line_.emplace(place{turn, in}, command{bytes, std::move(begin)}).first->first;
-  }
-
-  /// Removes a command from the line. Returns false if it has already begun.
-  bool withdraw(place which) {
-    const bool was_waiting = line_.erase(which) > 0;
-    advance();
-    return was_waiting;
+    line_.emplace_hint(line_.end(), place{turn, in}, command{bytes, until, std::move(then)});
   }
 
   /// Returns the space of a command that has its reply.
-  void release(std::size_t bytes) {
-    free_ += bytes;
-    advance();
+  void release(std::size_t bytes) { free_ += bytes; }
+
+  /// Ends the waits whose time is up.
+  void expire(time_point now) {
+    for (auto next = line_.begin(); next != line_.end();)
+      if (const auto one = next++; one->second.until <= now)
+        line_.extract(one).mapped().then(false);
   }
 
-  /// Begins the first commands of the line, as far as they fit.
+  /// Begins the first commands of the line, as far as they fit. Call it after other changes.
   void advance() {
     while (!line_.empty() && line_.begin()->second.bytes <= free_) {
       served_turn_ = line_.begin()->first.first;
-      const auto first = std::move(line_.extract(line_.begin()).mapped());
-      free_ -= first.bytes;
-      first.begin();
+      free_ -= line_.begin()->second.bytes;
+      line_.extract(line_.begin()).mapped().then(true);
     }
   }
 
 private:
+  using place = std::pair<std::uint64_t, lane>; ///< ordered by the turn
+
   struct command {
     std::size_t bytes;
-    std::function<void()> begin;
+    time_point until;
+    std::function<void(bool)> then;
   };
 
   std::size_t free_;
