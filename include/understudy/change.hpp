@@ -16,16 +16,47 @@
 
 namespace understudy {
 
-/// A command that was applied, and its reply.
-template <class C> struct applied {
-  C command = {};
-  typename C::reply reply = {};
-};
-
 /// Deadlines have passed. `results` has one value for each call of `expire`, unless it is `void`.
 template <has_deadlines M> struct expired {
   std::vector<detail::value_or_empty<decltype(std::declval<M&>().expire(applied_at{}))>> results
       = {};
+};
+
+namespace detail {
+
+/// A later version of a structure has added `C`, which generalizes a command of version 1.
+/// `as_older(reply)` returns a `std::pair` of that command and its reply.
+template <class C>
+concept generalizes_older = added_to_structure<C> && requires { &C::as_older; };
+
+template <generalizes_older C>
+using older_command = decltype(C{}.as_older(typename C::reply{}).first);
+
+} // namespace detail
+
+/// A command that was applied, and its reply.
+///
+/// A visitor has no case for the commands that a structure adds later. So each of their changes
+/// converts to exactly one change of version 1, for which the visitors of all releases have a case.
+template <class C> struct applied {
+  C command = {};
+  typename C::reply reply = {};
+
+  /// Converts an added command to the command that it generalizes.
+  template <class Older>
+    requires std::same_as<Older, detail::older_command<C>>
+  operator applied<Older>() const {
+    static_assert(since_of<Older> == 1, "as_older must return a command of version 1");
+    auto older = command.as_older(reply);
+    return {std::move(older.first), std::move(older.second)};
+  }
+
+  /// Converts any other added command to a change without an effect.
+  template <has_deadlines M>
+    requires(detail::added_to_structure<C> && !detail::generalizes_older<C> && command_of<C, M>)
+  operator expired<M>() const {
+    return {};
+  }
 };
 
 /// Sessions have ended. `results` has one value for each call of `end_session`, unless it is
