@@ -20,6 +20,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace understudy::structures {
@@ -264,6 +265,11 @@ template <class Payload, class Key> struct queue_requests {
     template <class Archive> void serialize(Archive& archive) {
       archive(key, payload, delay, attempts_max, backoff, unique_id, unique_for);
     }
+
+    /// For older watchers: see `applied`. The id is 0 if no job was added.
+    [[nodiscard]] std::pair<push, pushed> as_older(const reply& r) const {
+      return {{key, payload, delay, attempts_max}, {r.is_new ? r.id : job_id{}, r.next}};
+    }
   };
 
   /// Ends a claim, and makes its job failed without further attempts.
@@ -275,6 +281,10 @@ template <class Payload, class Key> struct queue_requests {
     fencing_token token = {};
     std::string reason = {}; ///< stays with the job until `revive`
     template <class Archive> void serialize(Archive& archive) { archive(key, token, reason); }
+
+    [[nodiscard]] std::pair<retry, reply> as_older(const reply& r) const {
+      return {{key, token}, r};
+    }
   };
 
   /// Ends a claim without counting its attempt. The job is ready after `delay`.
@@ -286,6 +296,10 @@ template <class Payload, class Key> struct queue_requests {
     fencing_token token = {};
     interval delay{0};
     template <class Archive> void serialize(Archive& archive) { archive(key, token, delay); }
+
+    [[nodiscard]] std::pair<retry, reply> as_older(const reply& r) const {
+      return {{key, token, delay}, r};
+    }
   };
 
   struct claimed_job {
