@@ -64,7 +64,7 @@ using text_map = map<std::string, std::string>;
 struct texts : understudy::as_member<1, text_map, 2> {};
 struct numbers : understudy::as_member<2, counters<>, 2> {};
 struct leases : understudy::as_member<3, locks<>, 2> {};
-struct jobs : understudy::as_member<4, queue<>, 2> {};
+struct jobs : understudy::as_member<4, queue<>, 3> {};
 struct service : understudy::combined<service, texts, numbers, leases, jobs> {};
 
 using service_node = understudy::node<service>;

@@ -28,6 +28,9 @@ struct jobs : as_member<3, job_queue, 2> {};
 struct leases : as_member<4, locks<>, 2> {};
 
 struct shop : combined<shop, sessions, limits, jobs, leases> {
+  static constexpr std::uint32_t machine_version = 2;
+  using versions = version_table<raises_member<2, jobs, 3>>;
+
   struct order {
     using reply = job_id; ///< 0: the user has exceeded the rate
     std::string cookie;

@@ -91,7 +91,7 @@ private:
 
   exit_code list_queues() {
     std::vector<std::vector<std::string>> rows{
-        {"QUEUE", "READY", "DELAYED", "CLAIMED", "FAILED", "WAITERS", "OLDEST READY"}};
+        {"QUEUE", "READY", "DELAYED", "CLAIMED", "FAILED", "WAITERS", "OLDEST READY", "PAUSED"}};
     const auto add_row = [&](std::uint64_t, const nlohmann::json& item) {
       if (told_.keys.as_json) {
         out_ << item.dump() << '\n';
@@ -101,6 +101,7 @@ private:
       for (const auto* name : {"ready", "delayed", "claimed", "failed", "waiters"})
         row.push_back(std::to_string(detail::number_in(item, name)));
       row.push_back(detail::number_in(item, "ready") > 0 ? text_in(item, "ready_age") + " s" : "-");
+      row.emplace_back(text_in(item, "paused") == "true" ? "yes" : "no");
     };
     if (const auto done = each_item(read_request("/queues"), "queues", "queue", add_row); !done)
       return done.error();

@@ -33,8 +33,8 @@ namespace {
 class lone_table final : public service {
 public:
   lone_table() {
-    table.use_version(5);
-    jobs.use_version(2);
+    table.use_version(6);
+    jobs.use_version(3);
     rates.use_version(2);
   }
 
@@ -939,6 +939,46 @@ TEST_CASE_FIXTURE(fixture, "jobs are added once, claimed together, and handled b
   CHECK(ask("POST", "/claim", R"({"queues":["mail"],"count":2})").status == 204);
   CHECK(says(detail_of(ask("POST", "/claim", R"({"queues":["a",1]})")), "'queues[1]' must be"));
   CHECK(ask("POST", "/claim", R"({"queues":[]})").status == 400);
+}
+
+TEST_CASE_FIXTURE(fixture, "job_exists names the state, and a push chooses when its id is free") {
+  store.now.machine_version = 6;
+  const std::function<nlohmann::json(const char*)> alone = [&](const char* until) {
+    return json_of(ask("POST", "/queues/q", "", {{"unique_id", "7"}, {"unique_until", until}}));
+  };
+  const decltype(alone) as_step = [&](const char* until) {
+    const nlohmann::json step{
+        {"op", "push"}, {"queue", "q"}, {"value", ""}, {"unique_id", "7"}, {"unique_until", until}};
+    const auto got = json_of(ask("POST", "/transact", R"({"then":[)" + step.dump() + "]}"));
+    return got.contains("results") ? got.at("results").at(0) : got;
+  };
+  const auto claim
+      = [&] { return name_value{"token", ask("POST", "/claim/q").header("Understudy-Token")}; };
+  for (const auto& push : {alone, as_step}) {
+    CHECK_FALSE(push("claimed").contains("state"));
+    CHECK(push("done").at("state") == "ready");
+    CHECK(push("failed").at("state") == "ready");
+    claim();
+    CHECK(push("failed").at("result") == "created");
+    ask("POST", "/fail/q", "", {claim()});
+    CHECK(push("done").at("result") == "created");
+    ask("POST", "/acknowledge/q", "", {claim()});
+    CHECK(push("done").at("state") == "done");
+    CHECK(says(push("noon").dump(), "unique_until must be done, failed or claimed, but is 'noon'"));
+    CHECK(json_of(ask("DELETE", "/queues/q")).at("jobs") == 2);
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "a paused queue takes jobs, and hands them out once it is resumed") {
+  store.now.machine_version = 6;
+  CHECK(ask("POST", "/pause/mail").status == 200);
+  CHECK(ask("POST", "/pause/mail").status == 200);
+  CHECK(json_of(ask("GET", "/queues")).at("queues").at(0).at("paused") == true);
+  ask("POST", "/queues/mail", "Hello");
+  CHECK(ask("POST", "/claim/mail").status == 204);
+  CHECK(ask("POST", "/resume/mail").status == 200);
+  CHECK(json_of(ask("GET", "/queues/mail")).at("paused") == false);
+  CHECK(ask("POST", "/claim/mail").body == "Hello");
 }
 
 TEST_CASE_FIXTURE(fixture, "a transaction pushes its jobs only with its other changes") {

@@ -162,13 +162,13 @@ TEST_CASE_FIXTURE(fixture, "a watch ends if one node stays away and the other la
 TEST_CASE_FIXTURE(fixture, "queues prints all pages as one table") {
   CHECK(
       run({"queues"}, {with(R"({"queues":[{"queue":"a","ready":2,"ready_age":1.5}],"more":true})"),
-                       with(R"({"queues":[{"queue":"b","failed":3}],"more":false})")})
+                       with(R"({"queues":[{"queue":"b","failed":3,"paused":true}],"more":false})")})
       == exit_code::done);
   CHECK(nodes.asked.back() == "a:1 GET /queues after=a");
   CHECK(out.str()
-        == "QUEUE  READY  DELAYED  CLAIMED  FAILED  WAITERS  OLDEST READY\n"
-           "a      2      0        0        0       0        1.5 s\n"
-           "b      0      0        0        3       0        -\n");
+        == "QUEUE  READY  DELAYED  CLAIMED  FAILED  WAITERS  OLDEST READY  PAUSED\n"
+           "a      2      0        0        0       0        1.5 s         no\n"
+           "b      0      0        0        3       0        -             yes\n");
 }
 
 TEST_CASE_FIXTURE(fixture, "a watch and a list end when the nodes are in another cluster") {

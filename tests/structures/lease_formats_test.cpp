@@ -38,6 +38,7 @@ static_assert(l::permits_max == 10'000 && l::label_bytes_max == 256);
 static_assert(l::lease_min == 1ms && q::timeout_min == 1ms);
 static_assert(q::batch_jobs_max == 1'000 && q::claim_queues_max == 64);
 static_assert(q::unique_id_bytes_max == 256 && q::reason_bytes_max == 4'096);
+static_assert(q::paused_queues_max == 100'000);
 
 TEST_CASE("the commands of locks have their recorded bytes, replies and effects") {
   check_recorded<l>("locks", l::acquire{"a", {1}, 1min, false, 1, "one"},
@@ -69,7 +70,14 @@ TEST_CASE("the commands of a queue have their recorded bytes, replies and effect
       q::fail{"d", {30}, "why"}, q::list_details{"d"}, q::claim_many{{"c", "d"}, {8}, 1min, 1min},
       q::put_back{"c", {31}}, q::revive_all{"d"}, q::withdraw_many{{"d"}, {8}},
       q::claim_many{{"c"}, {8}, 1min}, q::acknowledge_many{"c", {{38}, {1}}}, q::list_queues{"a"},
-      q::purge{"d"});
+      q::purge{"d"},
+      // version 3
+      q::enqueue_unique{{"e", "seven", 0s, 3, {1min}, "x"}, unique_until::claimed},
+      q::enqueue_unique{{"e", "eight", 0s, 1, {}, "y"}, unique_until::failed},
+      q::enqueue_unique{{.key = "e", .unique_id = "y"}}, q::set_paused{"e"},
+      q::claim{"e", {9}, 1s, 1min}, q::describe_queue{"e"}, q::describe_queues{"c"},
+      q::set_paused{"e", false}, q::claim_many{{"e"}, {9}, 1s, 0s, 2},
+      q::claim_many{{"e"}, {9}, 1s}, q::describe_job{"e", {43}});
 }
 
 /// Returns the results of one tick after three seconds, and the snapshot after it.

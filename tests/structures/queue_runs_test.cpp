@@ -47,6 +47,8 @@ private:
                .count = random().chance(0.6) ? 1 : random().between(2U, 4U)});
     else if (dice < 80)
       send_of_version_2(key);
+    else if (dice < 86)
+      send_of_version_3(key);
     else
       send_any(key);
   }
@@ -60,18 +62,16 @@ private:
       if (is_added)
         pushed_[result.reply->id] = what;
     };
-    if (random().chance(0.5))
+    if (random().chance(0.4))
       return send(any_caller(), what, note);
     const std::string unique_id(random().below(4), 'u');
-    send(any_caller(),
-         jobs::enqueue{key,
-                       what.payload,
-                       what.delay,
-                       what.attempts_max,
-                       {some_delay(), 400ms},
-                       unique_id,
-                       4 * some_delay()},
-         note);
+    const job_backoff backoff{some_delay(), 400ms};
+    const jobs::enqueue once{key,     what.payload, what.delay,      what.attempts_max,
+                             backoff, unique_id,    4 * some_delay()};
+    if (random().chance(0.3))
+      return send(any_caller(), once, note);
+    const auto until = static_cast<unique_until>(random().below(3));
+    send(any_caller(), jobs::enqueue_unique{once, until}, note);
   }
 
   std::vector<std::uint8_t> some_keys(std::uint8_t first) {
@@ -98,6 +98,15 @@ private:
       send(at, jobs::get_usage{});
     else
       send(at, jobs::purge{purged, key == 0 ? std::optional{job_state::failed} : std::nullopt});
+  }
+
+  void send_of_version_3(std::uint8_t key) {
+    if (const auto dice = random().below(100); dice < 80)
+      send(any_caller(), jobs::set_paused{key, dice < 20});
+    else if (dice < 90)
+      send(any_caller(), jobs::describe_queue{key});
+    else
+      send(any_caller(), jobs::describe_queues{});
   }
 
   void follow(const change<jobs>& what) override {
@@ -131,6 +140,7 @@ private:
   }
 
   void sort_out(std::uint8_t key, const jobs::job& found) {
+    send(any_caller(), jobs::describe_job{key, found.id});
     if (random().chance(0.7))
       return send(any_caller(), jobs::revive{key, found.id});
     if (!erases_secretly_)

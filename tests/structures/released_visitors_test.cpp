@@ -101,6 +101,10 @@ TEST_CASE("a newer push reaches the case of push, with the id 0 if it has added 
   };
   check(seen_by<third_release>(job, {{7}, true, {{{9}}}}), {{7}, {{{9}}}});
   check(seen_by<third_release>(job, {{7}, false}), {});
+  const q::enqueue_unique newest{job};
+  check(seen_by<third_release>(newest, {{7}, true, {{{9}}}}), {{7}, {{{9}}}});
+  check(seen_by<fourth_release>(newest, {{7}, true}), {{7}});
+  check(seen_by<fourth_release>(newest, {{7}, false}), {});
 }
 
 TEST_CASE("a newer end of a claim reaches the case of retry") {
@@ -115,7 +119,8 @@ TEST_CASE("a newer end of a claim reaches the case of retry") {
 
 TEST_CASE("any other newer command reaches the case of expired, without results") {
   CHECK(misses<third_release, q::claim_many, q::acknowledge_many, q::withdraw_many, q::purge,
-               q::revive_all>());
+               q::revive_all, q::set_paused>());
+  CHECK(misses<fourth_release, q::set_paused>());
 }
 
 struct jobs : as_member<1, q, 2> {};

@@ -69,8 +69,8 @@ TEST_CASE("a structure or a request in an application's type keeps its bytes in 
 }
 
 struct old_jobs : as_member<1, queue<>> {};
-struct new_jobs : as_member<1, queue<>, 2> {};
-struct late_jobs : as_member<2, queue<>, 2> {};
+struct new_jobs : as_member<1, queue<>, 3> {};
+struct late_jobs : as_member<2, queue<>, 3> {};
 
 struct released : combined<released, old_jobs> {
   static constexpr const char* service_name = "shop";
@@ -94,10 +94,10 @@ TEST_CASE("a member begins with the first version that its tag names") {
 }
 
 TEST_CASE("the log line and the refusal for an outdated member name the row to add") {
-  const std::string step = "add raises_member<2, versions_test::old_jobs, 2> to the version table, "
+  const std::string step = "add raises_member<2, versions_test::old_jobs, 3> to the version table, "
                            "and set machine_version to 2";
   CHECK(kind_of<released>().outdated_in(1).at(0).ends_with(step));
-  const auto command = encode_command<released>(to_member<old_jobs>(queue<>::enqueue{}));
+  const auto command = encode_command<released>(to_member<old_jobs>(queue<>::set_paused{}));
   CHECK(check_command<released>(command).error().detail.ends_with(step));
 }
 

@@ -12,7 +12,6 @@
 #include "page_cursor.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -24,17 +23,52 @@ namespace node_program::queue_handlers {
 using understudy::receipt;
 using understudy::structures::jobs_changed;
 
+/// Maximum time for which the response `job_exists` waits for the state of its job.
+inline constexpr understudy::interval state_read_limit = std::chrono::seconds{1};
+
 [[nodiscard]] inline understudy::interval delay_of(http_call& c) {
   return c.parameters.pause("delay", key_value::ttl_max);
 }
 
-[[nodiscard]] inline http_answer push_answer(const understudy::structures::enqueued& done,
-                                             const receipt& at) {
-  return write_answer(done.is_new ? verdict::created : verdict::done, at,
-                      {{"job", std::to_string(done.id.value)}}, result_of(done));
+/// Returns true if the cluster uses this table version. Until then, its leader may lack the
+/// requests of that version.
+[[nodiscard]] inline bool uses_version(const service& store, std::uint32_t version) {
+  return store.status().machine_version >= version;
 }
 
-/// Uses the command of table version 4 if that suffices.
+[[nodiscard]] inline http_answer push_answer(const pushed_job& done, const receipt& at) {
+  return write_answer(done.job.is_new ? verdict::created : verdict::done, at, push_fields(done),
+                      result_of(done.job));
+}
+
+/// Submits an `enqueue`, and then reads the state of an earlier job with its unique id. If that
+/// read fails, the response lacks the state.
+inline void enqueue(http_call& c, job_queue::enqueue job) {
+  const auto terms = c.begin_write();
+  if (!terms)
+    return;
+  const auto finish = [&store = c.api.store, to = c.reply, key = job.key,
+                       terms](const answer_of<understudy::structures::enqueued>& done) {
+    if (!done)
+      return to(error_answer(done.error(), terms->name.has_value()));
+    const auto answer = [to, at = done->receipt](const pushed_job& result) {
+      to(or_internal_error([&] { return with_index(push_answer(result, at), at.index); }));
+    };
+    if (done->value.is_new || !uses_version(store, 6))
+      return answer({done->value});
+    const understudy::read_options after_push{.consistency = understudy::consistency::session,
+                                              .at_least = done->receipt.index};
+    store.query(job_queue::describe_job{key, done->value.id}, after_push,
+                std::min(terms->limit, state_read_limit),
+                [answer, earlier = done->value](const auto& got) {
+                  answer({earlier, got.has_value(), got ? got->value.state : std::nullopt});
+                });
+  };
+  c.api.store.submit(std::move(job), terms->name, terms->limit, finish);
+}
+
+/// Uses the command of the oldest table version that suffices. The choice depends only on the
+/// request, because a retry in a session must have the same command at every node and release.
 inline void push(http_call& c) {
   c.refuse_if(key_value::check_value("the job", c.asked.body, job_bytes_max),
               understudy::errc::too_large);
@@ -45,10 +79,16 @@ inline void push(http_call& c) {
                          .unique_id = c.parameters.text("unique_id").value_or("")};
   read_job_times(job, c.parameters);
   c.refuse_if(job_queue::check(job), understudy::errc::too_large);
+  const auto until
+      = unique_until_named(c.parameters.text("unique_until").value_or("done"), c.parameters);
+  if (until != understudy::structures::unique_until::done)
+    return c.write(
+        job_queue::enqueue_unique{std::move(job), until},
+        [](const auto& done, const receipt& at) { return push_answer(with_state(done), at); });
   if (job.backoff.first.count() > 0 || !job.unique_id.empty())
-    return c.write(std::move(job), push_answer);
+    return enqueue(c, std::move(job));
   c.write(job_queue::push{std::move(job.key), std::move(job.payload), job.delay, job.attempts_max},
-          [](const auto& done, const receipt& at) { return push_answer({done.id, true}, at); });
+          [](const auto& done, const receipt& at) { return push_answer({{done.id, true}}, at); });
 }
 
 // -- claims ---------------------------------------------------------------------------------------
@@ -105,6 +145,11 @@ inline void erase(http_call& c) {
   change_job(c, job_queue::erase{c.key(), {c.parameters.number("job")}}, "job_missing");
 }
 
+template <bool Paused> void set_paused(http_call& c) {
+  c.write(job_queue::set_paused{c.key(), Paused},
+          [](const auto&, const receipt& at) { return write_answer(verdict::done, at); });
+}
+
 [[nodiscard]] inline nlohmann::ordered_json
 fields_of(const understudy::structures::queue_counts& now) {
   return {{"delayed", now.delayed},
@@ -114,9 +159,20 @@ fields_of(const understudy::structures::queue_counts& now) {
           {"waiters", now.waiters}};
 }
 
+[[nodiscard]] inline nlohmann::ordered_json fields_of(const job_queue::summary& now) {
+  return fields_of(now.counts);
+}
+
+[[nodiscard]] inline nlohmann::ordered_json fields_of(const job_queue::queue_description& now) {
+  auto fields = fields_of(now.counts);
+  fields["paused"] = now.paused;
+  return fields;
+}
+
 inline void count(http_call& c) {
-  c.read(job_queue::count{c.key()},
-         [](const auto& now) { return http_answer{.body = dump(fields_of(now))}; });
+  const auto answer = [](const auto& now) { return http_answer{.body = dump(fields_of(now))}; };
+  uses_version(c.api.store, 6) ? c.read(job_queue::describe_queue{c.key()}, answer)
+                               : c.read(job_queue::count{c.key()}, answer);
 }
 
 [[nodiscard]] inline std::uint32_t page_limit(http_call& c) {
@@ -131,25 +187,28 @@ inline void count(http_call& c) {
   return {.body = "{\"" + name + "\":[" + items + R"(],"more":)" + more + "}\n"};
 }
 
-inline void list_queues(http_call& c) {
-  c.read(job_queue::list_queues{page_start(c.parameters), page_limit(c)}, [](const auto& page) {
+template <class List> void list_queues_with(http_call& c) {
+  c.read(List{page_start(c.parameters), page_limit(c)}, [](const auto& page) {
     std::string items;
     for (const auto& one : page.queues)
       add_to_list(items, '{' + bytes_field("queue", one.key) + R"(,"ready_age":)"
-                             + seconds_text(one.ready_age) + ','
-                             + fields_of(one.counts).dump().substr(1));
+                             + seconds_text(one.ready_age) + ',' + fields_of(one).dump().substr(1));
     return page_answer("queues", items, page.more ? cursor_after(page.queues.back().key) : "");
   });
 }
 
+inline void list_queues(http_call& c) {
+  uses_version(c.api.store, 6) ? list_queues_with<job_queue::describe_queues>(c)
+                               : list_queues_with<job_queue::list_queues>(c);
+}
+
 [[nodiscard]] inline understudy::structures::job_state state_of(call_parameters& from) {
-  constexpr std::array<std::string_view, 4> names{"delayed", "ready", "claimed", "failed"};
   const auto name = from.text("state").value_or("failed");
-  const auto found = std::ranges::find(names, name);
-  if (found == names.end())
+  const auto found = std::ranges::find(job_state_names, name);
+  if (found == job_state_names.end())
     from.refuse("state must be delayed, ready, claimed or failed, but is '" + name.substr(0, 80)
                 + "'");
-  return static_cast<understudy::structures::job_state>(found - names.begin());
+  return static_cast<understudy::structures::job_state>(found - job_state_names.begin());
 }
 
 template <class List> void list_with(http_call& c) {
@@ -169,10 +228,9 @@ template <class List> void list_with(http_call& c) {
   });
 }
 
-/// Before table version 5, the leader may run a build without `list_details`.
 inline void list(http_call& c) {
-  c.api.store.status().machine_version >= 5 ? list_with<job_queue::list_details>(c)
-                                            : list_with<job_queue::list>(c);
+  uses_version(c.api.store, 5) ? list_with<job_queue::list_details>(c)
+                               : list_with<job_queue::list>(c);
 }
 
 /// Returns the response to one step of a purge or of a revival.

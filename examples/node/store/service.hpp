@@ -29,13 +29,15 @@ using store_command = std::variant<
     job_queue::acknowledge, job_queue::extend, job_queue::retry, job_queue::withdraw,
     job_queue::revive, job_queue::erase, job_queue::set_limits, job_queue::enqueue, job_queue::fail,
     job_queue::put_back, job_queue::claim_many, job_queue::acknowledge_many,
-    job_queue::withdraw_many, job_queue::purge, job_queue::revive_all, transact_and_push,
-    rate_table::take, rate_table::refill, rate_table::set_limits>;
+    job_queue::withdraw_many, job_queue::purge, job_queue::revive_all, job_queue::set_paused,
+    transact_and_push, job_queue::enqueue_unique, rate_table::take, rate_table::refill,
+    rate_table::set_limits>;
 
 using store_query
     = std::variant<key_value::get, key_value::size, key_value::read, key_value::list,
                    job_queue::count, job_queue::list, job_queue::get_usage, job_queue::list_details,
-                   job_queue::list_queues, rate_table::peek, rate_table::get_usage>;
+                   job_queue::list_queues, job_queue::describe_queue, job_queue::describe_queues,
+                   job_queue::describe_job, rate_table::peek, rate_table::get_usage>;
 
 /// The reply to any `store_command` or `store_query`.
 using store_reply = std::variant<
@@ -43,9 +45,11 @@ using store_reply = std::variant<
     key_value::found, key_value::page, understudy::structures::pushed, job_queue::claim_reply,
     understudy::structures::job_reply, understudy::structures::granted, job_queue::page,
     understudy::structures::enqueued, understudy::structures::jobs_changed, job_queue::claims,
-    job_queue::details_page, job_queue::summaries, transacted_and_pushed,
-    understudy::structures::queue_counts, understudy::structures::queue_usage,
-    understudy::structures::allowance, understudy::structures::key_usage, bool>;
+    job_queue::details_page, job_queue::summaries, job_queue::queue_description,
+    job_queue::queue_descriptions, transacted_and_pushed, job_queue::enqueued_unique,
+    job_queue::job_description, understudy::structures::queue_counts,
+    understudy::structures::queue_usage, understudy::structures::allowance,
+    understudy::structures::key_usage, bool>;
 
 /// Changes of the table, and the index at which to continue.
 struct table_changes {

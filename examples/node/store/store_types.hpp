@@ -16,8 +16,9 @@ namespace node_program {
   const std::string value = "value?:string value_base64?:base64";
   const std::string entry = value + " revision?:string ttl?:number lock?:boolean";
   const std::string job = value + " job:string attempts:integer";
-  const std::string counts
-      = "delayed:integer ready:integer claimed:integer failed:integer waiters:integer";
+  const std::string counts = "delayed:integer ready:integer claimed:integer failed:integer "
+                             "waiters:integer paused?:boolean";
+  const std::string state = " state?:delayed|ready|claimed|failed|done";
   return with_status_types({
       {"Failure",
        error + " step?:string remaining?:integer retry_after?:number full_after?:number"},
@@ -37,10 +38,11 @@ namespace node_program {
                    + " op:get|head|put|add|delete|push key?:string key_base64?:base64 ttl?:number "
                      "keep_ttl?:boolean by?:integer queue?:string queue_base64?:base64 "
                      "attempts?:integer delay?:number backoff?:number backoff_max?:number "
-                     "unique_id?:string unique_for?:number"},
+                     "unique_id?:string unique_for?:number unique_until?:done|failed|claimed"},
       {"Transacted", "succeeded:boolean index:integer copies:integer results:[StepResult]"},
       {"StepResult", "result:string value?:any value_base64?:base64 revision?:string ttl?:number "
-                     "lock?:boolean job?:string"},
+                     "lock?:boolean job?:string"
+                         + state},
       {"WatchEvent", "changes:[Change]"},
       {"Change",
        value
@@ -49,7 +51,7 @@ namespace node_program {
       {"LockState", entry + " waiters:integer"},
       {"Locked", written + " token:string"},
       {"OpenedSession", "session:string index:integer"},
-      {"Pushed", written + " job:string"},
+      {"Pushed", written + " job:string" + state},
       {"QueueCounts", counts},
       {"QueuePage", "queues:[QueueEntry] more:boolean cursor?:string"},
       {"QueueEntry", counts + " queue?:string queue_base64?:base64 ready_age:number"},

@@ -19,7 +19,7 @@
 
 /// Version 1 builds the program without the later commands. Tests use it to update a cluster.
 #ifndef NODE_MACHINE_VERSION
-#define NODE_MACHINE_VERSION 5
+#define NODE_MACHINE_VERSION 6
 #endif
 
 namespace node_program {
@@ -27,7 +27,7 @@ namespace node_program {
 /// Version 2 added `clear`. Version 3 added times to live and locks. Version 4 added revisions,
 /// transactions, lines of waiters, queues and rate limits. Version 5 hides expired keys before they
 /// are deleted, and added `keep_ttl`, pushes in transactions, owners of locks, and version 2 of the
-/// structures.
+/// structures. Version 6 added version 3 of the queue.
 inline constexpr std::uint32_t table_version = NODE_MACHINE_VERSION;
 
 /// Adds the fields that exist from version 5 on.

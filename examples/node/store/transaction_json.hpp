@@ -70,9 +70,9 @@ namespace detail {
   return {op == "get" ? get : op == "head" ? describe : erase, from.bytes("key")};
 }
 
-[[nodiscard]] inline job_queue::enqueue read_push(json_fields from) {
+[[nodiscard]] inline push_step read_push(json_fields from) {
   from.only({"op", "queue", "queue_base64", "value", "value_base64", "attempts", "delay", "backoff",
-             "backoff_max", "unique_id", "unique_for"});
+             "backoff_max", "unique_id", "unique_for", "unique_until"});
   job_queue::enqueue job{from.bytes("queue"), from.bytes("value")};
   if (from.has("attempts"))
     job.attempts_max = from.number<std::uint32_t>("attempts");
@@ -84,22 +84,24 @@ namespace detail {
         key_value::check_value("the job", job.payload, job_bytes_max), job_queue::check(job)})
     if (bad)
       from.refuse(*bad);
-  return job;
+  const auto until = from.has("unique_until") ? from.text("unique_until") : "done";
+  return {std::move(job), unique_until_named(until, from)};
 }
 
 /// A push leaves a step without effect in `steps`, so that errors name the caller's positions.
 [[nodiscard]] inline branch_outline read_branch(std::vector<json_fields> from,
                                                 std::vector<key_step>& steps,
-                                                std::vector<job_queue::enqueue>& jobs) {
+                                                std::vector<push_step>& jobs) {
   branch_outline outline;
   for (auto& one : from) {
     // An encoder may write the fields of all other kinds of steps as null.
     one.only({"op", "key", "key_base64", "value", "value_base64", "ttl", "keep_ttl", "by", "queue",
               "queue_base64", "attempts", "delay", "backoff", "backoff_max", "unique_id",
-              "unique_for"});
+              "unique_for", "unique_until"});
     one.drop_nulls();
     if (one.text("op") == "push") {
-      steps.push_back({key_step::kind::describe, jobs.emplace_back(read_push(std::move(one))).key});
+      steps.push_back(
+          {key_step::kind::describe, jobs.emplace_back(read_push(std::move(one))).job.key});
       outline.emplace_back();
     } else {
       outline.emplace_back(steps.emplace_back(read_step(std::move(one))).what);
@@ -134,9 +136,9 @@ inline void add_entry_fields(std::string& text, const key_entry& entry, bool wit
     text.append(R"(,"lock":true)");
 }
 
-[[nodiscard]] inline std::string step_json(const understudy::structures::enqueued& job) {
-  return R"({"result":")" + std::string{result_of(job)} + R"(","job":")"
-         + std::to_string(job.id.value) + "\"}";
+[[nodiscard]] inline std::string step_json(const pushed_job& reply) {
+  return R"({"result":")" + std::string{result_of(reply.job)} + "\","
+         + push_fields(reply).dump().substr(1);
 }
 
 [[nodiscard]] inline std::string step_json(key_step::kind what, const step_result& result,
@@ -151,10 +153,10 @@ inline void add_entry_fields(std::string& text, const key_entry& entry, bool wit
   return text + '}';
 }
 
-[[nodiscard]] inline http_answer
-transaction_answer(const transaction_outline& outline, const transacted& done,
-                   const std::vector<understudy::structures::enqueued>& jobs,
-                   const understudy::receipt& at) {
+[[nodiscard]] inline http_answer transaction_answer(const transaction_outline& outline,
+                                                    const transacted& done,
+                                                    const std::vector<pushed_job>& jobs,
+                                                    const understudy::receipt& at) {
   if (done.failed) {
     const auto step = (done.succeeded ? "then[" : "else[") + std::to_string(*done.failed) + ']';
     const auto error = http_error_named(to_string(done.what));

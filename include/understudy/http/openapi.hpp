@@ -56,6 +56,8 @@ template <class Predicate>
     return schema_of("boolean");
   if (is_in({"dies", "leaves"}))
     return schema_of("[string]");
+  if (name == "unique_until")
+    return schema_of("done|failed|claimed");
   if (name == "state")
     return schema_of("delayed|ready|claimed|failed");
   return schema_of(name == "consistency" ? "linearizable|session|local" : "string");

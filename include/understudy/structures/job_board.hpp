@@ -16,8 +16,16 @@
 
 namespace understudy::structures::detail {
 
+/// A multiplication by this number puts similar ids far apart.
+inline constexpr std::uint64_t id_scatter = 0x9e37'79b9'7f4a'7c15;
+
+/// Returns the time that a job adds to a pause of its backoff. It is less than a quarter of it.
+[[nodiscard]] inline interval spread_of(job_id id, interval pause) {
+  return pause / (4 << 16) * static_cast<interval::rep>(id.value * id_scatter >> 48);
+}
+
 /// The jobs and the workers of all queues. Each claimed job has one lease. A queue has ready jobs
-/// only while it has no waiters.
+/// and waiters together only while it has a mark.
 template <class Key, class Payload> struct job_board {
   struct claim_terms {
     job_id id = {};     ///< 0 for a waiter
@@ -32,7 +40,7 @@ template <class Key, class Payload> struct job_board {
   /// Returns the holder of the job at `place` in a worker's batch. The holders of one batch are
   /// consecutive, and far from those of a worker with a similar id. None is the worker itself.
   [[nodiscard]] static holder_id hand_of(holder_id worker, std::uint64_t place) {
-    const auto block = worker.value * 0x9e37'79b9'7f4a'7c15 / hands_max;
+    const auto block = worker.value * id_scatter / hands_max;
     return {(block == worker.value / hands_max ? ~block : block) * hands_max + place};
   }
 
@@ -47,6 +55,35 @@ template <class Key, class Payload> struct job_board {
   [[nodiscard]] const lease* claim_of(const Key& key, fencing_token token, log_time now) const {
     const auto* found = workers.find(key, token);
     return found && found->terms.begun && found->lasts(now) ? found : nullptr;
+  }
+
+  [[nodiscard]] bool is_paused(const Key& key) const {
+    return jobs.marks() > 0 && jobs.count(key, mark_paused) > 0;
+  }
+
+  /// Returns the mark of a queue, or 0.
+  [[nodiscard]] job_id mark_of(const Key& key) const {
+    return jobs.marks() == 0 ? job_id{}
+                             : jobs.next(key, is_paused(key) ? mark_paused : mark_resuming);
+  }
+
+  [[nodiscard]] bool is_open(const Key& key) const { return mark_of(key).value == 0; }
+
+  /// Returns the job that a worker without a reservation can claim, or 0.
+  [[nodiscard]] job_id next_to_claim(const Key& key) const {
+    return is_open(key) ? jobs.next(key, job_state::ready) : job_id{};
+  }
+
+  /// Returns true if a repeated claim continues the lease. A pause makes reservations invalid.
+  [[nodiscard]] bool is_valid(const Key& key, const lease& own, log_time now) const {
+    return own.lasts(now) && (own.waits || own.terms.begun || !is_paused(key));
+  }
+
+  /// Returns the pause after the newest attempt of a job.
+  [[nodiscard]] interval backoff_of(job_id id) const {
+    const auto& tried = jobs.at(id);
+    const auto pause = tried.extras ? tried.extras->backoff.after(tried.attempts) : interval{0};
+    return version >= 3 ? pause + spread_of(id, pause) : pause;
   }
 
   /// Puts a worker in line, or renews its place.
@@ -86,9 +123,10 @@ template <class Key, class Payload> struct job_board {
     if (!workers.find(key, worker))
       return {};
     const auto ended = workers.take(key, worker);
+    if (version >= 3 && ended.terms.begun && !ended.lasts(at.stamp))
+      jobs.change(ended.terms.id, [](auto& one) { one.runs_alone = true; });
     if (ended.terms.begun && delay == interval{0})
-      if (const auto& tried = jobs.at(ended.terms.id); tried.extras)
-        delay = tried.extras->backoff.after(tried.attempts);
+      delay = backoff_of(ended.terms.id);
     return ended.waits ? granted{} : schedule(key, ended.terms.id, delay, at);
   }
 
@@ -101,18 +139,21 @@ template <class Key, class Payload> struct job_board {
     return schedule(key, id, delay, at);
   }
 
+  /// Reserves a job without a lease for the first waiter. Returns that waiter, or 0.
+  holder_id reserve(const Key& key, job_id id, const applied_at& at) {
+    const auto first = workers.take_first_waiter(key, at.stamp);
+    return first ? assign(key, {id}, first->holder, first->deadline, at).holder : holder_id{};
+  }
+
   /// Decides the state of a job without a lease.
   granted schedule(const Key& key, job_id id, interval delay, const applied_at& at) {
     const auto& unclaimed = jobs.at(id);
     const auto state = unclaimed.attempts >= unclaimed.attempts_max ? job_state::failed
                        : delay > interval{0}                        ? job_state::delayed
                                                                     : job_state::ready;
-    if (state == job_state::ready) {
-      if (const auto first = workers.take_first_waiter(key, at.stamp)) {
-        assign(key, {id}, first->holder, first->deadline, at);
-        return {{first->holder}};
-      }
-    }
+    if (state == job_state::ready && is_open(key))
+      if (const auto waiter = reserve(key, id, at))
+        return {{waiter}};
     jobs.change(id, [&](auto& one) {
       one.state = state;
       one.ready_at = at.stamp + delay;
@@ -121,16 +162,36 @@ template <class Key, class Payload> struct job_board {
     return {};
   }
 
+  void set_mark(const Key& key, job_state state, const applied_at& at) {
+    jobs.change(is_open(key) ? jobs.add({.key = key}, at) : mark_of(key), [&](auto& mark) {
+      mark.state = state;
+      mark.ready_at = at.stamp;
+    });
+  }
+
+  /// Reserves the next job of a resuming queue, adds its waiter to `next`, and returns the job.
+  /// Without a ready job or a waiter, it opens the queue and returns 0.
+  job_id resume_one(const Key& key, granted& next, const applied_at& at) {
+    if (const auto id = jobs.next(key, job_state::ready); id.value != 0) {
+      if (const auto waiter = reserve(key, id, at)) {
+        next.holders.push_back(waiter);
+        return id;
+      }
+    }
+    jobs.erase(mark_of(key));
+    return {};
+  }
+
   /// Removes a claimed job that is done. Its unique id stays taken for the rest of its time.
   void finish(const Key& key, holder_id worker, log_time now) {
     const auto id = workers.take(key, worker).terms.id;
-    if (const auto& done = jobs.at(id); !done.has_unique_id() || done.extras->unique_until <= now)
+    if (const auto& done = jobs.at(id); !done.has_unique_id() || done.extras->taken_until <= now)
       return jobs.erase(id);
     jobs.change(id, [](auto& one) {
       static_cast<void>(std::exchange(one.payload, {})); // an assignment could keep its memory
       one.bytes = counted_bytes(one.key);
       one.state = job_finished;
-      one.ready_at = one.extras->unique_until;
+      one.ready_at = one.extras->taken_until;
       one.worker = {};
     });
   }
@@ -144,6 +205,7 @@ template <class Key, class Payload> struct job_board {
 
   job_table<Key, Payload> jobs;
   lease_table<Key, claim_terms> workers;
+  std::uint32_t version = 1; ///< of the queue
 };
 
 } // namespace understudy::structures::detail

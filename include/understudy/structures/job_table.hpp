@@ -37,6 +37,13 @@ enum class job_state : std::uint8_t {
   failed = 3,  ///< the last attempt has ended. The job stays until `revive` or `erase`
 };
 
+/// The event that frees the unique id of a job. The numbers never change.
+enum class unique_until : std::uint8_t {
+  done = 0,    ///< the job is acknowledged, and `unique_for` has passed since its push
+  failed = 1,  ///< the job is done, or it has failed
+  claimed = 2, ///< the first attempt begins
+};
+
 /// The pauses between the attempts of a job. Each is twice as long as the previous pause.
 struct job_backoff {
   interval first{0};                     ///< 0: the next attempt can begin at once
@@ -58,15 +65,21 @@ namespace detail {
 /// The state of an acknowledged job that stays, without its payload, to keep its unique id taken.
 inline constexpr job_state job_finished{4};
 
+/// The state of a mark: a record that is not a job, and keeps its queue from handing out jobs.
+/// So a snapshot without paused queues has the bytes of version 2.
+inline constexpr job_state mark_paused{5};
+/// The state of a mark after the pause, until the waiters have got their jobs. It is due at once.
+inline constexpr job_state mark_resuming{6};
+
 /// The parts of a job that version 2 has added.
 struct job_extras {
   job_backoff backoff = {};
   std::string unique_id = {};
-  log_time unique_until = {};
+  log_time taken_until = {};
   std::string reason = {}; ///< of a failed job
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(backoff, unique_id, unique_until, reason);
+    archive(backoff, unique_id, taken_until, reason);
   }
 };
 
@@ -80,30 +93,43 @@ public:
     std::uint32_t attempts_max = 0;
     std::uint32_t attempts = 0;
     job_state state = job_state::ready;
-    log_time ready_at = {}; ///< of a delayed or ready job. A finished job vanishes then
-    holder_id worker = {};  ///< of a claimed job
+    unique_until until = unique_until::done;
+    bool runs_alone = false; ///< a claim of the job has expired
+    log_time ready_at = {};  ///< of a delayed or ready job. A finished job vanishes then
+    holder_id worker = {};   ///< of a claimed job
     std::shared_ptr<const job_extras> extras = nullptr;
 
     [[nodiscard]] std::optional<log_time> deadline() const {
-      const bool has_one = state == job_state::delayed || state == job_finished;
+      const bool has_one
+          = state == job_state::delayed || state == job_finished || state == mark_resuming;
       return has_one ? std::optional{ready_at} : std::nullopt;
     }
     [[nodiscard]] bool has_unique_id() const { return extras && !extras->unique_id.empty(); }
+    [[nodiscard]] bool frees_unique_id() const {
+      return until == unique_until::claimed
+                 ? attempts > 0
+                 : until == unique_until::failed && state == job_state::failed;
+    }
     [[nodiscard]] std::uint64_t all_bytes() const {
       return bytes + (extras ? extras->unique_id.size() + extras->reason.size() : 0);
     }
 
     void set_reason(const std::string& reason) {
-      if (!extras && reason.empty())
-        return;
+      if (extras || !reason.empty())
+        set_extra(&job_extras::reason, reason);
+    }
+
+    void set_extra(std::string job_extras::* field, const std::string& text) {
       auto changed = extras ? *extras : job_extras{};
-      changed.reason = reason;
+      changed.*field = text;
       extras = std::make_shared<const job_extras>(std::move(changed));
     }
 
-    /// A job without extras has the bytes of version 1.
+    /// A job has the bytes of the oldest version that can describe it.
     template <class Archive> void save(Archive& archive) const {
-      const auto flags = static_cast<std::uint8_t>(place_of(state) | (extras ? extras_follow : 0));
+      const auto flags = static_cast<std::uint8_t>(
+          place_of(state) | static_cast<std::size_t>(until) << until_shift
+          | (runs_alone ? alone_bit : 0) | (extras ? extras_follow : 0));
       archive(key, payload, bytes, attempts_max, attempts, flags, ready_at, worker);
       if (extras)
         archive(*extras);
@@ -112,8 +138,10 @@ public:
     template <class Archive> void load(Archive& archive) {
       std::uint8_t flags = 0;
       archive(key, payload, bytes, attempts_max, attempts, flags, ready_at, worker);
-      state = static_cast<job_state>(flags & ~extras_follow);
-      if (state > job_finished)
+      state = static_cast<job_state>(flags & state_bits);
+      until = static_cast<unique_until>((flags & until_bits) >> until_shift);
+      runs_alone = (flags & alone_bit) != 0;
+      if (state > mark_resuming || until > unique_until::claimed)
         throw wire::malformed{"a job has the unknown state " + std::to_string(flags)};
       if (job_extras added; flags & extras_follow) {
         archive(added);
@@ -122,7 +150,8 @@ public:
     }
   };
 
-  [[nodiscard]] std::size_t size() const { return jobs_.size(); }
+  [[nodiscard]] std::size_t size() const { return jobs_.size() - marks(); }
+  [[nodiscard]] std::uint64_t marks() const { return count(mark_paused) + count(mark_resuming); }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
   /// Returns the id of the newest push.
@@ -142,7 +171,7 @@ public:
   /// Returns null unless the job is in the queue `key`.
   [[nodiscard]] const record* find(const Key& key, job_id id) const {
     const auto* found = jobs_.find_value(id);
-    return found && found->state != job_finished && !(key < found->key) && !(found->key < key)
+    return found && found->state < job_finished && !(key < found->key) && !(found->key < key)
                ? found
                : nullptr;
   }
@@ -153,10 +182,10 @@ public:
     return found ? *found : job_id{};
   }
 
-  /// Returns the lowest key above `after` that has a job, or null.
+  /// Returns the lowest key above `after` that has a job or a mark, or null.
   [[nodiscard]] const Key* next_key(const std::optional<Key>& after) const {
     const auto found
-        = after ? order_.upper_bound({*after, job_finished, {UINT64_MAX}}) : order_.begin();
+        = after ? order_.upper_bound({*after, mark_resuming, {UINT64_MAX}}) : order_.begin();
     return found == order_.end() ? nullptr : &std::get<0>(*found);
   }
 
@@ -182,12 +211,17 @@ public:
   }
 
   /// Calls `edit(record&)` for an existing job. It must keep the key and the unique id.
+  /// Frees the unique id if the job has then reached its `until`.
   template <class Edit> void change(job_id id, Edit edit) {
     auto& job = jobs_.at(id);
     const auto state = job.state;
     const auto deadline = job.deadline();
     bytes_ -= job.all_bytes();
     edit(job);
+    if (job.frees_unique_id() && job.has_unique_id()) {
+      unique_ids_.erase({job.key, job.extras->unique_id});
+      job.set_extra(&job_extras::unique_id, {});
+    }
     bytes_ += job.all_bytes();
     delays_.move(id, deadline, job.deadline());
     if (job.state != state) {
@@ -212,8 +246,13 @@ public:
   }
 
 private:
-  using by_state = std::array<std::uint64_t, static_cast<std::size_t>(job_finished) + 1>;
+  using by_state = std::array<std::uint64_t, static_cast<std::size_t>(mark_resuming) + 1>;
 
+  // The parts of a record's byte `flags`.
+  static constexpr std::size_t state_bits = 0x0f;
+  static constexpr std::size_t until_bits = 0x30;
+  static constexpr std::size_t until_shift = 4;
+  static constexpr std::size_t alone_bit = 0x40;
   static constexpr std::size_t extras_follow = 0x80;
 
   [[nodiscard]] static constexpr std::size_t place_of(job_state state) {

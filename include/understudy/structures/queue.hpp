@@ -33,8 +33,8 @@
 
 namespace understudy::structures {
 
-/// A queue of jobs with a `Payload` for each `Key`. A queue exists while it has a job or a worker.
-/// Workers get the ready jobs in the order of their pushes.
+/// A queue of jobs with a `Payload` for each `Key`. A queue exists while it has a job or a worker,
+/// or is paused. Workers get the ready jobs in the order of their pushes.
 template <class Payload = std::string, class Key = std::string>
 class queue : public queue_requests<Payload, Key> {
   using base = queue_requests<Payload, Key>;
@@ -53,10 +53,15 @@ public:
       typename base::claim_many, typename base::acknowledge_many, typename base::withdraw_many,
       typename base::purge, typename base::revive_all, typename base::claimed_by,
       typename base::details_page, typename base::list_details, typename base::summaries,
-      typename base::list_queues;
+      typename base::list_queues, typename base::enqueued_unique, typename base::enqueue_unique,
+      typename base::set_paused, typename base::queue_description, typename base::describe_queue,
+      typename base::queue_descriptions, typename base::describe_queues,
+      typename base::job_description, typename base::describe_job;
 
   /// Version 2 adds the commands from `enqueue` on, and follows key_spelling.hpp.
-  static constexpr structure_version machine_version{2};
+  /// Version 3 adds those from `enqueue_unique` on. It spreads the backoff, and hands out a job
+  /// alone after its claim has expired.
+  static constexpr structure_version machine_version{3};
 
   // -- lookups ------------------------------------------------------------------------------------
 
@@ -100,16 +105,32 @@ public:
     return found;
   }
 
-  [[nodiscard]] summaries query(const list_queues& q, read_at at) const {
-    summaries found;
+  [[nodiscard]] job_description query(const describe_job& q) const {
+    const auto* found = all_.jobs.find(q.key, q.id);
+    return found ? job_description{found->state} : job_description{};
+  }
+
+  [[nodiscard]] queue_description query(const describe_queue& q, read_at at) const {
+    const auto oldest = all_.jobs.next(q.key, job_state::ready);
+    const auto since = oldest.value == 0 ? at.stamp : all_.jobs.at(oldest).ready_at;
+    return {q.key, query(count{q.key}), at.stamp - since, all_.is_paused(q.key)};
+  }
+
+  [[nodiscard]] queue_descriptions query(const describe_queues& q, read_at at) const {
+    queue_descriptions found;
     const auto* key = next_key(q.after);
     for (; key && found.queues.size() < std::min(q.limit, base::page_jobs_max);
-         key = next_key(*key)) {
-      const auto oldest = all_.jobs.next(*key, job_state::ready);
-      const auto since = oldest.value == 0 ? at.stamp : all_.jobs.at(oldest).ready_at;
-      found.queues.push_back({*key, query(count{*key}), at.stamp - since});
-    }
+         key = next_key(*key))
+      found.queues.push_back(query(describe_queue{*key}, at));
     found.more = key != nullptr;
+    return found;
+  }
+
+  [[nodiscard]] summaries query(const list_queues& q, read_at at) const {
+    auto described = query(describe_queues{q.after, q.limit}, at);
+    summaries found{.more = described.more};
+    for (auto& one : described.queues)
+      found.queues.push_back({std::move(one.key), one.counts, one.ready_age});
     return found;
   }
 
@@ -119,8 +140,8 @@ public:
 
   // -- refusals -----------------------------------------------------------------------------------
 
-  /// Returns the reason with which `apply` would refuse the command. Commands that add neither a
-  /// job nor a worker are refused only by `check`, or in an older version.
+  /// Returns the reason with which `apply` would refuse the command. Commands that add no job,
+  /// worker or pause are refused only by `check`, or in an older version.
   [[nodiscard]] detail::complaint why_refused(const push& c, const applied_at&) const {
     const auto bad = check(c);
     return bad ? bad : check_space(c.key, c.payload);
@@ -130,6 +151,11 @@ public:
     if (auto bad = check_added(c); bad || earlier_job(c, at.stamp))
       return bad;
     return check_space(c.key, c.payload, c.unique_id.size());
+  }
+
+  [[nodiscard]] detail::complaint why_refused(const enqueue_unique& c, const applied_at& at) const {
+    const auto bad = check_added(c);
+    return bad ? bad : why_refused(c.what, at);
   }
 
   [[nodiscard]] detail::complaint why_refused(const claim& c, const applied_at&) const {
@@ -154,22 +180,32 @@ public:
     return bad && std::none_of(c.keys.begin(), c.keys.end(), has_lease) ? bad : std::nullopt;
   }
 
+  [[nodiscard]] detail::complaint why_refused(const set_paused& c, const applied_at&) const {
+    if (auto bad = check_added(c); bad || !c.paused || all_.is_paused(c.key))
+      return bad;
+    if (all_.jobs.count(detail::mark_paused) < base::paused_queues_max)
+      return check_key(c.key);
+    return "paused_queues_max is " + std::to_string(base::paused_queues_max)
+           + ": resume another queue first";
+  }
+
   // -- commands of producers ----------------------------------------------------------------------
 
   pushed apply(const push& c, const applied_at& at) {
     detail::refuse_if(why_refused(c, at));
-    return add_job(c, nullptr, at);
+    return add_job(c, nullptr, unique_until::done, at);
   }
 
   enqueued apply(const enqueue& c, const applied_at& at) {
     detail::refuse_if(why_refused(c, at));
-    if (const auto earlier = earlier_job(c, at.stamp))
-      return {*earlier};
-    if (const auto ended = all_.jobs.with_unique_id(c.key, c.unique_id); ended.value != 0)
-      all_.erase(ended);
-    detail::job_extras extras{c.backoff, c.unique_id, at.stamp + c.unique_for};
-    auto added = add_job(c, std::make_shared<const detail::job_extras>(std::move(extras)), at);
-    return {added.id, true, std::move(added.next)};
+    return add_once(c, unique_until::done, at);
+  }
+
+  enqueued_unique apply(const enqueue_unique& c, const applied_at& at) {
+    detail::refuse_if(why_refused(c, at));
+    auto added = add_once(c.what, c.until, at);
+    const auto state = query(describe_job{c.what.key, added.id}).state;
+    return {added.id, added.is_new, std::move(added.next), state};
   }
 
   // -- commands of workers ------------------------------------------------------------------------
@@ -178,13 +214,14 @@ public:
     detail::refuse_if(why_refused(c, at));
     const auto until = at.stamp + c.timeout;
     claim_reply reply;
-    if (const auto* own = all_.workers.find(c.key, c.worker); own && own->lasts(at.stamp)) {
+    if (const auto* own = all_.workers.find(c.key, c.worker);
+        own && all_.is_valid(c.key, *own, at.stamp)) {
       if (!own->waits)
         reply.claimed = job_of(all_.begin_attempt(c.key, c.worker, until));
       reply.waits = !reply.claimed;
     } else {
       reply.next = all_.end_lease(c.key, c.worker, {}, at);
-      if (const auto first = all_.jobs.next(c.key, job_state::ready); first.value != 0)
+      if (const auto first = all_.next_to_claim(c.key); first.value != 0)
         reply.claimed = job_of(all_.assign(c.key, {first, true}, c.worker, until, at));
       reply.waits = !reply.claimed && c.wait > interval{0};
     }
@@ -330,6 +367,18 @@ public:
     return {removed};
   }
 
+  /// Resuming reserves jobs for up to `batch_jobs_max` waiters. `expire` serves the other waiters.
+  job_reply apply(const set_paused& c, const applied_at& at) {
+    detail::refuse_if(why_refused(c, at));
+    if (c.paused == all_.is_paused(c.key))
+      return {};
+    all_.set_mark(c.key, c.paused ? detail::mark_paused : detail::mark_resuming, at);
+    job_reply reply{.done = true};
+    while (!c.paused && !all_.is_open(c.key) && reply.next.holders.size() < base::batch_jobs_max)
+      all_.resume_one(c.key, reply.next, at);
+    return reply;
+  }
+
   queue_usage apply(const set_limits& c, const applied_at&) {
     limits_ = c.limits;
     return query(get_usage{});
@@ -351,8 +400,10 @@ public:
       result.next = all_.end_lease(key, worker, {}, at);
     } else {
       result = {.key = all_.jobs.at(all_.jobs.earliest()).key, .id = all_.jobs.earliest()};
-      if (all_.jobs.at(result.id).state == detail::job_finished)
+      if (const auto state = all_.jobs.at(result.id).state; state == detail::job_finished)
         all_.erase(std::exchange(result.id, {}));
+      else if (state == detail::mark_resuming)
+        result.id = all_.resume_one(result.key, result.next, at);
       else
         result.next = all_.schedule(result.key, result.id, {}, at);
     }
@@ -363,11 +414,11 @@ public:
 
   /// Ready jobs age also while the cluster is idle.
   [[nodiscard]] bool needs_ticks() const noexcept {
-    return version_ >= 2 && all_.jobs.count(job_state::ready) > 0;
+    return all_.version >= 2 && all_.jobs.count(job_state::ready) > 0;
   }
 
   void use_version(std::uint32_t version) {
-    version_ = version;
+    all_.version = version;
     all_.workers.use_version(version);
   }
 
@@ -375,6 +426,7 @@ public:
     to.add("queue", "jobs", all_.jobs.size(), limits_.jobs_max);
     to.add("queue", "bytes", all_.jobs.bytes(), limits_.bytes_max);
     to.add("queue", "workers", all_.workers.size(), limits_.workers_max);
+    to.add("queue", "paused_queues", all_.jobs.count(detail::mark_paused), base::paused_queues_max);
     to.add("queue", "ready_jobs", all_.jobs.count(job_state::ready));
     to.add("queue", "failed_jobs", all_.jobs.count(job_state::failed));
   }
@@ -426,13 +478,14 @@ private:
   }
 
   [[nodiscard]] bool takes_lease(const Key& key, interval wait) const {
-    return wait > interval{0} || all_.jobs.count(key, job_state::ready) > 0;
+    return wait > interval{0} || (all_.jobs.count(key, job_state::ready) > 0 && all_.is_open(key));
   }
 
   /// The engine checks the version too, except for a queue inside an application's own type.
   template <class Command> [[nodiscard]] detail::complaint check_added(const Command& c) const {
-    if (version_ < Command::since)
-      return "the command needs version 2 of the queue: call its use_version";
+    if (all_.version < Command::since)
+      return "the command needs version " + std::to_string(since_of<Command>)
+             + " of the queue: call its use_version";
     if constexpr (requires { base::check(c); })
       return base::check(c);
     else
@@ -465,23 +518,35 @@ private:
 
   template <class Push>
   pushed add_job(const Push& c, std::shared_ptr<const detail::job_extras> extras,
-                 const applied_at& at) {
+                 unique_until until, const applied_at& at) {
     const auto id = all_.jobs.add({.key = c.key,
                                    .payload = c.payload,
                                    .bytes = detail::counted_bytes(c.key, c.payload),
                                    .attempts_max = c.attempts_max,
+                                   .until = until,
                                    .extras = std::move(extras)},
                                   at);
     return {id, all_.schedule(c.key, id, c.delay, at)};
   }
 
+  enqueued add_once(const enqueue& c, unique_until until, const applied_at& at) {
+    if (const auto earlier = earlier_job(c, at.stamp))
+      return {*earlier};
+    if (const auto ended = all_.jobs.with_unique_id(c.key, c.unique_id); ended.value != 0)
+      all_.erase(ended);
+    detail::job_extras extras{c.backoff, c.unique_id, at.stamp + c.unique_for};
+    auto added
+        = add_job(c, std::make_shared<const detail::job_extras>(std::move(extras)), until, at);
+    return {added.id, true, std::move(added.next)};
+  }
+
   /// Extends and returns the attempts that the worker has begun. Removes its other leases, except
-  /// for its places in line and its reservations that last.
+  /// for its places in line and its reservations that are valid.
   claims repeat_batch(const claim_many& c, const applied_at& at) {
     claims reply;
     for (const auto& key : c.keys) {
       for (const auto& own : all_.leases_of(key, c.worker)) {
-        if (!own.lasts(at.stamp) || (!own.terms.begun && own.holder != c.worker)) {
+        if (!all_.is_valid(key, own, at.stamp) || (!own.terms.begun && own.holder != c.worker)) {
           reply.next.add(all_.end_lease(key, own.holder, {}, at));
         } else if (own.terms.begun) {
           all_.workers.extend(key, own.holder, at.stamp + c.timeout);
@@ -493,17 +558,21 @@ private:
   }
 
   /// Takes from each queue the worker's reserved job and then ready jobs, until the batch is full.
+  /// A batch ends before and after a job that runs alone, so the jobs keep their order.
   void fill_batch(const claim_many& c, claims& batch, const applied_at& at) {
     std::uint64_t bytes = 0;
+    bool one_runs_alone = false;
     for (const auto& key : c.keys) {
       const auto* own = all_.workers.find(key, c.worker);
       const auto reserved = own ? own->terms.id : job_id{};
-      for (auto id = own ? reserved : all_.jobs.next(key, job_state::ready); id.value != 0;
-           id = all_.jobs.next(key, job_state::ready)) {
-        bytes += all_.jobs.at(id).bytes;
+      for (auto id = own ? reserved : all_.next_to_claim(key); id.value != 0;
+           id = all_.next_to_claim(key)) {
+        const auto& candidate = all_.jobs.at(id);
+        bytes += candidate.bytes;
+        one_runs_alone = one_runs_alone || candidate.runs_alone;
         const bool is_full = batch.jobs.size() == c.count || bytes > c.bytes_max
                              || all_.workers.size() >= limits_.workers_max;
-        if (is_full && !batch.jobs.empty())
+        if ((is_full || one_runs_alone) && !batch.jobs.empty())
           return;
         if (id == reserved)
           all_.workers.take(key, c.worker);
@@ -514,7 +583,6 @@ private:
     }
   }
 
-  std::uint32_t version_ = 1;
   queue_limits limits_;
   board all_;
 };

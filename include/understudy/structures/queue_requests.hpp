@@ -12,6 +12,7 @@
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/job_table.hpp>
 #include <understudy/structures/lease.hpp>
+#include <understudy/structures/queue_replies.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -25,84 +26,6 @@
 
 namespace understudy::structures {
 
-/// The replicated limits of `queue`. Existing jobs and workers stay if a limit is lowered.
-struct queue_limits {
-  std::uint64_t jobs_max = 10'000'000;              ///< of all queues, including failed jobs
-  std::uint64_t bytes_max = std::uint64_t{1} << 30; ///< of all encoded payloads and their keys
-  std::uint64_t payload_bytes_max = 256 << 10;      ///< of an encoded payload
-  std::uint64_t key_bytes_max = 1'024;              ///< of an encoded key
-  std::uint64_t workers_max = 1'000'000;            ///< claims and waiters of all queues
-
-  friend bool operator==(const queue_limits&, const queue_limits&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(jobs_max, bytes_max, payload_bytes_max, key_bytes_max, workers_max);
-  }
-};
-
-struct pushed {
-  job_id id = {};
-  granted next = {}; ///< the worker for which the job is reserved
-
-  friend bool operator==(const pushed&, const pushed&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(id, next); }
-};
-
-/// The reply to a command for one job.
-struct job_reply {
-  bool done = false; ///< false: the claim has ended, or the job is missing. Nothing has changed
-  granted next = {}; ///< the worker for which the job is now reserved
-
-  friend bool operator==(const job_reply&, const job_reply&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(done, next); }
-};
-
-/// The number of jobs in each state, and of waiting workers, in one queue.
-struct queue_counts {
-  std::uint64_t delayed = 0;
-  std::uint64_t ready = 0;
-  std::uint64_t claimed = 0;
-  std::uint64_t failed = 0;
-  std::uint64_t waiters = 0;
-
-  friend bool operator==(const queue_counts&, const queue_counts&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(delayed, ready, claimed, failed, waiters);
-  }
-};
-
-struct queue_usage {
-  std::uint64_t jobs = 0;
-  std::uint64_t bytes = 0;
-  std::uint64_t workers = 0; ///< claims and waiters
-  queue_limits limits = {};
-
-  friend bool operator==(const queue_usage&, const queue_usage&) = default;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(jobs, bytes, workers, limits);
-  }
-};
-
-struct enqueued {
-  using message_id = library_message<0>;
-  job_id id = {};      ///< of the new job, or of the earlier job with the same unique id
-  bool is_new = false; ///< false: the unique id is taken, and nothing has changed
-  granted next = {};   ///< the worker for which the job is reserved
-
-  friend bool operator==(const enqueued&, const enqueued&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(id, is_new, next); }
-};
-
-/// The reply to a command for several jobs.
-struct jobs_changed {
-  using message_id = library_message<1>;
-  std::uint64_t count = 0;
-  job_id cursor = {}; ///< unless it is 0, jobs remain: repeat the command with this cursor
-  granted next = {};  ///< the workers for which jobs are now reserved
-
-  friend bool operator==(const jobs_changed&, const jobs_changed&) = default;
-  template <class Archive> void serialize(Archive& archive) { archive(count, cursor, next); }
-};
-
 /// The base of `queue<Payload, Key>`, through which applications name these types.
 template <class Payload, class Key> struct queue_requests {
   static constexpr interval timeout_min = std::chrono::milliseconds{1};
@@ -112,6 +35,7 @@ template <class Payload, class Key> struct queue_requests {
   static constexpr std::size_t claim_queues_max = 64;
   static constexpr std::size_t unique_id_bytes_max = 256;
   static constexpr std::size_t reason_bytes_max = 4'096;
+  static constexpr std::uint64_t paused_queues_max = 100'000;
 
   struct job {
     job_id id = {};
@@ -239,10 +163,10 @@ template <class Payload, class Key> struct queue_requests {
     template <class Archive> void serialize(Archive&) {}
   };
 
-  /// The result of a deadline, for watchers: the end of a delay, of a claim or of a wait.
+  /// The result of a deadline, for watchers: the end of a delay, of a claim, a wait or a pause.
   struct deadline_passed {
     Key key = {};
-    job_id id = {};                     ///< 0: a waiter has left the line, or a unique id is free
+    job_id id = {};                     ///< 0: no job has changed, as when a waiter leaves
     job_state state = job_state::ready; ///< of the job afterwards
     granted next = {};
     template <class Archive> void serialize(Archive& archive) { archive(key, id, state, next); }
@@ -319,6 +243,7 @@ template <class Payload, class Key> struct queue_requests {
 
   /// Claims up to `count` ready jobs, each with its own token. If none is ready, it waits in the
   /// lines of all its queues. A repetition returns the same jobs, or renews the places in line.
+  /// From version 3 on, a job whose claim has once expired is the only job of its batch.
   struct claim_many {
     using reply = claims;
     using message_id = library_message<6, Payload, Key>;
@@ -441,11 +366,102 @@ template <class Payload, class Key> struct queue_requests {
     template <class Archive> void serialize(Archive& archive) { archive(after, limit); }
   };
 
-  using commands = understudy::commands<push, claim, acknowledge, extend, retry, withdraw, revive,
-                                        erase, set_limits, enqueue, fail, put_back, claim_many,
-                                        acknowledge_many, withdraw_many, purge, revive_all>;
-  using queries
-      = understudy::queries<count, list, get_usage, claimed_by, list_details, list_queues>;
+  // -- version 3. Its queries also work in earlier versions ---------------------------------------
+
+  struct enqueued_unique {
+    using message_id = library_message<20, Payload, Key>;
+    job_id id = {};      ///< of the new job, or of the earlier job with the same unique id
+    bool is_new = false; ///< false: the unique id is taken, and nothing has changed
+    granted next = {};   ///< the worker for which the job is reserved
+    std::optional<job_state> state = {}; ///< of the job `id`. Absent: it is done
+    template <class Archive> void serialize(Archive& archive) { archive(id, is_new, next, state); }
+  };
+
+  /// Adds a job as `enqueue` does, and chooses the event that frees its unique id. The job stays
+  /// after that event, and has no unique id from then on.
+  struct enqueue_unique {
+    using reply = enqueued_unique;
+    using message_id = library_message<21, Payload, Key>;
+    static constexpr structure_version since{3};
+    enqueue what = {};
+    unique_until until = unique_until::done;
+    template <class Archive> void serialize(Archive& archive) { archive(what, until); }
+
+    [[nodiscard]] std::pair<push, pushed> as_older(const reply& r) const {
+      return what.as_older({r.id, r.is_new, r.next});
+    }
+  };
+
+  /// Pauses or resumes a queue, even an empty queue. No attempt begins in a paused queue. `done` is
+  /// false if the queue was already in that state.
+  struct set_paused {
+    using reply = job_reply;
+    using message_id = library_message<22, Payload, Key>;
+    static constexpr structure_version since{3};
+    Key key = {};
+    bool paused = true;
+    template <class Archive> void serialize(Archive& archive) { archive(key, paused); }
+  };
+
+  struct queue_description {
+    using message_id = library_message<23, Payload, Key>;
+    Key key = {};
+    queue_counts counts = {};
+    interval ready_age{0}; ///< time for which the next job to be claimed has been ready
+    bool paused = false;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(key, counts, ready_age, paused);
+    }
+  };
+
+  struct describe_queue {
+    using reply = queue_description;
+    using message_id = library_message<24, Payload, Key>;
+    static constexpr structure_version since{3};
+    static constexpr bool idle_ticks = false; ///< see `queue::needs_ticks`
+    Key key = {};
+    template <class Archive> void serialize(Archive& archive) { archive(key); }
+  };
+
+  struct queue_descriptions {
+    using message_id = library_message<25, Payload, Key>;
+    std::vector<queue_description> queues = {};
+    bool more = false; ///< further queues follow the last one
+    template <class Archive> void serialize(Archive& archive) { archive(queues, more); }
+  };
+
+  /// Returns the queues as `list_queues` does, with their pauses.
+  struct describe_queues {
+    using reply = queue_descriptions;
+    using message_id = library_message<26, Payload, Key>;
+    static constexpr structure_version since{3};
+    static constexpr bool idle_ticks = false; ///< see `queue::needs_ticks`
+    std::optional<Key> after = {};
+    std::uint32_t limit = 100; ///< values above `page_jobs_max` count as that maximum
+    template <class Archive> void serialize(Archive& archive) { archive(after, limit); }
+  };
+
+  struct job_description {
+    using message_id = library_message<27, Payload, Key>;
+    std::optional<job_state> state = {}; ///< absent: the job is done or erased
+    template <class Archive> void serialize(Archive& archive) { archive(state); }
+  };
+
+  struct describe_job {
+    using reply = job_description;
+    using message_id = library_message<28, Payload, Key>;
+    static constexpr structure_version since{3};
+    Key key = {};
+    job_id id = {};
+    template <class Archive> void serialize(Archive& archive) { archive(key, id); }
+  };
+
+  using commands
+      = understudy::commands<push, claim, acknowledge, extend, retry, withdraw, revive, erase,
+                             set_limits, enqueue, fail, put_back, claim_many, acknowledge_many,
+                             withdraw_many, purge, revive_all, enqueue_unique, set_paused>;
+  using queries = understudy::queries<count, list, get_usage, claimed_by, list_details, list_queues,
+                                      describe_queue, describe_queues, describe_job>;
   using client_messages = type_list<job_request<Key>, job>; ///< for `UNDERSTUDY_MESSAGES_OF`
 
   // -- checks -------------------------------------------------------------------------------------
@@ -469,6 +485,12 @@ template <class Payload, class Key> struct queue_requests {
          detail::check_duration("backoff.most", c.backoff.most),
          detail::check_duration("unique_for", c.unique_for),
          detail::check_range("the size of unique_id", c.unique_id.size(), 0, unique_id_bytes_max)});
+  }
+
+  [[nodiscard]] static detail::complaint check(const enqueue_unique& c) {
+    return detail::first_of(
+        {check(c.what), detail::check_range("until", static_cast<std::uint64_t>(c.until), 0,
+                                            static_cast<std::uint64_t>(unique_until::claimed))});
   }
 
   [[nodiscard]] static detail::complaint check(const fail& c) {

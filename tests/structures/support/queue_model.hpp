@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The simplest code that behaves as version 2 of the queue.
+/// The simplest code that behaves as version 3 of the queue.
 
 #include <understudy/structures/queue.hpp>
 
@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -31,8 +32,10 @@ struct queue_model {
     log_time ready_at = {};
     log_time unique_until = {};
     std::string reason = {};
+    structures::unique_until until = {};
+    bool runs_alone = false;
     template <class Archive> void serialize(Archive& archive) {
-      archive(pushed, id, attempts, state, ready_at, unique_until, reason);
+      archive(pushed, id, attempts, state, ready_at, unique_until, reason, until, runs_alone);
     }
   };
 
@@ -71,6 +74,14 @@ struct queue_model {
     return {all.back().id, true, put_back(all.back(), c.delay, at)};
   }
 
+  jobs::enqueued_unique apply(const jobs::enqueue_unique& c, applied_at at) {
+    const auto added = apply(c.what, at);
+    if (added.is_new)
+      all.back().until = c.until;
+    const auto* found = job_of(c.what.key, added.id);
+    return {added.id, added.is_new, added.next, found ? std::optional{found->state} : std::nullopt};
+  }
+
   jobs::claims apply(const jobs::claim_many& c, applied_at at) {
     const auto added = static_cast<std::size_t>(
         std::ranges::count_if(c.keys, [&](auto key) { return c.wait > 0s || first_ready(key); }));
@@ -78,7 +89,7 @@ struct queue_model {
       refuse("limit");
     granted next;
     for (const auto& w : workers_of(c))
-      if (w.deadline <= at.stamp)
+      if (has_ended(w, at))
         next.add(dismiss(worker_of(w.key, w.id), {}, at));
       else if (w.begun)
         worker_of(w.key, w.id)->deadline = std::max(w.deadline, at.stamp + c.timeout);
@@ -106,11 +117,16 @@ struct queue_model {
         auto* found = place ? job_of(key, place->has) : first_ready(key);
         if (!found)
           break;
+        if (found->runs_alone && taken > 0)
+          return taken;
         std::erase_if(workers, [&](const worker& w) { return w.has == found->id; });
         const auto hand = structures::detail::job_board<int, int>::hand_of(c.worker, taken++);
         workers.push_back({key, hand, at.stamp + c.timeout, {}, {}, true, c.worker});
         give(*found, workers.back(), at);
         ++found->attempts;
+        reach(*found, unique_until::claimed);
+        if (found->runs_alone)
+          return taken;
       }
     }
     return taken;
@@ -121,7 +137,7 @@ struct queue_model {
     auto* own = worker_of(c.key, c.worker);
     if (!own && (c.wait > 0s || first_ready(c.key)) && workers.size() >= limits.workers_max)
       refuse("limit");
-    if (!own || own->deadline <= at.stamp) {
+    if (!own || has_ended(*own, at)) {
       reply.next = dismiss(own, {}, at);
       auto* found = first_ready(c.key);
       if (!found && c.wait == 0s)
@@ -136,8 +152,10 @@ struct queue_model {
     const bool begins = !reply.waits && !std::exchange(own->begun, true);
     own->deadline = std::max(begins ? log_time{} : own->deadline,
                              at.stamp + (reply.waits ? c.wait : c.timeout));
-    if (auto* held = job_of(c.key, own->has))
+    if (auto* held = job_of(c.key, own->has)) {
       reply.claimed = {held->id, held->pushed.payload, held->attempts += begins, own->token};
+      reach(*held, unique_until::claimed);
+    }
     return reply;
   }
 
@@ -167,6 +185,7 @@ struct queue_model {
     auto& failed = take_from(*own);
     failed.state = job_state::failed;
     failed.reason = c.reason;
+    reach(failed, unique_until::failed);
     return {true};
   }
 
@@ -198,7 +217,23 @@ struct queue_model {
     return next;
   }
 
-  // The runs have fewer jobs than one step of the next two commands takes.
+  // The runs have fewer jobs than one step of the next three commands takes.
+
+  job_reply apply(const jobs::set_paused& c, applied_at at) {
+    if (c.paused == paused.contains(c.key))
+      return {};
+    job_reply reply{true};
+    if (c.paused) {
+      paused.insert(c.key);
+      draw(last_id, at);
+      return reply;
+    }
+    paused.erase(c.key);
+    for (auto& j : all)
+      if (j.pushed.key == c.key)
+        reply.next.add(offer(j, at));
+    return reply;
+  }
 
   jobs_changed apply(const jobs::revive_all& c, applied_at at) {
     jobs_changed reply;
@@ -294,11 +329,33 @@ struct queue_model {
       const auto counts = query(jobs::count{key});
       const auto ready = query(jobs::list{key, job_state::ready}).jobs;
       const auto is_here = [&](const job& j) { return j.pushed.key == key; };
-      if (q.after < key && (counts.waiters > 0 || std::ranges::any_of(all, is_here)))
+      if (q.after < key
+          && (counts.waiters > 0 || paused.contains(key) || std::ranges::any_of(all, is_here)))
         page.queues.push_back(
             {key, counts, ready.empty() ? 0s : at.stamp - job_at(ready[0].id).ready_at});
     }
     return page;
+  }
+
+  [[nodiscard]] jobs::queue_descriptions query(const jobs::describe_queues& q, read_at at) const {
+    jobs::queue_descriptions page;
+    for (const auto& one : query(jobs::list_queues{q.after}, at).queues)
+      page.queues.push_back({one.key, one.counts, one.ready_age, paused.contains(one.key)});
+    return page;
+  }
+
+  [[nodiscard]] jobs::queue_description query(const jobs::describe_queue& q, read_at at) const {
+    for (const auto& one : query(jobs::describe_queues{}, at).queues)
+      if (one.key == q.key)
+        return one;
+    return {q.key};
+  }
+
+  [[nodiscard]] jobs::job_description query(const jobs::describe_job& q) const {
+    for (const auto& j : all)
+      if (j.pushed.key == q.key && j.id == q.id && j.state != finished)
+        return {j.state};
+    return {};
   }
 
   /// A deadline, whether it is a delay's, and the key and id of its worker or the id of its job.
@@ -356,9 +413,13 @@ struct queue_model {
     if (!who)
       return {};
     auto* held = job_of(who->key, who->has);
-    if (held && who->begun && delay == 0s)
+    if (held && who->begun && who->deadline <= at.stamp)
+      held->runs_alone = true;
+    if (held && who->begun && delay == 0s) {
       delay = std::min(held->pushed.backoff.first * (1 << (held->attempts - 1)),
                        held->pushed.backoff.most);
+      delay += structures::detail::spread_of(held->id, delay);
+    }
     workers.erase(workers.begin() + (who - workers.data()));
     return held ? put_back(*held, delay, at) : granted{};
   }
@@ -366,8 +427,23 @@ struct queue_model {
   granted put_back(job& j, interval delay, applied_at at) {
     j.ready_at = at.stamp + delay;
     j.state = delay > 0s ? job_state::delayed : job_state::ready;
-    if (j.attempts == j.pushed.attempts_max)
+    if (j.attempts == j.pushed.attempts_max) {
       j.state = job_state::failed;
+      reach(j, unique_until::failed);
+    }
+    return paused.contains(j.pushed.key) ? granted{} : offer(j, at);
+  }
+
+  static void reach(job& j, unique_until event) {
+    if (j.until == event)
+      j.pushed.unique_id = {};
+  }
+
+  [[nodiscard]] bool has_ended(const worker& w, applied_at at) const {
+    return w.deadline <= at.stamp || (paused.contains(w.key) && w.has.value != 0 && !w.begun);
+  }
+
+  granted offer(job& j, applied_at at) {
     const auto waits = [&](const worker& w) { return w.key == j.pushed.key && w.has.value == 0; };
     while (auto* w = j.state == job_state::ready ? first(workers, waits) : nullptr) {
       if (at.stamp < w->deadline)
@@ -398,6 +474,8 @@ struct queue_model {
   [[nodiscard]] const job& job_at(job_id id) const { return *std::ranges::find(all, id, &job::id); }
 
   job* first_ready(std::uint8_t key) {
+    if (paused.contains(key))
+      return nullptr;
     return first(all,
                  [&](const job& j) { return j.pushed.key == key && j.state == job_state::ready; });
   }
@@ -426,11 +504,12 @@ struct queue_model {
   }
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(all, workers, last_id, last_token, limits);
+    archive(all, workers, paused, last_id, last_token, limits);
   }
 
   std::vector<job> all;
   std::vector<worker> workers;
+  std::set<std::uint8_t> paused;
   std::uint64_t last_id = 0;
   std::uint64_t last_token = 0;
   queue_limits limits = {};
