@@ -27,6 +27,11 @@ void produce(const understudy::caller<queue<>>& node) {
   node.submit(queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {10s}}).wait();
 }
 
+void synchronize(const understudy::caller<queue<>>& node) {
+  const queue<>::enqueue sync{.key = "sync", .payload = "7", .unique_id = "customer-7"};
+  node.submit(queue<>::enqueue_unique{sync, unique_until::claimed}).wait();
+}
+
 void work(caf::actor_system& system, const understudy::caller<queue<>>& node) {
   const queue_client worker{system, node};
   while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}).get()) {
