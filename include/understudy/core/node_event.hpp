@@ -49,6 +49,7 @@ struct node_event {
     diverged, ///< `who` has applied entries from `index` on differently; see `status().divergences`
     snapshot_warning, ///< this node cannot take a snapshot, or its own snapshots near their limit
     current_state,    ///< nothing has changed: a new subscriber has asked for the node's state
+    process_ended,    ///< the process of `who` refuses connections; it can be a false alarm
   };
   kind what = kind::founded;
   member_id who = {};
@@ -71,6 +72,8 @@ struct node_event {
   std::optional<leave_outcome> outcome = {};  ///< set in `left`
   /// In `evicted`, `enter_failed`, and `decided` for a restore: the node continues under a new id.
   bool enters_again = false;
+  /// In `process_ended`: the end of one more process can cost the majority for good.
+  bool risks_data = false;
 };
 
 } // namespace understudy

@@ -12,6 +12,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/membership/admin_handler.hpp>
 #include <understudy/membership/administration/divergence_watch.hpp>
+#include <understudy/membership/administration/end_watch.hpp>
 #include <understudy/membership/administration/lag_watch.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/administration/settings_watch.hpp>
@@ -261,11 +262,15 @@ public:
       leadership_->reached(m, view_);
   }
 
-  void on(peer_connected& what, instant, outbox&) { signs_.connected(what.who); }
+  void on(peer_connected& what, instant, outbox&) {
+    signs_.connected(what.who);
+    ends_.connected(what.who);
+  }
 
   void on(peer_lost& what, instant now, outbox&) {
     leaver_.lost(what.who, view_, now);
     signs_.lost(what, now);
+    ends_.lost(what, view_, now);
     founding_.lost(what);
     together_.lost(what);
     restoring_.lost(what);
@@ -326,6 +331,7 @@ public:
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
       divergences_.pump(s);
+      ends_.pump(s);
       links_.pump(s, presence_pause());
       predecessor_.pump(*options_, s);
       lag_.update(view_.leads ? view_.last.index : view_.applied, now);
@@ -579,6 +585,7 @@ private:
   version_watch version_watch_;
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
+  detail::end_watch ends_ = {};
   detail::voter_links links_ = {};
   detail::lag_watch lag_{options_->lag_max};
   predecessor_wait predecessor_ = {};

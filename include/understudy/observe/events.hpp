@@ -66,6 +66,8 @@ namespace understudy {
     return "snapshot_warning";
   case current_state:
     return "current_state";
+  case process_ended:
+    return "process_ended";
   }
   return "unlisted";
 }

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Emits `process_ended` for a member whose process is known to have ended.
+///
+/// The event waits until another node leads, so that its receiver can submit a command. It repeats
+/// under each new leader while the member refuses connections.
+
+#include <understudy/core/node_event.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <vector>
+
+namespace understudy::detail {
+
+class end_watch {
+public:
+  void lost(const peer_lost& what, const core_view& view, instant now) {
+    if (!what.gone || !view.newest.content || !find(*view.newest.content, what.who))
+      return;
+    auto& known = ends_[what.who];
+    known.at = now;
+    known.last = view.last.index;
+  }
+
+  void connected(member_id who) { ends_.erase(who); }
+
+  void pump(monitor_context s) {
+    const auto leader = s.view.leads ? s.self : s.view.leader;
+    std::erase_if(ends_, [&](const auto& one) {
+      const auto& [who, known] = one;
+      return (s.now - known.at >= recent && !find(s.roster(), who))
+             || (known.announced == s.view.term && s.signs.had_contact(who, known.at + in_flight));
+    });
+    for (auto& [who, known] : ends_) {
+      if (!leader || leader == who || known.announced == s.view.term || s.now - known.at >= recent)
+        continue;
+      known.announced = s.view.term;
+      const auto& in = s.roster();
+      s.out.tell(
+          node_event{.what = node_event::kind::process_ended,
+                     .who = who,
+                     .index = known.last,
+                     .risks_data = is_fragile(in, in.voters) || is_fragile(in, in.outgoing)});
+    }
+  }
+
+private:
+  /// Time after which an end is not announced, because the member may have restarted unnoticed.
+  static constexpr interval recent = std::chrono::seconds{2};
+  /// Time after an end from which contact shows a restart. A wrong guess only repeats the event.
+  static constexpr interval in_flight = std::chrono::milliseconds{50};
+
+  struct end {
+    instant at = {};
+    log_index last = {}; ///< of this node's log at that time
+    term_number announced = {};
+  };
+
+  /// Returns true if the end of one more process can cost these voters their majority for good.
+  [[nodiscard]] bool is_fragile(const configuration& in,
+                                const std::vector<member_id>& voters) const {
+    std::size_t durable = 0;
+    std::size_t in_memory = 0;
+    for (const auto id : voters) {
+      if (const auto* one = find(in, id); one && one->durable)
+        ++durable;
+      else if (!ends_.contains(id))
+        ++in_memory;
+    }
+    return in_memory > 0 && durable + in_memory - 1 <= voters.size() / 2;
+  }
+
+  std::map<member_id, end> ends_;
+};
+
+} // namespace understudy::detail
