@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/api/node_guests.hpp>
 #include <understudy/service.hpp>
 #include <understudy/structures/counters.hpp>
 
@@ -55,6 +56,17 @@ TEST_CASE_FIXTURE(cluster, "the port of the probes has no admin routes, and foll
         == std::to_string(first.status().cluster.value));
   port.begin_to_drain();
   CHECK(status_at(port.probe_address(), "/readyz") == 503);
+}
+
+TEST_CASE_FIXTURE(cluster, "a node is not ready while a helper beside it cannot serve") {
+  auto port = admin_port::open({}).value();
+  port.serve(first);
+  auto refused = std::make_shared<understudy::detail::node_guests::condition>(
+      [] { return "it is refused"; });
+  first.body().guests->add(refused);
+  CHECK(answer_of(port, {"GET", "/readyz"}).body.find("it is refused") != std::string::npos);
+  refused = nullptr;
+  CHECK(answer_of(port, {"GET", "/readyz"}).status == 200);
 }
 
 TEST_CASE("an unprotected admin port beyond localhost is refused") {

@@ -38,6 +38,7 @@ class node_actors;
 
 namespace detail {
 class open_endings;
+class node_guests;
 class view_shelf;
 } // namespace detail
 
@@ -121,6 +122,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   const std::shared_future<void> over;
   caf::actor_system& system;
   const std::shared_ptr<detail::open_endings> endings;
+  const std::shared_ptr<detail::node_guests> guests;
 };
 
 } // namespace understudy

@@ -7,6 +7,7 @@
 #include <understudy/admin/current_api.hpp>
 #include <understudy/admin/event_log.hpp>
 #include <understudy/admin/exit_code.hpp>
+#include <understudy/api/node_guests.hpp>
 #include <understudy/observe/metric_text.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/replica/thrown_by.hpp>
@@ -313,6 +314,9 @@ private:
 
   /// Calls the application's function in a separate thread, so that this thread can handle signals.
   void start_application(const any_node& node, const node_status& now) {
+    node.body().guests->set_log([log = log_](std::string_view event, std::string_view text) {
+      log.line(level::warning, event, {{"detail", std::string{text}}});
+    });
     for (const auto& line : kind_->outdated_in(now.machine_version))
       log_.line(level::warning, "structure_outdated", {{"detail", line}});
     run_ = {node.body().shared_from_this(), raiser_of(must_stop_)};

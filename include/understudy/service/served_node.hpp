@@ -8,6 +8,7 @@
 #include <understudy/admin/probes.hpp>
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>
+#include <understudy/api/node_guests.hpp>
 #include <understudy/http/http_routes.hpp>
 #include <understudy/http/http_server.hpp>
 #include <understudy/service/admin_options.hpp>
@@ -95,8 +96,10 @@ private:
       return live_answer(now);
     if (path == "/readyz" && now.ready && !draining_ && options_.is_ready && !options_.is_ready())
       return error_answer("not_ready", "the application is not ready");
-    if (path == "/readyz")
-      return ready_answer(now, draining_);
+    if (path == "/readyz") {
+      const auto why = now.ready && !draining_ ? node.body().guests->obstacle() : std::string{};
+      return why.empty() ? ready_answer(now, draining_) : error_answer("not_ready", why);
+    }
     if (path == "/status")
       return {.body = dump(status_as_json(now, draining_))};
     now.ready = now.ready && !draining_;

@@ -9,6 +9,7 @@
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/node_body.hpp>
+#include <understudy/api/node_guests.hpp>
 #include <understudy/api/open_endings.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/notices.hpp>
@@ -104,7 +105,8 @@ UNDERSTUDY_SEAM node_body::node_body(std::shared_ptr<node_context> node_context,
       engine{std::make_unique<member_handles>(started)},
       doors{forget_type(started.forwarder), std::move(keeper)}, lives{std::move(of_node)},
       over{lives ? lives->over() : all.over()}, system{in},
-      endings{std::make_shared<detail::open_endings>()} {}
+      endings{std::make_shared<detail::open_endings>()},
+      guests{std::make_shared<detail::node_guests>()} {}
 
 UNDERSTUDY_SEAM node_body::~node_body() {
   if (lives)

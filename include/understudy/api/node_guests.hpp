@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Connects a service with the helpers that run beside its node, such as hosts of named actors.
+
+#include <understudy/core/tools/fresh_seed.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// Thread-safe.
+class node_guests {
+public:
+  using warning_sink = std::function<void(std::string_view event, std::string_view text)>;
+  /// Returns the reason why a helper cannot serve, or an empty text.
+  using condition = std::function<std::string()>;
+
+  /// Identifies this start of the node.
+  const std::uint64_t start = fresh_seed();
+
+  void set_log(warning_sink to) {
+    const std::lock_guard lock{mutex_};
+    log_ = std::move(to);
+  }
+
+  /// Returns an empty function outside a service.
+  [[nodiscard]] warning_sink log() const {
+    const std::lock_guard lock{mutex_};
+    return log_;
+  }
+
+  /// `added` counts while it exists.
+  void add(std::weak_ptr<const condition> added) {
+    const std::lock_guard lock{mutex_};
+    std::erase_if(conditions_, [](const auto& one) { return one.expired(); });
+    conditions_.push_back(std::move(added));
+  }
+
+  /// Returns the first reason why the service is not ready, or an empty text.
+  [[nodiscard]] std::string obstacle() const {
+    const std::lock_guard lock{mutex_};
+    for (const auto& weak : conditions_)
+      if (const auto one = weak.lock())
+        if (auto why = (*one)(); !why.empty())
+          return why;
+    return {};
+  }
+
+private:
+  mutable std::mutex mutex_;
+  warning_sink log_;
+  std::vector<std::weak_ptr<const condition>> conditions_;
+};
+
+} // namespace understudy::detail
