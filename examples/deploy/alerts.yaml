@@ -134,6 +134,22 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has set aside {{ $value }} messages of named actors. List them, and revive or erase them."
 
+      - alert: UnderstudyNoHost
+        expr: >-
+          max by (job, member) (understudy_structure_used{structure="mailboxes",resource="waiting"}) > 0
+          and max by (job, member) (understudy_structure_used{structure="mailboxes",resource="hosts"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} messages for named actors, but no host. Start one, or read its log."
+
+      - alert: UnderstudyOldMessage
+        expr: max by (job, member) (understudy_structure_used{structure="mailboxes",resource="oldest_seconds"}) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A message in {{ $labels.job }} has waited for {{ humanizeDuration $value }}. The query list_oldest names its actor."
+
       - alert: UnderstudyLimitNear
         expr: max by (job, member, structure, resource) (understudy_structure_used / understudy_structure_limit) > 0.8
         for: 5m

@@ -4,6 +4,7 @@
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
 
+#include <cstdint>
 #include <iostream>
 #include <map>
 #include <string>
@@ -33,8 +34,7 @@ UNDERSTUDY_MESSAGES_OF(shop_messages, mailboxes, cart)
 
 caf::behavior serve(caf::event_based_actor*, const named<cart>& me) {
   const auto on_add = [me](const cart::add& what) {
-    if (me.state().items.empty())
-      me.send<cart>(me.name(), cart::expire{}, 24h);
+    me.set_timer("idle", cart::expire{}, 24h);
     return ++me.state().items[what.article];
   };
   return me.behavior(on_add, [me](cart::expire) { me.erase(); });
@@ -57,4 +57,48 @@ void revive_page(const caller<mailboxes>& boxes) {
     std::cout << one.id << " to " << one.to << ": " << one.reason << '\n';
     boxes.submit(mailboxes::revive{one.id}).get().value();
   }
+}
+
+void erase_tenant(const caller<mailboxes>& boxes) {
+  mailboxes::erase_names step{.kind = "cart", .name = "acme/", .is_prefix = true};
+  while (const auto rest = boxes.submit(step).get().value().rest)
+    step.from = *rest;
+}
+
+struct invoice {
+  static constexpr std::string_view kind_name = "invoice";
+  struct pay {
+    using reply = bool;
+    int cents = 0;
+    template <class Archive> void serialize(Archive& archive) { archive(cents); }
+  };
+  using messages = commands<pay>;
+  bool is_paid = false;
+  std::uint64_t in_doubt = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(is_paid, in_doubt); }
+};
+
+struct charge {
+  std::uint64_t key = 0;
+  int cents = 0;
+};
+
+UNDERSTUDY_MESSAGES_OF(invoice_messages, invoice, charge)
+
+caf::behavior serve_invoice(caf::event_based_actor* self, const named<invoice>& me,
+                            const caf::actor& bank) {
+  return me.behavior([=](const invoice::pay& what) {
+    auto paid = self->make_response_promise<bool>();
+    const auto on_error = [=](const caf::error&) mutable {
+      if (me.age() < 1min) {
+        paid.deliver(me.retry_later(5s));
+      } else {
+        me.state().in_doubt = me.message_id().value; // the bank may have charged the card
+        paid.deliver(false);
+      }
+    };
+    self->request(bank, 10s, charge{.key = me.message_id().value, .cents = what.cents})
+        .then([=](bool done) mutable { paid.deliver(me.state().is_paid = done); }, on_error);
+    return paid;
+  });
 }

@@ -340,6 +340,29 @@ tests:
             exp_annotations:
               summary: understudy has set aside 2 messages of named actors. List them, and revive or erase them.
 
+  - name: waiting messages fire without a host, and when they are old
+    interval: 1m
+    input_series:
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="waiting"}', values: 0 0 4x5}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="hosts"}', values: 0 0 1 1 0x3}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="oldest_seconds"}', values: 0 0 300 300 360x3}
+    alert_rule_test:
+      - {alertname: UnderstudyNoHost, eval_time: 1m, exp_alerts: []}
+      - {alertname: UnderstudyNoHost, eval_time: 4m, exp_alerts: []}
+      - alertname: UnderstudyNoHost
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy}
+            exp_annotations:
+              summary: understudy has 4 messages for named actors, but no host. Start one, or read its log.
+      - {alertname: UnderstudyOldMessage, eval_time: 4m, exp_alerts: []}
+      - alertname: UnderstudyOldMessage
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: A message in understudy has waited for 6m 0s. The query list_oldest names its actor.
+
   - name: failed jobs and a near limit each fire once for all nodes
     interval: 1m
     input_series:

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/api/node_faults.hpp>
+#include <understudy/api/node_guests.hpp>
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>
 
@@ -7,12 +9,16 @@
 #include "coordination/support/small_cluster.hpp"
 #include "support/detached_task.hpp"
 #include "support/eventually.hpp"
+#include "support/logged_process.hpp"
+#include "support/scratch.hpp"
 
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <filesystem>
 #include <functional>
 #include <future>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -58,11 +64,7 @@ struct signed_diary {
   }
 };
 
-struct unhosted : diary {
-  static constexpr std::string_view kind_name = "unhosted";
-};
-
-struct entities : as_member<1, mailboxes> {};
+struct entities : as_member<1, mailboxes, 2> {};
 struct office : combined<office, entities> {
   struct tell_both {
     using reply = mail::message_number;
@@ -78,9 +80,19 @@ struct office : combined<office, entities> {
   }
 };
 
+struct adopted_entities : adopted<mailboxes, 1> {};
+struct added : as_member<2, mailboxes, 2> {};
+
+/// The next release of a service that had only `mailboxes`.
+struct extended : combined<extended, adopted_entities, added> {
+  static constexpr std::uint32_t machine_version = 2;
+  using versions = version_table<adds_member<2, added>>;
+};
+
 } // namespace named_test
 
-UNDERSTUDY_MESSAGES_OF(named_test_messages, named_test::office, named_test::signed_diary)
+UNDERSTUDY_MESSAGES_OF(named_test_messages, named_test::office, named_test::extended,
+                       named_test::signed_diary)
 
 namespace named_test {
 
@@ -216,6 +228,142 @@ TEST_CASE_FIXTURE(hosting, "a delayed message survives the host that has sent it
   REQUIRE(eventually([&] { return text_of("a") == "!ring"; }));
 }
 
+TEST_CASE_FIXTURE(hosting, "timers are replaced and canceled, and a passed delay means now") {
+  const auto part = host(first, diaries([](self_ptr, const named<diary>& me) -> answer {
+                           me.set_timer("bell", append{"replaced"}, 0s);
+                           me.set_timer("bell", append{"2"}, -1s);
+                           me.set_timer("horn", append{"canceled"}, 0s);
+                           me.cancel_timer("horn");
+                           me.set_timer("late", append{}, 1h);
+                           me.send(me.name(), append{"1"}, -1s);
+                           return std::string{};
+                         }));
+  REQUIRE(write("a", "!"));
+  REQUIRE(got(names.send<diary>("a", append{"3"}, -1s)));
+  CHECK(write("a", "") == "!123");
+  CHECK(got(boxes.query(mailboxes::describe_name{"diary", "a"})).value().timers.size() == 1);
+  REQUIRE(got(names.request<diary>("a", forget{})));
+  CHECK(got(boxes.query(mailboxes::list_names{})).value().items.empty());
+}
+
+TEST_CASE_FIXTURE(hosting, "a message that runs again later keeps its id and its place") {
+  std::set<mail::message_number> ids;
+  const auto part = host(first, diaries([&ids](self_ptr, const named<diary>& me) -> answer {
+                           ids.insert(me.message_id());
+                           if (me.tries() < 4)
+                             return me.retry_later(0s);
+                           if (me.tries() == 4)
+                             me.retry_later(0s);
+                           return std::string{me.age() >= 400ms ? "old" : "young"};
+                         }));
+  auto slow = names.request<diary>("a", append{"!"});
+  CHECK(write("a", ".") == "!.");
+  CHECK(got(std::move(slow)) == "old");
+  CHECK(specials == 5);
+  CHECK(ids.size() == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "an erased name begins anew, although its actor was running") {
+  const auto part = host(first, diaries());
+  REQUIRE(write("a", "1"));
+  CHECK(got(boxes.submit(mailboxes::erase_names{"diary", "a"})).value().states == 1);
+  CHECK(write("a", "2") == "2");
+}
+
+TEST_CASE_FIXTURE(hosting, "the names of a crashed node move long before the end of its lease") {
+  const auto others = add_voters();
+  SUBCASE("it follows") {}
+  SUBCASE("it leads") {
+    REQUIRE(got(first.transfer_leadership(others[0].id())));
+  }
+  const auto dying = host(others[0], diaries());
+  REQUIRE(write("a", "1"));
+  const auto staying = host(others[1], diaries());
+  REQUIRE(eventually([&, name = 0]() mutable {
+    return write(std::to_string(++name), "") && staying.actors() > 0;
+  }));
+  testing::crash(others[0]);
+  REQUIRE(eventually([&] { return usage().hosts == 1 && dying.actors() == 0; }));
+  CHECK(write("a", "2") == "12");
+}
+
+TEST_CASE_FIXTURE(hosting, "a suspect message can wait for another suspect message") {
+  auto chained = names.request<diary>("a", append{"!"});
+  REQUIRE(got(names.send<diary>("b", append{"1"})));
+  REQUIRE(got(boxes.submit(mail::join{{1}, 1ms})));
+  REQUIRE(eventually([&] { return usage().hosts == 0; }));
+  const auto part = host(first, diaries(asking("b")), {.handle_limit = 10min});
+  CHECK(got(std::move(chained)) == "!1asked");
+}
+
+TEST_CASE_FIXTURE(hosting, "an actor that is stuck in await is replaced, and its host stays") {
+  const caf::scoped_actor silent{system};
+  const auto stall = [to = caf::actor_cast<caf::actor>(silent)](self_ptr self) {
+    ask(self, to, caf::infinite, forget{}).await([] {}, [](caf::error&) {});
+  };
+  std::function<void()> begin_to_wait;
+  const auto show_token = [&](self_ptr self, const named<diary>& me) -> answer {
+    begin_to_wait = [=, in = run_in(self)] { in([=] { stall(self); }); };
+    return std::to_string(me.token().value);
+  };
+  const auto part = host(first, diaries(show_token), {.handle_limit = 2s});
+  const auto token = write("a", "!").value();
+  begin_to_wait();
+  CHECK(write("a", "!") == token);
+}
+
+/// The archive has the directory of a killed node of release 0.4.0, with the lease of a host. Two
+/// names have a state, two waiting and two delayed messages, and a message that is set aside. The
+/// data of one name is in the snapshot, and that of the other name in the log.
+struct updating : test_support::scratch, hosting {
+  template <class M> node<M> start_old_cluster() {
+    const auto archive = std::filesystem::path{__FILE__}.parent_path() / "fourth_release.tar.gz";
+    const auto directory = make("old");
+    test_support::logged_process tar{{"tar", "-C", directory, "-xzf", archive.string()},
+                                     path("tar.log")};
+    REQUIRE(eventually([&] { return tar.status().has_value(); }));
+    auto old = spawn_node<M>(system, {.name = "old", .directory = directory, .log = {}}).value();
+    REQUIRE(old.wait_until([](const node_status& is) { return is.ready; }, patience));
+    return old;
+  }
+};
+
+TEST_CASE_FIXTURE(updating,
+                  "a host keeps its service ready during the update that adds its member") {
+  const auto old = start_old_cluster<extended>();
+  const auto part = spawn_host(system, old.member<added>(), {diaries()}, {.log = {}}).value();
+  CHECK(eventually([&] { return old.body().guests->obstacle().empty(); }));
+  CHECK(old.status().machine_version == 1);
+}
+
+TEST_CASE_FIXTURE(updating,
+                  "a cluster of the fourth release keeps its states and messages in an update") {
+  const auto old = start_old_cluster<mailboxes>();
+  boxes = old;
+  names = named_client{system, old};
+  const auto remind = diaries([](self_ptr, const named<diary>& me) -> answer {
+    me.set_timer("bell", append{"ring"}, 0s);
+    return std::string{};
+  });
+  const auto part = spawn_host(system, old, {remind}, {.lease = 10min, .log = {}}).value();
+  SUBCASE("before a host has served") {}
+  SUBCASE("after a host has served in version 1") {
+    CHECK(fails_with(write("new", "!"), errc::outcome_unknown, "a timer needs version 2"));
+  }
+  REQUIRE(got(old.use_machine_version(2)));
+  REQUIRE(eventually([&] { return usage().delayed == 2; }));
+  const auto aside = got(old.query(mailboxes::list_aside{})).value();
+  for (const auto& one : aside.items)
+    CHECK(got(old.submit(mailboxes::revive{one.id})).value());
+  for (const auto* name : {"snapshot", "log"}) {
+    CHECK(write(name, "!"));
+    CHECK(write(name, "") == "state first second timer aside !ring");
+    CHECK(got(old.submit(mailboxes::erase_names{"diary", name})).value().messages == 1);
+  }
+  part.stop().wait();
+  old.stop().wait();
+}
+
 TEST_CASE_FIXTURE(hosting, "an error consumes its message, and discards the changes and letters") {
   const auto part = host(
       first, diaries([this](self_ptr self, const named<diary>& me) -> answer {
@@ -235,6 +383,9 @@ TEST_CASE_FIXTURE(hosting, "an error consumes its message, and discards the chan
   CHECK(specials == 3);
   CHECK(starts == 1);
   CHECK(write("b", "") == "");
+  REQUIRE(got(names.send<diary>("a", append{"!"})));
+  CHECK(write("a", "") == "111");
+  CHECK(std::get<double>(part.metrics().at(1).samples.at(0).value) == 1);
 }
 
 TEST_CASE_FIXTURE(hosting, "a message that fails three times is set aside, and can be revived") {
@@ -245,7 +396,7 @@ TEST_CASE_FIXTURE(hosting, "a message that fails three times is set aside, and c
       self->quit();
     return self->make_response_promise<std::string>();
   };
-  const auto part = host(first, diaries(fail_somehow), {.handle_limit = 2s});
+  const auto part = host(first, diaries(fail_somehow, {.pauses = {10ms}}), {.handle_limit = 2s});
   auto bad = names.request<diary>("a", append{"!"});
   CHECK(write("a", "1") == "1");
   CHECK(fails_with(got(std::move(bad)), errc::outcome_unknown, "diary/a is set aside"));
@@ -253,8 +404,6 @@ TEST_CASE_FIXTURE(hosting, "a message that fails three times is set aside, and c
   is_mended = true;
   revive_only_message();
   CHECK(write("a", "2") == "1!2");
-  CHECK(fails_with(got(names.request<unhosted>("a", forget{})), errc::outcome_unknown,
-                   "does not have this kind"));
 }
 
 TEST_CASE_FIXTURE(hosting, "a state beyond a limit gives an error, and loses nothing") {
@@ -375,12 +524,25 @@ TEST_CASE_FIXTURE(hosting, "new messages and fields wait until all hosts know th
       fails_with(got(boxes.submit(mailboxes::raise_version{2})), errc::rejected, "only version 1"));
   REQUIRE(old.stop().get());
   CHECK(fails_with(write("a", ""), errc::outcome_unknown, "the state needs version 2"));
+  CHECK(eventually([&] {
+    return first.status().update_steps
+           == std::vector<std::string>{"raise_version 2 of the kinds in named_test::entities"};
+  }));
 
   REQUIRE(got(boxes.submit(mailboxes::raise_version{2})));
   revive_only_message();
   CHECK(got(names.request<signed_diary>("a", sign{})));
   CHECK(got(names.state<signed_diary>("a")).value().signatures == 11);
   CHECK(text_of("a") == "old");
+
+  auto& service = *first.body().guests;
+  CHECK(service.obstacle() == "");
+  service.set_log([this](std::string_view, std::string_view) { ++specials; });
+  const auto rolled_back = spawn_host(system, boxes, {diaries()}).value();
+  CHECK(eventually(
+      [&] { return service.obstacle().ends_with("version 2 is in use") && specials > 0; }));
+  rolled_back.stop().wait();
+  CHECK(eventually([&] { return service.obstacle().empty(); }));
 }
 
 TEST_CASE_FIXTURE(hosting, "a request without a host ends at its timeout, or with its node") {
@@ -401,6 +563,8 @@ TEST_CASE_FIXTURE(hosting, "a host with invalid options does not start") {
                    "active_max"));
   CHECK(fails_with(spawn_host(system, boxes, {diaries(), {"newer", 2}}), errc::invalid_option,
                    "same machine_version"));
+  CHECK(fails_with(spawn_host(system, boxes, {diaries({}, {.attempts = 0})}), errc::invalid_option,
+                   "kind diary: attempts"));
   CHECK(fails_with(spawn_host(system, boxes, {}), errc::invalid_option, "kinds"));
 }
 

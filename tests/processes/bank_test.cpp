@@ -107,7 +107,7 @@ void close_counters(const caller<mailboxes>& client) {
   wait_until("the mailboxes drain", [&] {
     const auto aside = client.query(mailboxes::list_aside{}, {}, 1min).get().value();
     for (const auto& one : aside.items) {
-      CHECK(one.reason == "two hosts have died with it");
+      CHECK(one.reason.starts_with("two hosts have died with it"));
       client.submit(mailboxes::revive{one.id}).wait();
     }
     const auto left = client.query(mailboxes::get_usage{}).get();

@@ -26,6 +26,16 @@ TEST_CASE("an update lists the old members, and then each version to raise") {
   CHECK(detail::update_steps(in).empty());
 }
 
+TEST_CASE("a version of the kinds that all hosts know is a step of an update") {
+  texts steps;
+  detail::add_kinds_steps({{"carts", "mailboxes", "kinds_version", 1},
+                           {"carts", "mailboxes", "kinds_version_of_hosts", 2},
+                           {"tabs", "mailboxes", "kinds_version", 3},
+                           {"tabs", "mailboxes", "kinds_version_of_hosts", 3}},
+                          steps);
+  CHECK(steps == texts{"raise_version 2 of the kinds in carts"});
+}
+
 TEST_CASE("a zone without a voter, and the pin of a voter, are unmet wishes") {
   node_status s;
   s.members = {{.id = {1}, .name = "a", .zone = "west"}, {.id = {2}, .zone = "east"}};

@@ -33,15 +33,20 @@ struct totals {
   std::array<std::uint64_t, 4> verdicts = {};
   std::uint64_t answers = 0;
   std::uint64_t trials = 0;
+  std::uint64_t takeovers = 0;
+  std::uint64_t timers = 0;
+  std::uint64_t erasures = 0;
 };
 
-/// Three processes host ten names and send to them. Handlers pass messages on, fail and hang.
-class mail_run : public structure_run<mailboxes, mail_audit> {
+/// Three processes host ten names and send to them. Handlers pass messages on, set timers, fail
+/// and hang. Most runs update to version 2, early or late.
+class mail_run : public structure_run<updatable_mailboxes, mail_audit> {
 public:
   explicit mail_run(totals& all) : seen_{all} {}
 
 private:
   static constexpr std::uint64_t names = 10;
+  static constexpr const char* always_on = "k/0";
 
   struct actor {
     mail_process* in = nullptr;
@@ -53,11 +58,15 @@ private:
   public:
     modeled_actor(mail_run& run, std::shared_ptr<actor> own) : run_{run}, own_{std::move(own)} {}
 
-    void handle(const mail::work& what, std::uint32_t) override {
+    void handle(const mail::timed_work& what, std::uint32_t) override {
       if (!own_->in->is_held())
         return;
       if (const auto message = test_message::in(what.body); message.is_deadly)
         return run_.die_of(message, *own_->in);
+      own_->in->after({}, [weak = std::weak_ptr{own_}, of = what.of] {
+        if (const auto self = weak.lock())
+          self->in->host->on_returned(of);
+      });
       later([&run = run_, what](actor& self) { run.handle(self, what); });
     }
     [[nodiscard]] bool has_begun() const override { return true; }
@@ -82,13 +91,21 @@ private:
   // -- processes ----------------------------------------------------------------------------------
 
   void act() override {
-    if (all_.empty())
+    if (all_.empty()) {
+      update_chance_ = random().chance(0.6) ? 0.5 : 0.005;
       keep_processes();
+    }
+    if (!is_updated_ && random().chance(update_chance_))
+      send(any_caller(), mailboxes::raise_version{});
     auto& process = *running_.at(random().below(running_.size()));
     if (random().chance(0.007))
       process.crash();
     else if (random().chance(0.01))
       process.leave();
+    else if (random().chance(0.05))
+      raise_false_alarm(process);
+    else if (random().chance(0.03))
+      send(any_caller(), mailboxes::erase_names{.name = any_name()});
     else if (random().chance(0.015))
       process.pause_for(random().between(0ms, 1'500ms));
     else if (random().chance(0.01))
@@ -112,24 +129,52 @@ private:
     for (auto*& one : running_) {
       if (one && (ends || one->is_cut_off()))
         one->crash();
-      if (!ends && (!one || one->is_dead()))
-        one = &add_process();
+      if (ends || (one && !one->is_dead()))
+        continue;
+      if (one && random().chance(0.7))
+        announce_end(*one);
+      one = &add_process(one && random().chance(0.4) ? one->origin().node
+                                                     : member_id{all_.size() + 1});
     }
     if (!ends)
       run().schedule(20ms, [this] { keep_processes(); });
   }
 
-  mail_process& add_process() {
+  /// Sends `process_ended` to the other hosts. It can be late, and it is wrong if the process runs.
+  void announce_end(const mail_process& of) {
+    const node_event ended{.what = node_event::kind::process_ended,
+                           .who = of.origin().node,
+                           .leader
+                           = random().chance(0.3) ? running_.front()->origin().node : member_id{},
+                           .risks_data = random().chance(0.3)};
+    for (auto* one : running_)
+      one->after(random().between(0ms, 50ms), [one, ended] {
+        if (one->host && one->origin().node != ended.who)
+          one->host->on_event(ended, one->now());
+      });
+  }
+
+  /// The process keeps its actors while it is paused.
+  void raise_false_alarm(mail_process& of) {
+    of.pause_for(random().between(0ms, 300ms));
+    announce_end(of);
+  }
+
+  /// `node` is a model too, so that a process can die without a fault of the cluster.
+  mail_process& add_process(member_id node) {
     const auto slowest_clock = ((1'000 + drift_permille().value_or(0)) * 9 + 9) / 10 + 1;
     const mail::host_terms terms{is_stopped() ? 2s : random().between(500ms, 1'200ms),
                                  700ms,
                                  300ms,
                                  400ms,
                                  2 + random().below(8),
-                                 {"k/0"}};
+                                 {always_on},
+                                 {{"k", {3, {50ms, 300ms}, random().chance(0.3)}}},
+                                 {node, random().next(), "", random().chance(0.2)}};
     const auto lag = [this] { return fails(0.04) ? random().between(0ms, 2s) : 0ms; };
     auto& added = all_.emplace_back(
-        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag},
+        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag,
+                                   fails(0.15)},
         any_caller(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
     senders_[&added] = names + all_.size();
     return added;
@@ -146,14 +191,16 @@ private:
     return result;
   }
 
+  [[nodiscard]] mail::address any_name() { return "k/" + std::to_string(random().below(names)); }
+
   [[nodiscard]] mail::letter any_letter(const test_message& what) {
-    return {"k/" + std::to_string(random().below(names)),
+    return {any_name(),
             {wire::encode(what)},
             random().chance(0.1) ? random().between(1ms, 500ms) : 0ms};
   }
 
   void request(mail_process& from) {
-    const test_message what{senders_.at(&from), ++last_number_, fails(0.003)};
+    const test_message what{senders_.at(&from), ++last_number_, fails(0.01)};
     const bool wants_answer = random().chance(0.7);
     from.sender.add(any_letter(what), wants_answer, from.now() + random().between(50ms, 4s),
                     [=, this](const expected<bytes>& got) {
@@ -181,11 +228,18 @@ private:
 
   // -- actors -------------------------------------------------------------------------------------
 
+  /// A false alarm takes all names from a process, except for those that are always on.
+  [[nodiscard]] bool holds(const mail_process& in, const mail::address& name) const {
+    return in.is_held()
+           && (name == always_on || in.origin().keeps_lease || !accused_.contains(in.token()));
+  }
+
   std::unique_ptr<mail::activation> start(mail_process& in, const mail::activation_start& what) {
     std::erase_if(actors_, [](const auto& one) { return one.expired(); });
     for (const auto& weak : actors_)
       if (const auto other = weak.lock(); other->start.name == what.name && trusts_clocks())
-        require(!other->in->is_held() || !in.is_held(), "A7", "two actors hold " + what.name);
+        require(!holds(*other->in, what.name) || !holds(in, what.name), "A7",
+                "two actors hold " + what.name);
     if (what.token > lost_tokens_)
       newest_[what.name] = std::max(newest_[what.name], what.token);
     highest_ = std::max(highest_, what.token);
@@ -198,18 +252,38 @@ private:
     self.in->host->on_ended(self.start.name, self.start.number, "", self.in->now());
   }
 
-  void handle(actor& self, const mail::work& what) {
+  void handle(actor& self, const mail::timed_work& what) {
     if (fails(what.id.value % 16 == 0 ? 0.8 : 0.01))
       return end(self);
-    mail::result done{what.of, fails(0.03) ? mail::ending::refused : mail::ending::handled,
-                      what.body};
-    if (done.how == mail::ending::handled) {
-      self.state = {self.state.count + 1, random().next(), self.state.mark};
-      done.state = {wire::encode(self.state)};
-      if (fails(0.3))
-        done.letters.push_back(any_letter({std::stoull(what.of.name.substr(2)), self.state.count}));
+    mail::timed_result done{{what.of, mail::ending::handled, what.body}};
+    if (fails(0.03)) {
+      done.how = mail::ending::refused;
+    } else if (is_updated_ && fails(0.04)) {
+      done.how = mail::ending::crashed;
+      done.again = {.pause = random().between(0ms, 400ms), .is_deferral = true};
+    } else {
+      change_state(self, done);
     }
     self.in->host->on_handled(self.start.number, done, self.in->now());
+  }
+
+  void change_state(actor& self, mail::timed_result& done) {
+    const auto next_message
+        = [&] { return test_message{std::stoull(done.of.name.substr(2)), ++last_number_}; };
+    self.state = {self.state.count + 1, random().next(), self.state.mark};
+    done.state = {wire::encode(self.state)};
+    done.erases = fails(0.03);
+    if (done.erases)
+      self.state = {};
+    if (fails(0.3))
+      done.letters.push_back(any_letter(next_message()));
+    while (is_updated_ && fails(0.25)) {
+      auto& one = done.timers.emplace_back();
+      one.key = std::to_string(random().below(2));
+      one.delay = random().chance(0.3) ? 0ms : random().between(0ms, 600ms);
+      if (random().chance(0.7))
+        one.body = {wire::encode(next_message())};
+    }
   }
 
   void die_of(const test_message& what, mail_process& in) {
@@ -219,16 +293,35 @@ private:
 
   // -- rules --------------------------------------------------------------------------------------
 
-  void follow(const change<mailboxes>& what) override {
+  void follow(const change<updatable_mailboxes>& what) override {
     seen_.trials += what.as<mail::begin>() ? 1 : 0;
     if (const auto* joined = what.as<mail::join>();
         joined && hosts_.insert(joined->command.host).second)
       require(std::exchange(highest_, joined->reply) < joined->reply, "A5",
               "a token does not rise");
-    const auto* ended = what.as<mail::finish>();
-    for (std::size_t i = 0; ended && i < ended->reply.verdicts.size(); ++i) {
-      const auto& one = ended->command.results[i];
-      const auto verdict = ended->reply.verdicts[i];
+    is_updated_ = is_updated_ || what.as<mailboxes::raise_version>();
+    if (const auto* erased = what.as<mail::erase_names>())
+      seen_.erasures += erased->reply.states;
+    if (const auto* joined = what.as<mail::introduce>())
+      leases_.emplace(joined->command.origin.node, joined->command.host);
+    if (const auto* report = what.as<mail::report_end>(); report && report->reply > 0) {
+      ++seen_.takeovers;
+      for (const auto& [node, token] : leases_)
+        if (node == report->command.node)
+          accused_.insert(token);
+    }
+    if (const auto* ended = what.as<mail::finish>())
+      follow_results(*ended);
+    if (const auto* ended = what.as<mail::finish_timed>()) {
+      seen_.timers += ended->command.results.front().timers.size();
+      follow_results(*ended);
+    }
+  }
+
+  void follow_results(const applied<mail::finish>& ended) {
+    for (std::size_t i = 0; i < ended.reply.verdicts.size(); ++i) {
+      const auto& one = ended.command.results[i];
+      const auto verdict = ended.reply.verdicts[i];
       ++seen_.verdicts.at(static_cast<std::size_t>(verdict));
       require(verdict == mail::verdict::outdated || one.of.token >= newest_[one.of.name], "A4",
               "a finish applies after a later actor of " + one.of.name + " has begun");
@@ -239,11 +332,12 @@ private:
 
   void lose_history() override {
     is_restored_ = true;
+    is_updated_ = false;
     lost_tokens_ = highest_ + (std::uint64_t{1} << 32); // above all that the lost cluster drew
     newest_.clear();
   }
 
-  std::string left_in(const mailboxes& last) override {
+  std::string left_in(const updatable_mailboxes& last) override {
     return undone_.empty() ? structure_run::left_in(last) : undone_;
   }
 
@@ -286,6 +380,10 @@ private:
   std::set<test_message::key> unsent_;
   std::map<test_message::key, int> deaths_;
   std::uint64_t last_number_ = 0;
+  std::set<std::pair<member_id, fencing_token>> leases_;
+  std::set<fencing_token> accused_; ///< the leases that a report may have ended
+  double update_chance_ = 0;
+  bool is_updated_ = false;
   bool is_restored_ = false;
   std::string undone_ = "A8: there is no leader";
   interval calm_for_{0};
@@ -294,9 +392,12 @@ private:
 TEST_CASE("A1 to A9: each message changes the state of its named actor once, under all faults") {
   totals seen;
   if (check_random_runs<mail_run>(20, seen) >= 10)
-    CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials}) > 0);
+    CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials, seen.takeovers,
+                    seen.timers, seen.erasures})
+          > 0);
   MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
-          " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials");
+          " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials, ", seen.takeovers,
+          " takeovers, ", seen.timers, " timers, ", seen.erasures, " erasures");
 }
 
 } // namespace mailboxes_runs_test

@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/recovery/remains.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/host.hpp>
 #include <understudy/testing/compatibility.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/stepped.hpp"
+#include "structures/support/post_office.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace mailboxes_test {
@@ -24,34 +20,8 @@ using namespace understudy;
 using namespace understudy::structures;
 using namespace std::chrono_literals;
 using mail::verdict;
-
-mail::payload text(const std::string& content) {
-  return {bytes{content}};
-}
-
-struct post_office : structure_support::stepped<mailboxes> {
-  [[nodiscard]] mail::usage usage() const { return machine.query(mailboxes::get_usage{}); }
-  [[nodiscard]] std::vector<mail::work> work() const {
-    return machine.query(mail::take{host}).first;
-  }
-
-  /// Also checks that a snapshot keeps the derived sizes.
-  verdict finish(const mail::result& what) {
-    const auto got = apply(mail::finish{{what}}).verdicts.at(0);
-    const auto before = wire::encode(usage());
-    reload();
-    CHECK(wire::encode(usage()) == before);
-    return got;
-  }
-
-  void replace_dead_host() {
-    pass(10s);
-    tick();
-    host = apply(mail::join{{now.index.value}, 10s});
-  }
-
-  fencing_token host = apply(mail::join{{1}, 10s});
-};
+using structure_support::post_office;
+using structure_support::text;
 
 TEST_CASE_FIXTURE(post_office,
                   "a finish counts only with the slot's token, for the first message") {
@@ -165,50 +135,22 @@ TEST_CASE("the first host sets the version, and older hosts are refused") {
   CHECK(boxes.is_refused_for("needs version 3", mail::letter{"a", {{}, 3}}));
 }
 
-namespace {
-
-struct scripted_driver final : mail::host_driver {
-  void call(request_body, interval, taker then) override { open = std::move(then); }
-  std::unique_ptr<mail::activation> start(const mail::activation_start&) override { return {}; }
-  void warn(const std::string&) override {}
-  void on_unfit(errc why) override { unfit = why; }
-
-  taker open;
-  errc unfit = errc::none;
+struct derived : mailboxes {
+  static constexpr std::uint32_t machine_version = 3;
 };
 
-} // namespace
-
-TEST_CASE("a host ends at a stopped state machine, but not at a timeout") {
-  for (const auto code : {errc::machine_stopped, errc::timed_out}) {
-    CAPTURE(code);
-    scripted_driver driver;
-    mail::host host{driver, {1}, {.active_max = 1}};
-    static_cast<void>(host.step({}));
-    driver.open(fail(code, "from the test"), {});
-    CHECK(host.has_ended() == (code == errc::machine_stopped));
-    CHECK(driver.unfit == (host.has_ended() ? code : errc::none));
-  }
-}
-
-TEST_CASE("a host ends when the indexes jump, because a restore has lost its actors' states") {
-  scripted_driver driver;
-  mail::host host{driver, {1}, {.active_max = 1}};
-  const auto ends_at = [&](std::uint64_t index) {
-    static_cast<void>(host.step({}));
-    driver.open(reply{.body = wire::encode(mail::take::reply{}), .index = {index}}, {});
-    return host.has_ended();
-  };
-  constexpr auto jump = static_cast<std::uint64_t>(recovery_jump_min);
-  CHECK_FALSE(ends_at(jump));
-  CHECK_FALSE(ends_at(jump + 1'000'000));
-  CHECK(ends_at(2 * jump + 1));
+TEST_CASE("mailboxes in an application's type keeps version 1 and its bytes") {
+  typed_machine<derived> own{{}};
+  own.use_version(3);
+  CHECK(wire::encode(own.get()) == wire::encode(mailboxes{}));
+  CHECK_FALSE(own.apply(encode_command<derived>(mail::erase_names{"k", "a"}), {}, nullptr));
 }
 
 /// Stored logs depend on these bytes: add samples, and never change a recorded line.
 TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effects") {
   const fencing_token slot{3 + mail::slot_of("cart/42")};
   const auto turn = [&](std::uint64_t number) { return mail::attempt{"cart/42", slot, {number}}; };
+  const auto moved = [](std::uint64_t number) { return mail::attempt{"cart/42", {262}, {number}}; };
   const mail::letter one{"cart/42", text("one")};
   const auto checked = testing::check_compatibility<mailboxes>(
       std::filesystem::path{__FILE__}.parent_path() / "golden" / "mailboxes", mail::join{{1}, 1h},
@@ -226,7 +168,13 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
       mail::read_answers{{7}}, mail::read_states{{"cart/42", "b"}}, mail::list_aside{},
       mail::revive{{4}}, mail::erase{{4}}, one, mail::join{{2}, 1h, 2}, mail::renew{{1}, 2h},
       mail::hand_over{{1}, {slot}}, mail::leave{{1}}, mail::raise_version{2},
-      mail::set_limits{{1, 2, 3, 4, 5}}, mail::get_usage{});
+      mail::set_limits{{1, 2, 3, 4, 5}}, mail::get_usage{}, mail::set_limits{},
+      mail::introduce{{259}, {{5}, 6, "e"}}, mail::take_timed{{{259}, {519}}},
+      mail::finish_timed{{{{moved(10)}, {{"t", text("ring"), 1h}, {"u"}}},
+                          {{moved(23), mail::ending::crashed}, {}, {2h, 4, true}}}},
+      mail::list_names{"cart", "4", "b", 7}, mail::list_oldest{3},
+      mail::describe_name{"cart", "42"}, mail::report_end{{5}, {99}, {8}, true},
+      mail::erase_names{"cart", "4", true, false, "c"});
   REQUIRE_MESSAGE(checked, checked.error());
   CHECK_MESSAGE(!checked->wrote, "commit the new lines");
 }

@@ -8,6 +8,7 @@
 #include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/core/node_event.hpp>
 #include <understudy/structures/mailboxes/channel.hpp>
 
 #include <chrono>
@@ -37,12 +38,13 @@ public:
 
   caf::behavior make_behavior() override {
     plan_step();
-    return {[this](actor_task& task) {
+    const auto on_task = [this](actor_task& task) {
       if (!task.run)
         return take_step();
       task.run();
       plan_step();
-    }};
+    };
+    return {on_task, [this](const node_event& what) { on_event(what); }};
   }
 
   void on_exit() override { source = {}; }
@@ -50,6 +52,8 @@ public:
 protected:
   /// Returns the time of the next step.
   virtual instant step(instant now) = 0;
+  /// Takes the events of a node to which the actor has subscribed.
+  virtual void on_event(const node_event&) {}
 
   /// An empty task stands for the step.
   void plan_step() {

@@ -11,6 +11,7 @@
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <future>
@@ -51,7 +52,7 @@ template <class K, class M>
 [[nodiscard]] expected<mail::letter> try_letter(std::string_view name, const M& what,
                                                 interval delay = {}) {
   try {
-    return letter_to<K>(name, what, delay);
+    return letter_to<K>(name, what, std::max(delay, interval{0}));
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
   }
@@ -94,7 +95,8 @@ template <class K, class... Ms> struct kind_interface<K, commands<Ms...>> {
 /// The handle of one name. It replies with a message's `reply`, or with an error for `as_failure`.
 template <actor_kind K> using named_actor = typename detail::kind_interface<K>::actor_type;
 
-/// Calls named actors, wherever they run. The messages of one thread or actor keep their order.
+/// Calls named actors, wherever they run. The messages of one thread or actor to one name keep
+/// their order.
 ///
 /// A client, its actors and its open messages are handles of their node or client. Every call is
 /// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
@@ -127,7 +129,8 @@ public:
         std::move(on), sending<mail::reply_of<M>>(detail::try_letter<K>(name, what), true));
   }
 
-  /// Succeeds once the message is accepted. It enters its mailbox after `delay`.
+  /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
+  /// negative.
   template <actor_kind K, message_of<K> M>
   [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
                                                  interval delay = {}) const {

@@ -27,21 +27,32 @@
 namespace understudy::structures {
 
 struct host_options {
-  /// Time for which a dead host blocks its names. At least 100 ms, and well above the time of an
+  /// Time for which a silent host blocks its names. At least 100 ms, and well above the time of an
   /// election, because the actors are killed if the lease is not renewed.
   interval lease = std::chrono::seconds{10};
   /// Time for one message, after which its actor is killed and the attempt counts.
   interval handle_limit = std::chrono::seconds{30};
   interval idle_limit = std::chrono::minutes{2}; ///< time without a message until an actor stops
-  /// Time for the current message of an actor that moves. Then the message runs again elsewhere.
+  /// Time for the current message of a host that stops. Then the message runs again elsewhere.
   interval stop_limit = std::chrono::seconds{5};
   /// Number of actors beyond which idle actors stop. While so many are busy, other names wait.
   std::size_t active_max = 10'000;
-  log_sink log = log_to_stderr; ///< takes warnings, such as a failed attempt; may be empty
+  /// Takes warnings, such as a failed attempt; may be empty. In a service, the default stands for
+  /// the service's log.
+  log_sink log = log_to_stderr;
+  /// The names of this host wait for its lease even if its process seems to have ended. So a false
+  /// alarm cannot make `is_held` true in two actors.
+  bool keeps_lease = false;
 };
 
 struct kind_options {
   std::vector<std::string> always_on = {}; ///< names that run without a message, and never idle
+  /// Number of failed attempts after which a message is set aside, from 1 to 1,000,000.
+  std::uint32_t attempts = 3;
+  /// Times after the first failed attempt, the second, and so on. The last time repeats.
+  std::vector<interval> pauses = {std::chrono::seconds{1}, std::chrono::seconds{5}};
+  /// An error in a message without a caller counts as a failed attempt.
+  bool retries_errors = false;
 };
 
 /// The result of `kind`.
@@ -67,7 +78,12 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
 
 namespace detail {
 
-using actor_counts = std::map<std::string, std::atomic<std::size_t>, std::less<>>; ///< by kind
+struct kind_counts {
+  std::atomic<std::size_t> actors = 0;
+  std::atomic<std::uint64_t> errors = 0;
+};
+
+using actor_counts = std::map<std::string, kind_counts, std::less<>>; ///< by kind
 
 } // namespace detail
 
@@ -83,7 +99,7 @@ public:
   [[nodiscard]] std::size_t actors() const {
     std::size_t sum = 0;
     for (const auto& one : *counts_)
-      sum += one.second;
+      sum += one.second.actors;
     return sum;
   }
 
@@ -91,16 +107,21 @@ public:
   [[nodiscard]] std::vector<metric> metrics() const {
     metric running{"understudy_named_actors{kind}", metric_kind::gauge, "actors",
                    "named actors that run in this process"};
-    for (const auto& [name, count] : *counts_)
-      running.samples.push_back({{name}, count.load()});
-    return {running};
+    metric errors{"understudy_named_errors_total{kind}", metric_kind::counter, "messages",
+                  "messages without a caller that an error of their handler has consumed"};
+    for (const auto& [name, count] : *counts_) {
+      running.samples.push_back({{name}, count.actors.load()});
+      errors.samples.push_back({{name}, count.errors.load()});
+    }
+    return {running, errors};
   }
 
 private:
   std::shared_ptr<const detail::actor_counts> counts_;
 };
 
-/// Runs a share of the named actors in this process. All hosts must have the same kinds.
+/// Runs a share of the named actors in this process. The messages of a kind that the host lacks
+/// wait. A service is not ready while the cluster refuses its host.
 ///
 /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine. Fails
 /// with `invalid_option`.

@@ -4,6 +4,7 @@
 /// \file
 /// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
 
+#include <understudy/api/node_guests.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/named/driving_actor.hpp>
 #include <understudy/named/named_host.hpp>
@@ -18,7 +19,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,6 +28,31 @@ namespace understudy::structures {
 
 namespace detail {
 
+/// Records whether a host can join. Thread-safe.
+class host_admission {
+public:
+  /// `result` has the code `none` if the host has joined. A service must be ready while `mailboxes`
+  /// is not in use yet, or the update that adds it could never complete.
+  void on_join(const failure& result) {
+    const std::lock_guard lock{mutex_};
+    if (result.code == errc::rejected)
+      obstacle_ = "the host of named actors is refused: " + result.detail;
+    else if (result.code == errc::none || contender::is_final(result.code))
+      obstacle_.clear();
+  }
+
+  const understudy::detail::node_guests::condition obstacle = [this] {
+    const std::lock_guard lock{mutex_};
+    return obstacle_;
+  };
+  /// Keeps the host from joining again: see `host_driver::on_unfit`.
+  std::atomic<bool> is_unfit = false;
+
+private:
+  std::mutex mutex_;
+  std::string obstacle_ = "the host of named actors has not joined yet";
+};
+
 /// The data that all leases of a host share.
 struct host_plan {
   mail_source source;
@@ -35,8 +60,7 @@ struct host_plan {
   mail::host_terms terms;
   std::shared_ptr<actor_counts> counts = std::make_shared<actor_counts>();
   log_sink warn = {};
-  /// Keeps the host from joining again: see `host_driver::on_unfit`.
-  std::shared_ptr<std::atomic<bool>> is_unfit = std::make_shared<std::atomic<bool>>();
+  std::shared_ptr<host_admission> admission = std::make_shared<host_admission>();
 };
 
 class actor_activation final : public mail::activation {
@@ -55,7 +79,7 @@ public:
     understudy::detail::kill_urgently(forget_type(actor_));
   }
 
-  void handle(const mail::work& what, std::uint32_t version) override {
+  void handle(const mail::timed_work& what, std::uint32_t version) override {
     steps_before_ = std::exchange(is_new_, false) ? 0 : serving_.link->steps.load();
     post_from_outside(forget_type(actor_),
                       actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
@@ -78,7 +102,9 @@ public:
   host_actor(caf::actor_config& config, std::shared_ptr<const host_plan> plan,
              singleton_lease lease)
       : driving_actor{config, plan->source}, plan_{std::move(plan)}, lease_{std::move(lease)} {
-    host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), plan_->terms);
+    auto terms = plan_->terms;
+    terms.origin.node = source.body->lives ? source.body->id() : member_id{};
+    host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), std::move(terms));
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
     set_exit_handler([this](caf::exit_msg&) {
@@ -86,6 +112,12 @@ public:
       plan_step();
     });
 #pragma GCC diagnostic pop
+  }
+
+  caf::behavior make_behavior() override {
+    if (source.body->lives)
+      source.body->subscribe(caf::actor_cast<caf::actor>(this));
+    return driving_actor::make_behavior();
   }
 
   void on_exit() override {
@@ -104,50 +136,53 @@ private:
     return wake;
   }
 
+  void on_event(const node_event& what) override {
+    host_->on_event(what, clock().now());
+    plan_step();
+  }
+
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
     const auto tell = [to = forget_type(ctrl())](std::function<void()> task) {
       post_from_outside(to, actor_task{std::move(task)});
     };
-    const auto report = [this, tell, number = what.number](mail::result ended) {
+    const auto report = [this, tell, number = what.number](mail::timed_result ended) {
       tell([this, number, ended = std::move(ended)]() mutable {
         host_->on_handled(number, std::move(ended), clock().now());
       });
     };
+    const auto report_return
+        = [this, tell](const mail::attempt& of) { tell([this, of] { host_->on_returned(of); }); };
     const std::shared_ptr<host_link> link{
-        new host_link{what.name, what.token, lease_, source.id(), report}};
+        new host_link{what.name, what.token, lease_, source.id(), report, report_return}};
     const auto known
         = std::ranges::find(plan_->kinds, mail::kind_in(what.name), &hosted_kind::name);
-    const bool is_known = known != plan_->kinds.end();
-    const auto actor = system().spawn<serving_actor>(link, is_known ? known->start : start_unknown_,
-                                                     what.state, what.version);
+    const auto actor = system().spawn<serving_actor>(link, known->start, what.state, what.version);
     actor->attach_functor(
         [this, tell, to = what.name, number = what.number](const caf::error& why) {
           tell([=, this] { host_->on_ended(to, number, reason_of(why), clock().now()); });
         });
-    return std::make_unique<actor_activation>(actor, is_known ? plan_->counts->at(known->name)
-                                                              : unknown_count_);
+    return std::make_unique<actor_activation>(actor, plan_->counts->at(known->name).actors);
   }
 
   void warn(const std::string& text) override { plan_->warn(text); }
 
+  void count_error(const mail::address& name) override {
+    ++plan_->counts->find(mail::kind_in(name))->second.errors;
+  }
+
   void on_unfit(errc why) override {
     if (why == errc::timed_out) {
       warn("an actor has got no thread within handle_limit, so all names move");
-      *plan_->is_unfit = true;
-      system().spawn([is_unfit = plan_->is_unfit] { *is_unfit = false; });
+      plan_->admission->is_unfit = true;
+      system().spawn([admission = plan_->admission] { admission->is_unfit = false; });
     } else if (source.body->lives) { // a client continues at another node
       warn("the node's state machine has stopped, so all names move");
-      *plan_->is_unfit = true;
+      plan_->admission->is_unfit = true;
     }
   }
 
   std::shared_ptr<const host_plan> plan_;
   singleton_lease lease_;
-  std::shared_ptr<const serving_actor::starter> start_unknown_
-      = std::make_shared<serving_actor::starter>([](serving_actor&) -> caf::behavior {
-          throw std::runtime_error{"the host does not have this kind"};
-        });
-  std::atomic<std::size_t> unknown_count_ = 0;
   std::optional<mail::host> host_;
 };
 
@@ -159,13 +194,34 @@ private:
        check_range("active_max", o.active_max, 1, 10'000'000)});
 }
 
+[[nodiscard]] inline complaint check(const kind_options& o) {
+  for (const auto pause : o.pauses)
+    if (auto bad = check_duration("a time in pauses", pause))
+      return bad;
+  return check_range("attempts", o.attempts, 1, 1'000'000);
+}
+
+/// Returns the function that takes the warnings of a host, from any thread.
+[[nodiscard]] inline log_sink host_log(const log_sink& chosen, const node_body& on) {
+  const auto* plain = chosen.target<decltype(&log_to_stderr)>();
+  if (auto of_service = on.guests->log(); of_service && plain && *plain == log_to_stderr)
+    return std::bind_front(std::move(of_service), "host_warning");
+  return [log = chosen, mutex = std::make_shared<std::mutex>(),
+          prefix = log_prefix(on.status().name) + "host: "](std::string_view text) {
+    if (const std::lock_guard one_at_a_time{*mutex}; log)
+      log(prefix + std::string{text});
+  };
+}
+
 /// Implements `lease_order::send` for a host.
-inline void send_host_call(std::uint32_t version,
-                           const std::shared_ptr<std::atomic<bool>>& is_unfit,
+inline void send_host_call(std::uint32_t version, const std::shared_ptr<host_admission>& admission,
                            const lease_call& call, const lease_link& own) {
-  if (*is_unfit && call.what == lease_call::kind::ask)
+  const bool joins = call.what == lease_call::kind::ask;
+  if (joins && admission->is_unfit)
     return own.refuse_call({errc::rejected, "this process cannot run actors"});
-  const auto take = [own](const expected<answered<fencing_token>>& got) {
+  const auto take = [=](const expected<answered<fencing_token>>& got) {
+    if (joins)
+      admission->on_join(got ? failure{} : got.error());
     own.take_result(got.map([](const auto& one) { return lease_reply{one.value}; }));
   };
   mail::submit_lease_call(
@@ -189,21 +245,26 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   plan->terms = {options.lease, options.handle_limit, options.idle_limit, options.stop_limit,
                  options.active_max};
   for (const auto& one : plan->kinds) {
-    if (!plan->counts->try_emplace(one.name, 0).second)
+    if (!plan->counts->try_emplace(one.name).second)
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
     if (const auto& first = plan->kinds.front(); one.version != first.version)
       return fail(errc::invalid_option, "the kinds " + first.name + " and " + one.name
                                             + " must have the same machine_version");
+    if (const auto bad = check(one.options))
+      return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
+    plan->terms.kinds[one.name]
+        = {one.options.attempts, one.options.pauses, one.options.retries_errors};
     for (const auto& name : one.options.always_on)
       plan->terms.always_on.push_back(one.name + "/" + name);
   }
-  plan->warn = [log = options.log, mutex = std::make_shared<std::mutex>(),
-                prefix = log_prefix(from.body().status().name) + "host: "](std::string_view text) {
-    if (const std::lock_guard one_at_a_time{*mutex}; log)
-      log(prefix + std::string{text});
-  };
-  singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
-                      std::bind_front(send_host_call, plan->kinds.front().version, plan->is_unfit)};
+  auto& guests = *from.body().guests;
+  plan->terms.origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
+  plan->warn = host_log(options.log, from.body());
+  guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
+      plan->admission, &plan->admission->obstacle});
+  singleton_lock lock{
+      handler_for(system, lease_source{from}), options.lease,
+      std::bind_front(send_host_call, plan->kinds.front().version, plan->admission)};
   const auto spawn = [&system, plan](singleton_lease lease) {
     return system.spawn<host_actor, caf::detached>(plan, std::move(lease));
   };

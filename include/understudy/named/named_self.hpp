@@ -12,9 +12,11 @@
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
+#include <algorithm>
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <type_traits>
 #include <utility>
@@ -24,8 +26,9 @@ namespace understudy::structures {
 namespace detail {
 
 /// Returns `handler` with the exact signature for `M`. It turns `refuse` into an error.
-template <class M, class Handler> [[nodiscard]] auto typed_handler(Handler handler) {
-  return [handler](M& what) mutable -> caf::result<mail::reply_of<M>> {
+template <class M, class Handler>
+[[nodiscard]] auto typed_handler(Handler handler, std::shared_ptr<serving_state> own) {
+  auto call = [handler](M& what) mutable -> caf::result<mail::reply_of<M>> {
     try {
       if constexpr (std::is_void_v<std::invoke_result_t<Handler&, M&>>) {
         static_assert(std::is_void_v<mail::reply_of<M>>,
@@ -39,6 +42,12 @@ template <class M, class Handler> [[nodiscard]] auto typed_handler(Handler handl
       return as_caf_error({errc::rejected, refused.what()});
     }
   };
+  return [call = std::move(call),
+          own = std::move(own)](M& what) mutable -> caf::result<mail::reply_of<M>> {
+    auto result = call(what);
+    own->on_return();
+    return result;
+  };
 }
 
 template <class M, class... Handlers>
@@ -46,10 +55,11 @@ inline constexpr bool has_handler = (std::invocable<Handlers&, M&> || ...);
 
 /// Adds `handler` for each of `Ms` that it takes, or else as an ordinary handler of CAF.
 template <class Handler, class... Ms>
-void add_handler(caf::message_handler& all, const Handler& handler, commands<Ms...>) {
+void add_handler(caf::message_handler& all, const Handler& handler,
+                 const std::shared_ptr<serving_state>& own, commands<Ms...>) {
   [[maybe_unused]] const auto add_for = [&]<class M>(std::type_identity<M>) {
     if constexpr (has_handler<M, Handler>)
-      all = all.or_else(caf::message_handler{typed_handler<M>(handler)});
+      all = all.or_else(caf::message_handler{typed_handler<M>(handler, own)});
   };
   if constexpr ((has_handler<Ms, Handler> || ...))
     (add_for(std::type_identity<Ms>{}), ...);
@@ -66,7 +76,8 @@ template <class... Handlers, class... Ms> constexpr bool handle_all(commands<Ms.
 /// A named actor's view of itself. Copy it into the handlers. Only `is_held` is thread-safe.
 ///
 /// A message is open until its handler returns a reply or fulfills its promise. The state, the
-/// reply and all calls of `send` and `erase` then commit together. An error discards them.
+/// reply, the timers and all calls of `send` and `erase` then commit together. An error discards
+/// them. A negative delay counts as 0.
 template <actor_kind K> class named {
 public:
   /// Made by the host.
@@ -82,7 +93,7 @@ public:
     caf::message_handler all{[](actor_task& task) { task.run(); }};
     if constexpr (understudy::detail::are_messages<decltype(understudy::detail::with_replies(
                       messages{}))>)
-      (detail::add_handler(all, handlers, messages{}), ...);
+      (detail::add_handler(all, handlers, own_, messages{}), ...);
     return all;
   }
 
@@ -94,24 +105,57 @@ public:
   template <actor_kind To = K, message_of<To> M>
   void send(std::string_view to, const M& what, interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
-      effects->letters.push_back(letter_to<To>(to, what, delay));
+      effects->letters.push_back(letter_to<To>(to, what, std::max(delay, interval{0})));
   }
 
-  /// Deletes the state at the end of the open message. The next message finds the initial state.
-  void erase() const {
-    if (auto* effects = own_->effects_of("erase"))
-      effects->erases = true;
+  /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
+  /// has 1 to 256 bytes.
+  template <message_of<K> M>
+  void set_timer(std::string_view key, const M& what, interval delay) const {
+    own_->change_timer("set_timer", {std::string{key}, letter_to<K>(name(), what).body,
+                                     std::max(delay, interval{0})});
   }
+
+  /// The message of the timer never arrives, even if it already waits in the mailbox.
+  void cancel_timer(std::string_view key) const {
+    own_->change_timer("cancel_timer", {std::string{key}});
+  }
+
+  /// Deletes the state at the end of the open message, and cancels the timers that were set before
+  /// this call. The next message finds the initial state.
+  void erase() const {
+    if (auto* effects = own_->effects_of("erase")) {
+      effects->erases = true;
+      effects->timers.clear();
+    }
+  }
+
+  /// Makes the open message arrive again after `pause`, or after 100 ms if that is longer. It stays
+  /// the first of its mailbox, its changes and its reply are discarded, and no attempt counts.
+  ///
+  /// The handler must still end the message. It can return or deliver the result for that.
+  caf::error retry_later(interval pause) const {
+    if (auto* effects = own_->effects_of("retry_later"))
+      effects->again = {.pause = pause, .is_deferral = true};
+    return as_caf_error({errc::rejected, "the message runs again later"});
+  }
+
+  /// Returns the log time that the open message had spent in its mailbox when its host took it.
+  [[nodiscard]] interval age() const { return own_->current.age; }
+
+  /// Returns 1, plus the failed attempts and the calls of `retry_later` for the open message.
+  [[nodiscard]] std::uint64_t tries() const { return own_->current.tries; }
 
   [[nodiscard]] std::string_view name() const { return mail::name_in(own_->link->name); }
 
   /// Returns the id of the open message, or 0. All its attempts have this id, and no other message.
-  [[nodiscard]] mail::message_number message_id() const { return own_->id; }
+  [[nodiscard]] mail::message_number message_id() const { return own_->current.id; }
 
   /// Returns a number that rises whenever the name moves, for resources that refuse a lower token.
   [[nodiscard]] fencing_token token() const { return own_->link->token; }
 
   /// Returns false if another actor may serve this name, while no clock is over 5 % fast or slow.
+  /// After a false alarm it can be true in two actors: see `host_options::keeps_lease`.
   [[nodiscard]] bool is_held() const { return own_->link->is_held(); }
 
   /// Returns the version of the kinds that is in use. Set no field of a later version.

@@ -12,6 +12,7 @@
 #include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <atomic>
@@ -33,7 +34,8 @@ struct host_link {
   fencing_token token;
   singleton_lease lease;
   std::pair<const node_body*, understudy::detail::member_route> source;
-  std::function<void(mail::result)> report;
+  std::function<void(mail::timed_result)> report;
+  std::function<void(const mail::attempt&)> report_return; ///< see `host::on_returned`
   std::atomic<bool> is_discarded = false;
   std::atomic<std::uint64_t> steps = 0; ///< counts the start and each message that has begun
 
@@ -48,6 +50,14 @@ struct host_link {
   return known.detail.empty() ? std::string{to_string(known.code)} : known.detail;
 }
 
+/// All fields are 0 between two messages.
+struct open_message {
+  mail::message_number id = {};
+  interval age{0};
+  std::uint64_t tries = 0;
+  bool is_on_trial = false; ///< until its handler has returned
+};
+
 /// The data of an actor that is independent of its kind. It belongs to that actor.
 class serving_state {
 public:
@@ -58,22 +68,37 @@ public:
     stored_ = stored ? *stored : save();
   }
 
-  void begin(const mail::work& what) {
+  void begin(const mail::timed_work& what) {
     ++link->steps;
-    id = what.id;
-    effects = mail::result{what.of};
+    current = {what.id, what.age, what.failures + what.deferrals + 1, what.is_suspect};
+    effects = mail::timed_result{{what.of}};
     deliver(what.body);
   }
 
   /// Returns the effects of the current message. Without one, it ends the actor and returns null.
-  [[nodiscard]] mail::result* effects_of(const std::string& function) {
+  [[nodiscard]] mail::timed_result* effects_of(const std::string& function) {
     if (!effects)
       self->quit(
           as_caf_error({errc::rejected, "it has called " + function + " without a message"}));
     return effects ? &*effects : nullptr;
   }
 
+  /// Replaces the earlier changes of that timer.
+  void change_timer(const std::string& function, mail::timer_change what) {
+    if (auto* all = effects_of(function)) {
+      std::erase_if(all->timers, [&](const auto& one) { return one.key == what.key; });
+      all->timers.push_back(std::move(what));
+    }
+  }
+
+  void on_return() {
+    if (std::exchange(current.is_on_trial, false))
+      link->report_return(effects->of);
+  }
+
   void succeed(bytes reply) {
+    if (effects->again.is_deferral)
+      return end_with(mail::ending::crashed, {});
     if (effects->erases)
       start(std::nullopt);
     else if (auto now = save(); now.data != stored_.data)
@@ -82,10 +107,12 @@ public:
     report(std::move(*effects));
   }
 
-  /// Discards the changes and the letters.
+  /// Discards the changes and the letters. After `retry_later`, each ending is a deferral.
   void end_with(mail::ending how, const std::string& reason) {
     load(stored_);
-    report({effects->of, how, bytes{reason}});
+    const auto again = effects->again;
+    report(
+        {{effects->of, again.is_deferral ? mail::ending::crashed : how, bytes{reason}}, {}, again});
   }
 
   /// An error by which CAF reports a missing reply is not the handler's decision.
@@ -102,8 +129,8 @@ public:
   caf::event_based_actor* self = nullptr;
   std::shared_ptr<host_link> link;
   std::uint32_t version = 1;
-  mail::message_number id;
-  std::optional<mail::result> effects; ///< set while a message is open
+  open_message current;
+  std::optional<mail::timed_result> effects; ///< set while a message is open
   bool has_behavior = false;
 
 private:
@@ -112,9 +139,9 @@ private:
   [[nodiscard]] virtual mail::payload save() const = 0;
   virtual void deliver(const bytes& message) = 0;
 
-  void report(mail::result what) {
+  void report(mail::timed_result what) {
     effects.reset();
-    id = {};
+    current = {};
     link->report(std::move(what));
   }
 
@@ -176,7 +203,7 @@ public:
     state_->start(std::exchange(stored_, std::nullopt));
   }
 
-  void handle(const mail::work& what, std::uint32_t version) {
+  void handle(const mail::timed_work& what, std::uint32_t version) {
     if (!link->is_held()) // such as after a pause of this process. A kill follows
       return;
     state_->version = version;

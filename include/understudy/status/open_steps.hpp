@@ -63,4 +63,17 @@ namespace understudy::detail {
   return all;
 }
 
+/// Appends the step that allows the version of the kinds that all hosts of named actors know.
+inline void add_kinds_steps(const std::vector<resource_usage>& usage,
+                            std::vector<std::string>& to) {
+  std::uint64_t in_use = 0;
+  for (const auto& one : usage) {
+    if (one.resource == "kinds_version")
+      in_use = one.used;
+    else if (one.resource == "kinds_version_of_hosts" && one.used > in_use)
+      to.push_back("raise_version " + std::to_string(one.used) + " of the kinds"
+                   + (one.member.empty() ? "" : " in " + std::string{one.member}));
+  }
+}
+
 } // namespace understudy::detail

@@ -150,6 +150,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   add_zones(s, core);
   s.unmet_wishes = unmet_wishes(s);
   s.update_steps = update_steps(roster);
+  add_kinds_steps(notes.measures.usage, s.update_steps);
   s.trails = notes.trails && !core.leads;
   if (const auto* old = notes.heeds_predecessor ? voting_predecessor(roster, s.id) : nullptr)
     s.predecessor = old->id;

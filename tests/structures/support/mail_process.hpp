@@ -38,6 +38,7 @@ public:
         start = {};
     /// Returns the delay of a command of the host, which may then arrive after its own repetition.
     std::function<interval()> lag = {};
+    bool lacks_version_2 = false; ///< the host sends only the requests of version 1
   };
 
   mail_process(surroundings in, member_id node, std::int64_t clock_permille, mail::host_terms terms,
@@ -55,6 +56,7 @@ public:
   /// Returns what `singleton_lease::is_held` would return, even during a pause.
   [[nodiscard]] bool is_held() const { return !is_dead_ && now() < held_until_; }
   [[nodiscard]] structures::fencing_token token() const { return token_; }
+  [[nodiscard]] const mail::host_origin& origin() const { return terms_.origin; }
 
   void pause_for(interval time) { resumes_ = std::max(resumes_, in_.run->now() + time); }
   void crash() { is_dead_ = true; }
@@ -87,6 +89,12 @@ private:
     explicit lease_driver(mail_process& in) : in_{in} {}
 
     void call(request_body what, interval deadline, taker then) override {
+      if (const auto* asked = std::get_if<query>(&what);
+          asked && in_.in_.lacks_version_2 && asked->body.text().front() == timed_tag())
+        return in_.after({}, [this, then, token = in_.token_] {
+          if (in_.host && in_.token_ == token)
+            then(fail(errc::undecodable), in_.now());
+        });
       const auto lag = std::holds_alternative<command>(what) ? in_.in_.lag() : interval{0};
       in_.call_after(lag, what, deadline,
                      [this, then, token = in_.token_](const auto& got, instant time) {
@@ -98,9 +106,14 @@ private:
       return in_.in_.start(in_, what);
     }
     void warn(const std::string&) override {}
+    void count_error(const mail::address&) override {}
     void on_unfit(errc) override {}
 
   private:
+    static char timed_tag() {
+      return encode_query<structures::mailboxes>(mail::take_timed{}).text().front();
+    }
+
     mail_process& in_;
   };
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Carries the calls of a host or a sender to `mailboxes`, one call at a time.
+/// Carries the calls of a host or a sender to `mailboxes`, and paces them.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -31,13 +32,16 @@ protected:
   ~call_driver() = default;
 };
 
-/// Has at most one open call, and pauses after a failure.
+/// Limits the number of open calls, and pauses after a failure.
 class channel {
 public:
-  explicit channel(call_driver& driver) : driver_{driver} {}
+  /// Number of open commands with which a new batch rarely waits for an earlier commit.
+  static constexpr std::size_t pipelined = 4;
 
-  [[nodiscard]] bool is_open() const { return is_open_; }
-  [[nodiscard]] bool is_free(instant now) const { return !is_open_ && now >= resumes_; }
+  explicit channel(call_driver& driver, std::size_t open_max = 1)
+      : driver_{driver}, open_max_{open_max} {}
+
+  [[nodiscard]] bool is_free(instant now) const { return open_ < open_max_ && now >= resumes_; }
 
   /// Returns the end of the present pause.
   [[nodiscard]] instant wake_time(instant now) const {
@@ -83,17 +87,18 @@ private:
   static constexpr interval idle_max = std::chrono::milliseconds{5};
 
   template <class Request, class Then> void open(request_body what, interval deadline, Then then) {
-    is_open_ = true;
-    driver_.call(std::move(what), deadline, [this, then](const expected<reply>& got, instant now) {
-      auto value = got.map(&reply::body).and_then(decode_reply<Request>);
-      close(value ? errc::none : value.error().code, now);
-      index_ = value ? got->index : index_;
-      then(std::move(value), now);
-    });
+    ++open_;
+    driver_.call(std::move(what), deadline,
+                 [this, then = std::move(then)](const expected<reply>& got, instant now) {
+                   auto value = got.map(&reply::body).and_then(decode_reply<Request>);
+                   close(value ? errc::none : value.error().code, now);
+                   index_ = value ? std::max(index_, got->index) : index_;
+                   then(std::move(value), now);
+                 });
   }
 
   void close(errc error, instant now) {
-    is_open_ = false;
+    --open_;
     if (error == errc::too_large) {
       bytes_max_ /= 2;
     } else if (error == errc::none || error == errc::timed_out) {
@@ -105,7 +110,8 @@ private:
   }
 
   call_driver& driver_;
-  bool is_open_ = false;
+  std::size_t open_max_;
+  std::size_t open_ = 0;
   bool has_more_ = false;
   log_index index_ = {};
   instant resumes_ = instant::min();

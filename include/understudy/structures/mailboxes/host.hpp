@@ -5,21 +5,29 @@
 /// Decides for one lease of a host which named actors run, and which message each of them gets.
 ///
 /// An actor gets one message at a time, and the host repeats its `finish` until that has a reply.
-/// Any other verdict than `done` discards the actor. So the state in an actor's memory is the
-/// stored state whenever it gets a message. A `singleton_runner` keeps the lease.
+/// A result that does not commit discards the actor, and so does an erasure. So the state in an
+/// actor's memory is the stored state whenever it gets a message. A `singleton_runner` keeps the
+/// lease.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/node_event.hpp>
 #include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/structures/mailboxes/end_reporter.hpp>
+#include <understudy/structures/mailboxes/host_calls.hpp>
+#include <understudy/structures/mailboxes/host_driver.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -27,50 +35,6 @@
 #include <vector>
 
 namespace understudy::structures::mail {
-
-/// One run of a named actor. Its destructor kills the actor, whose `is_held` is then false.
-class activation {
-public:
-  virtual ~activation() = default;
-
-  /// Leads to `host::on_handled`. `version` is the version of the kinds that is in use.
-  virtual void handle(const work& what, std::uint32_t version) = 0;
-  /// Returns false while the actor has run neither its start nor a handler for that message.
-  [[nodiscard]] virtual bool has_begun() const = 0;
-  /// Sends the actor an exit message that it may handle.
-  virtual void stop() = 0;
-};
-
-struct activation_start {
-  address name = {};
-  generation number = {}; ///< unique in its host
-  fencing_token token = {};
-  std::optional<payload> state = {};
-  std::uint32_t version = 1;
-};
-
-class host_driver : public call_driver {
-public:
-  /// Calls `host::on_ended` when the actor ends, even if its start has failed.
-  virtual std::unique_ptr<activation> start(const activation_start& what) = 0;
-  virtual void warn(const std::string& text) = 0;
-  /// Reports that this process cannot serve names, so the host ends. `timed_out`: no actor has got
-  /// a thread. `machine_stopped`: the node applies no entries.
-  virtual void on_unfit(errc why) = 0;
-
-protected:
-  ~host_driver() = default;
-};
-
-/// See `host_options`.
-struct host_terms {
-  interval lease{0};
-  interval handle_limit{0};
-  interval idle_limit{0};
-  interval stop_limit{0};
-  std::size_t active_max = 0;
-  std::vector<address> always_on = {};
-};
 
 /// The driver calls `step` after the other functions, and at the time that `step` returns. It
 /// destroys the host when the lease is lost, and after `has_ended`.
@@ -80,7 +44,7 @@ public:
   host(host_driver& driver, fencing_token token, host_terms terms)
       : driver_{driver}, token_{token}, terms_{std::move(terms)} {}
 
-  [[nodiscard]] bool has_ended() const { return is_lost_ || (leaves_ && by_name_.empty()); }
+  [[nodiscard]] bool has_ended() const { return calls_.is_lost() || (leaves_ && by_name_.empty()); }
 
   /// Lets the actors finish their current messages, and hands over each slot once it is free.
   void stop(instant now) {
@@ -90,9 +54,22 @@ public:
     vacate_slots(now);
   }
 
-  void on_handled(generation actor, result what, instant now) {
+  void on_handled(generation actor, timed_result what, instant now) {
     if (const auto found = find(what.of.name, actor); found && (*found)->in == running)
       conclude(*found, std::move(what), now);
+  }
+
+  /// The handler of a suspect message has returned, perhaps with a promise.
+  void on_returned(const attempt& of) {
+    if (newest_trial_ && newest_trial_->in == running && newest_trial_->current->of.turn == of.turn)
+      newest_trial_ = nullptr;
+  }
+
+  /// Takes the events of the host's node.
+  void on_event(const node_event& what, instant now) {
+    if (what.what == node_event::kind::machine_failed)
+      calls_.on_machine_stopped();
+    ends_.on_event(what, calls_.index(), now);
   }
 
   void on_ended(const address& name, generation actor, const std::string& reason, instant now) {
@@ -104,41 +81,48 @@ public:
     const auto too_slow = [&](place one) { on_too_slow(one, now); };
     if (now >= vacate_by_)
       evict_actors(now);
-    while (!lists_[idle].empty() && names_except({stopping, suspect}) > terms_.active_max)
+    while (!lists_[idle].empty()
+           && names_except({stopping, suspect, backing_off}) > terms_.active_max)
       retire(lists_[idle].begin(), now);
-    auto wake = std::min(
-        {each_overdue(idle, terms_.idle_limit, now, [&](place one) { retire(one, now); }),
-         each_overdue(running, terms_.handle_limit, now, too_slow),
-         each_overdue(stopping, terms_.handle_limit, now, too_slow),
-         each_overdue(pausing, restart_pause, now, [&](place one) { move(one, loading, now); })});
-    send_results(now);
-    load_states(now);
+    end_backoffs(now);
+    each_overdue(idle, terms_.idle_limit, now, [&](place one) { retire(one, now); });
+    each_overdue(running, terms_.handle_limit, now, too_slow);
+    each_overdue(stopping, terms_.handle_limit, now, too_slow);
+    each_overdue(pausing, restart_pause, now, [&](place one) { move(one, loading, now); });
+    close_surplus(now);
+    if (format_ >= 2)
+      ends_.step(now);
+    while (!lists_[concluded].empty() && finishes_.is_free(now))
+      send_results(now);
     begin_trial(now);
+    load_states(now);
     hand_over_slots(now);
     take_work(now);
-    for (const auto* one : {&finishes_, &loads_, &trials_, &returns_, &takes_})
-      wake = std::min(wake, one->wake_time(now));
-    return std::min(wake, vacate_by_);
+    return wake_time(now);
   }
 
 private:
   /// Time after which a name that is always on starts again.
   static constexpr interval restart_pause = std::chrono::seconds{1};
-  /// A restored log skips more indexes. A host on a client can survive a restore with its lease,
-  /// but its actors then have states that the cluster has lost.
-  static constexpr std::uint64_t restore_gap = std::uint64_t{1} << 32;
+  /// Time after which the host tries `take_timed` again, if a node has not known that query.
+  static constexpr interval probe_pause = std::chrono::seconds{1};
+  /// Maximum number of missing kinds that the host logs.
+  static constexpr std::size_t lacked_max = 100;
 
-  /// Each phase has a list of names, in the order of their arrival. An open call concerns the first
-  /// names of a list, and only its reply moves them.
+  /// Each phase has a list of names, in the order of their arrival. Only the reply to an open call
+  /// moves the names of that call.
   enum phase : std::uint8_t {
     idle,
     resting,   ///< always on, and without a message
     pausing,   ///< always on, and without an actor
-    suspect,   ///< waits for the end of another trial
+    suspect,   ///< waits for other trials
     beginning, ///< waits for the reply to `begin`
+    begun,     ///< waits for the verdicts of other trials
     loading,
     running,
-    finishing,
+    concluded,
+    finishing,   ///< is in an open `finish`
+    backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
     stopping,
     phases,
   };
@@ -147,21 +131,27 @@ private:
     fencing_token token = {};
     bool closes = false; ///< takes no further message under this token
     bool is_returned = false;
+    bool is_surplus = false;
+    bool is_contested = false; ///< starts no name that is always on
     std::size_t names = 0;
+    std::size_t handlers = 0; ///< names in the phase `running`
   };
 
   struct active_name {
     address name;
     slot* home = nullptr;
     phase in = idle;
-    instant since = {};
+    instant since = {}; ///< in the phase `backing_off`: its end
     bool is_always_on = false;
     std::unique_ptr<activation> actor = nullptr;
     generation actor_number = {};
+    bool is_new = false;    ///< the actor has concluded no message
+    bool has_state = false; ///< the actor has loaded or committed a state
+    bool is_on_trial = false;
     turn_number newest = {};
-    std::optional<work> current = {};
-    std::optional<work> next = {}; ///< can arrive before the reply to `finish`
-    result ended = {};
+    std::optional<timed_work> current = {};
+    std::optional<timed_work> next = {}; ///< can arrive before the reply to `finish`
+    timed_result ended = {};
   };
 
   using place = std::list<active_name>::iterator;
@@ -192,25 +182,43 @@ private:
   }
 
   void move(place one, phase to, instant now) {
+    if (one->in == backing_off)
+      backoffs_.erase({one->since, one->name});
     lists_[to].splice(lists_[to].end(), lists_[one->in], one);
+    one->home->handlers += to == running ? 1 : 0;
+    one->home->handlers -= one->in == running ? 1 : 0;
     one->in = to;
     one->since = now;
   }
 
-  /// `act` must move or remove its name. Returns the time at which the next name is overdue.
-  template <class Act> instant each_overdue(phase in, interval limit, instant now, Act act) {
-    auto& all = lists_[in];
-    while (!all.empty() && all.front().since + limit <= now)
-      act(all.begin());
-    return all.empty() ? instant::max() : all.front().since + limit;
+  /// Returns the time at which the first name of a phase is overdue.
+  [[nodiscard]] instant end_of(phase in, interval limit) const {
+    return lists_[in].empty() ? instant::max() : lists_[in].front().since + limit;
+  }
+
+  /// `act` must move or remove its name.
+  template <class Act> void each_overdue(phase in, interval limit, instant now, Act act) {
+    while (end_of(in, limit) <= now)
+      act(lists_[in].begin());
+  }
+
+  [[nodiscard]] instant wake_time(instant now) const {
+    auto wake = std::min({end_of(idle, terms_.idle_limit), end_of(running, terms_.handle_limit),
+                          end_of(stopping, terms_.handle_limit), end_of(pausing, restart_pause),
+                          backoffs_.empty() ? instant::max() : backoffs_.begin()->first, vacate_by_,
+                          ends_.wake_time(now)});
+    for (const auto* one : {&finishes_, &loads_, &trials_, &returns_, &takes_})
+      wake = std::min(wake, one->wake_time(now));
+    return wake;
   }
 
   /// Gives a name its next task.
   void proceed(place one, instant now) {
-    if (on_trial_ == &*one)
-      on_trial_ = nullptr;
+    end_trial(*one);
     one->ended = {};
     one->current = std::exchange(one->next, std::nullopt);
+    if (one->current && one->current->is_stateless && one->has_state)
+      one->actor = nullptr; // an operator has erased its state
     if (one->current && !one->home->closes)
       one->current->is_suspect ? move(one, suspect, now) : run(one, now);
     else if (one->home->closes || one->in == stopping)
@@ -233,6 +241,7 @@ private:
       move(one, stopping, now);
       return one->actor->stop();
     }
+    move(one, idle, now);
     --one->home->names;
     by_name_.erase(one->name);
     lists_[one->in].erase(one);
@@ -243,15 +252,16 @@ private:
     if (one->in == resting || one->in == idle)
       driver_.warn(one->name + " has ended: " + reason);
     if (one->in == running && has_begun)
-      conclude(one, {one->current->of, ending::crashed, bytes{reason}}, now);
+      conclude(one, {{one->current->of, ending::crashed, bytes{reason}}}, now);
     else if (one->in == running)
       run(one, now);
     else if (one->in == resting || one->in == stopping)
       proceed(one, now);
   }
 
+  /// An older actor may be in an `await`, so only a new actor shows a lack of threads.
   void on_too_slow(place one, instant now) {
-    const bool lacks_thread = !one->actor->has_begun();
+    const bool lacks_thread = one->is_new && !one->actor->has_begun();
     discard(one, "it has exceeded handle_limit", now);
     if (lacks_thread && !leaves_) {
       driver_.on_unfit(errc::timed_out);
@@ -259,13 +269,25 @@ private:
     }
   }
 
-  void conclude(place one, result what, instant now) {
-    if (what.how != ending::handled)
-      what.reply = what.reply.part(0, reason_bytes_max);
-    if (what.how == ending::crashed || (what.how == ending::refused && !one->current->has_caller))
+  void conclude(place one, timed_result what, instant now) {
+    terms_.kinds.find(kind_in(one->name))->second.complete(what, *one->current, format_);
+    if (detail::is_failure(what) || detail::is_unheard_error(what, *one->current))
       warn_of(*one, "has failed: " + std::string{what.reply.text()});
     one->ended = std::move(what);
-    move(one, finishing, now);
+    one->is_new = false;
+    move(one, concluded, now);
+  }
+
+  /// Version 1 of `mailboxes` stores no pause, so the host keeps it.
+  void back_off(place one, instant now) {
+    end_trial(*one);
+    move(one, backing_off, now + one->ended.again.pause);
+    backoffs_.emplace(one->since, one->name);
+  }
+
+  void end_backoffs(instant now) {
+    while (!backoffs_.empty() && backoffs_.begin()->first <= now)
+      proceed(by_name_.at(backoffs_.begin()->second), now);
   }
 
   void warn_of(const active_name& one, const std::string& text) {
@@ -275,26 +297,47 @@ private:
 
   // -- slots --------------------------------------------------------------------------------------
 
-  void follow_placement(const std::vector<share>& shares, instant now) {
+  void follow_placement(const take_timed::reply& got, instant now) {
     for (std::size_t i = 0; i < slot_count; ++i) {
       auto& own = slots_[i];
-      if (own.token != shares.at(i).token) {
-        is_lost_ = own.names > 0; // only the end of the lease takes a slot that is in use
-        if (is_lost_)
-          return;
-        own = {shares[i].token};
+      if (own.token != got.slots.at(i).token) {
+        if (own.names > 0) // only the end of the lease or an erasure takes a slot that is in use
+          return calls_.lose();
+        own = {got.slots[i].token};
       }
-      if (shares[i].is_surplus || leaves_ || own.token.value == 0)
+      own.is_surplus = got.slots[i].is_surplus;
+      own.is_contested = std::ranges::binary_search(got.contested, i, std::less{});
+      if (leaves_ || own.token.value == 0)
         close(own, now);
     }
+    close_surplus(now);
     vacate_slots(now);
     for (const auto& name : terms_.always_on) {
-      if (slots_[slot_of(name)].closes || by_name_.contains(name))
+      if (!may_start(name) || by_name_.contains(name))
         continue;
       const auto added = find_or_add(name, now);
       added->is_always_on = true;
       move(added, loading, now);
     }
+  }
+
+  /// Nothing fences the start of a name that is always on, so it waits for the old lease.
+  [[nodiscard]] bool may_start(const address& name) const {
+    const auto& home = slots_[slot_of(name)];
+    return !home.closes && (!home.is_contested || std::ranges::count(terms_.always_on, name) == 0);
+  }
+
+  /// A surplus slot serves until none of its handlers runs, so that no handler runs twice.
+  void close_surplus(instant now) {
+    bool has_closed = false;
+    for (auto& one : slots_) {
+      if (one.is_surplus && !one.closes && one.handlers == 0) {
+        close(one, now);
+        has_closed = true;
+      }
+    }
+    if (has_closed)
+      vacate_slots(now);
   }
 
   void close(slot& one, instant now) {
@@ -318,37 +361,76 @@ private:
   }
 
   void vacate_slots(instant now) {
-    for (const auto in : {idle, resting, pausing, suspect})
+    for (const auto in : {idle, resting, pausing, suspect, backing_off})
       for (auto i = lists_[in].begin(); i != lists_[in].end();)
         if (const auto one = i++; one->home->closes)
           retire(one, now);
   }
 
+  // -- trials -------------------------------------------------------------------------------------
+
+  /// One suspect handler runs at a time, so that a second death identifies the likely cause. It
+  /// also waits for the verdicts of the trials that have ended, which that death must spare.
+  void begin_trial(instant now) {
+    const auto has_trial
+        = [this](phase in) { return std::ranges::any_of(lists_[in], &active_name::is_on_trial); };
+    if (!lists_[begun].empty() && !has_trial(concluded) && !has_trial(finishing)) {
+      const auto one = lists_[begun].begin();
+      one->home->closes ? proceed(one, now) : run(one, now);
+    }
+    if (!newest_trial_ && !lists_[suspect].empty()
+        && open_trials_ < (ends_.is_introduced() ? trials_max : 1)) {
+      newest_trial_ = &lists_[suspect].front();
+      newest_trial_->is_on_trial = true;
+      ++open_trials_;
+      move(lists_[suspect].begin(), beginning, now);
+    }
+    if (lists_[beginning].empty() || !trials_.is_free(now))
+      return;
+    const auto one = lists_[beginning].begin();
+    trials_.submit(begin{one->current->of}, terms_.lease,
+                   [this, one](const expected<bool>& counts, instant then) {
+                     if (counts && *counts)
+                       move(one, begun, then);
+                     else if (counts || one->home->closes)
+                       proceed(one, then);
+                   });
+  }
+
+  void end_trial(active_name& one) {
+    if (newest_trial_ == &one)
+      newest_trial_ = nullptr;
+    if (std::exchange(one.is_on_trial, false))
+      --open_trials_;
+  }
+
   // -- calls --------------------------------------------------------------------------------------
 
   void take_work(instant now) {
-    const auto busy = names_except({idle, resting, pausing, suspect});
+    const auto busy = names_except({idle, resting, pausing, suspect, backing_off});
     if (!takes_.is_free(now) || busy >= terms_.active_max || leaves_)
       return;
-    takes_.await(take{token_, seen_, terms_.active_max - busy}, terms_.lease,
-                 [this, before = takes_.index()](expected<take::reply> got, instant then) {
-                   if (!got && got.error().code == errc::machine_stopped) {
-                     driver_.on_unfit(errc::machine_stopped);
-                     is_lost_ = true;
-                   }
-                   is_lost_
-                       = is_lost_ || (before.value != 0 && takes_.index() - before >= restore_gap);
-                   return got && !is_lost_ && on_work(*got, then);
+    const take query{token_, seen_, terms_.active_max - busy};
+    if (now < probe_at_)
+      return takes_.await(query, terms_.lease, [this](expected<take::reply> got, instant then) {
+        return got && on_work(detail::as_timed(std::move(*got)), then);
+      });
+    takes_.await(take_timed{query}, terms_.lease,
+                 [this](expected<take_timed::reply> got, instant then) {
+                   if (!got && contender::is_final(got.error().code) && format_ < 2)
+                     probe_at_ = then + probe_pause;
+                   return got && on_work(std::move(*got), then);
                  });
   }
 
-  bool on_work(take::reply& got, instant now) {
+  bool on_work(take_timed::reply got, instant now) {
     seen_ = got.seen;
     version_ = got.version;
+    format_ = got.format;
     if (!got.slots.empty())
-      follow_placement(got.slots, now);
+      follow_placement(got, now);
     for (auto& first : got.first) {
-      if (slots_[slot_of(first.of.name)].closes || is_lost_)
+      if (calls_.is_lost() || !may_start(first.of.name) || !has_kind(kind_in(first.of.name)))
         continue;
       const auto one = find_or_add(first.of.name, now);
       if (std::exchange(one->newest, first.of.turn) == first.of.turn)
@@ -360,20 +442,13 @@ private:
     return !got.slots.empty() || !got.first.empty();
   }
 
-  /// Suspect messages run one at a time, so that a second death identifies the cause.
-  void begin_trial(instant now) {
-    if (!on_trial_ && !lists_[suspect].empty()) {
-      on_trial_ = &lists_[suspect].front();
-      move(lists_[suspect].begin(), beginning, now);
-    }
-    if (lists_[beginning].empty() || !trials_.is_free(now))
-      return;
-    const auto one = lists_[beginning].begin();
-    trials_.submit(begin{one->current->of}, terms_.lease,
-                   [this, one](const expected<bool>& counts, instant then) {
-                     if (counts)
-                       *counts && !one->home->closes ? run(one, then) : proceed(one, then);
-                   });
+  /// Logs a missing kind once.
+  bool has_kind(std::string_view kind) {
+    if (terms_.kinds.contains(kind))
+      return true;
+    if (lacked_.size() < lacked_max && lacked_.emplace(kind).second)
+      driver_.warn("it lacks the kind " + std::string{kind} + ", so those messages wait");
+    return false;
   }
 
   void load_states(instant now) {
@@ -398,40 +473,60 @@ private:
     if (one->home->closes)
       return proceed(one, now);
     one->actor_number = ++last_actor_;
+    one->is_new = true;
+    one->has_state = state.has_value();
     one->actor = driver_.start({one->name, last_actor_, one->home->token, state, version_});
     one->current ? run(one, now) : proceed(one, now);
   }
 
+  /// Uses `finish` where it suffices, which the watchers of all releases can read.
   void send_results(instant now) {
-    auto& all = lists_[finishing];
-    if (all.empty() || !finishes_.is_free(now))
-      return;
-    finish batch;
+    std::vector<place> sent;
+    bool is_timed = false;
     auto space = finishes_.space();
-    for (auto i = all.begin(); i != all.end() && !space.is_full(); ++i) {
-      batch.results.push_back(i->ended);
-      space.add(i->ended.size());
+    while (!lists_[concluded].empty()) {
+      const auto one = lists_[concluded].begin();
+      const auto size = one->ended.size() + one->ended.timer_bytes();
+      if (!space.admits(size))
+        break;
+      space.add(size);
+      is_timed = is_timed || !one->ended.timers.empty() || one->ended.how == ending::crashed;
+      sent.push_back(one);
+      move(one, finishing, now);
     }
-    finishes_.submit(batch, terms_.lease,
-                     [this, is_alone = batch.results.size() == 1](const auto& got, instant then) {
-                       on_verdicts(got, is_alone, then);
-                     });
+    const auto submit = [&](auto batch) {
+      batch.results.reserve(sent.size());
+      for (const auto one : sent)
+        batch.results.push_back(one->ended);
+      finishes_.submit(batch, terms_.lease,
+                       std::bind_front(&host::on_verdicts, this, std::move(sent), format_));
+    };
+    is_timed&& format_ >= 2 ? submit(finish_timed{}) : submit(finish{});
   }
 
-  void on_verdicts(const expected<finish::reply>& got, bool is_alone, instant now) {
-    auto& all = lists_[finishing];
-    if (!got) {
-      if (auto& first = all.front().ended; got.error().code == errc::too_large && is_alone)
-        first = {first.of, ending::too_large, bytes{got.error().detail}};
-      return;
-    }
-    for (const auto one : got->verdicts) {
-      if (one == verdict::set_aside)
-        warn_of(all.front(), "is set aside");
-      if (one != verdict::done)
-        all.front().actor = nullptr;
-      proceed(all.begin(), now);
-    }
+  /// `format` was in use when the command was sent.
+  void on_verdicts(const std::vector<place>& sent, std::uint32_t format,
+                   const expected<finish::reply>& got, instant now) {
+    if (!got && got.error().code == errc::too_large && sent.size() == 1)
+      sent[0]->ended = {{sent[0]->ended.of, ending::too_large, bytes{got.error().detail}}};
+    else if (!got && got.error().code != errc::too_large && contender::is_final(got.error().code))
+      return calls_.lose(); // a restore has returned to version 1
+    for (std::size_t i = 0; i < sent.size(); ++i)
+      got ? on_verdict(sent[i], got->verdicts.at(i), format, now) : move(sent[i], concluded, now);
+  }
+
+  void on_verdict(place one, verdict got, std::uint32_t format, instant now) {
+    const auto& ended = one->ended;
+    if (got == verdict::set_aside)
+      warn_of(*one, "is set aside");
+    if (got == verdict::done && detail::is_unheard_error(ended, *one->current))
+      driver_.count_error(one->name);
+    if (got == verdict::done)
+      one->has_state = !ended.erases && (one->has_state || ended.state);
+    else if (got != verdict::repeated || !ended.again.is_deferral)
+      one->actor = nullptr;
+    got == verdict::repeated&& format < 2 && !one->home->closes ? back_off(one, now)
+                                                                : proceed(one, now);
   }
 
   void hand_over_slots(instant now) {
@@ -453,21 +548,27 @@ private:
   host_driver& driver_;
   fencing_token token_;
   host_terms terms_;
-  channel takes_{driver_};
-  channel trials_{driver_};
-  channel loads_{driver_};
-  channel finishes_{driver_};
-  channel returns_{driver_};
+  detail::host_calls calls_{driver_, static_cast<bool>(terms_.origin.node)};
+  detail::end_reporter ends_{calls_, {token_, terms_.origin}};
+  channel takes_{calls_};
+  channel trials_{calls_};
+  channel loads_{calls_};
+  channel finishes_{calls_, channel::pipelined};
+  channel returns_{calls_};
   take::position seen_;
-  std::uint32_t version_ = 1;
+  std::uint32_t version_ = 1; ///< of the kinds
+  std::uint32_t format_ = 1;  ///< the version of `mailboxes`
+  instant probe_at_ = instant::min();
   std::array<slot, slot_count> slots_ = {};
   std::array<std::list<active_name>, phases> lists_;
   std::unordered_map<std::string_view, place> by_name_;
-  const active_name* on_trial_ = nullptr;
+  std::set<std::pair<instant, address>> backoffs_;
+  std::set<std::string> lacked_;
+  active_name* newest_trial_ = nullptr; ///< until its handler has returned
+  std::size_t open_trials_ = 0;
   generation last_actor_ = {};
   instant vacate_by_ = instant::max();
   bool leaves_ = false;
-  bool is_lost_ = false;
 };
 
 } // namespace understudy::structures::mail

@@ -6,27 +6,21 @@
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/containers/cow_set.hpp>
+#include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
+#include <understudy/structures/mailboxes/stored_message.hpp>
 
 #include <cstdint>
+#include <iterator>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::mail {
-
-struct stored_message {
-  letter what = {};
-  holder_id caller = {}; ///< 0: the message needs no answer
-  ticket request = {};
-  message_number id = {};
-  std::uint32_t attempts = 0; ///< that have failed
-  bool is_suspect = false;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(what, caller, request, id, attempts, is_suspect);
-  }
-};
 
 class message_table {
 public:
@@ -42,9 +36,27 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(message, reason, space); }
   };
 
+  using timer_name = std::pair<address, std::string>; ///< the actor and the key
+
+  void record_arrivals(bool does) { records_arrivals_ = does; }
+
   /// Returns the first message of each mailbox. A host finds its new work at the end.
   [[nodiscard]] const cow_map<turn_number, stored_message>& first() const { return first_; }
   [[nodiscard]] const cow_map<message_number, aside_message>& aside() const { return aside_; }
+
+  /// Returns the turns of the first messages, by their arrival.
+  [[nodiscard]] const cow_set<std::pair<log_time, turn_number>>& arrivals() const {
+    return arrivals_;
+  }
+
+  /// Returns the lowest name with any message that is not below `from`.
+  [[nodiscard]] std::optional<address> next_name(const address& from) const {
+    const auto box = boxes_.lower_bound(from);
+    const auto held = outside_.lower_bound({from, {}});
+    if (held != outside_.end() && (box == boxes_.end() || held->first.first < box->first))
+      return held->first.first;
+    return box != boxes_.end() ? std::optional{box->first} : std::nullopt;
+  }
 
   [[nodiscard]] mailbox mailbox_of(const address& name) const {
     const auto* found = boxes_.find_value(name);
@@ -60,38 +72,53 @@ public:
     return delayed_.empty() ? std::nullopt : std::optional{delayed_.begin()->first.first};
   }
 
+  [[nodiscard]] std::optional<log_time> pause_due() const { return pauses_.due(); }
+
+  /// Returns none unless the message is delayed.
+  [[nodiscard]] std::optional<log_time> end_of_delay(const address& name, message_number id) const {
+    const auto* found = outside_.find_value({name, id});
+    return found ? *found : std::nullopt;
+  }
+
+  // -- mailboxes ----------------------------------------------------------------------------------
+
+  /// The name must not have a timer with the key of `added`.
   message_number add(stored_message added, const applied_at& at) {
     const auto id = added.id = {numbers_.draw(at)};
-    bytes_ += added.what.size();
-    if (const auto delay = added.what.delay; delay > interval{0})
-      delayed_.insert_or_assign({at.stamp + delay, id}, std::move(added));
-    else
+    if (const auto due = at.stamp + added.what.delay; due > at.stamp) {
+      count_outside(added, due);
+      delayed_.insert_or_assign({due, id}, std::move(added));
+    } else {
       append(std::move(added), at);
+    }
     return id;
   }
 
   /// Moves the message with the time `due()` to its mailbox.
-  void end_delay(const applied_at& at) {
-    auto [key, message] = *delayed_.cbegin();
-    delayed_.erase(key);
-    append(std::move(message), at);
-  }
+  void end_delay(const applied_at& at) { append(take_delayed(delayed_.cbegin()->first), at); }
 
   void mark_suspect(turn_number turn) { first_.at(turn).is_suspect = true; }
 
-  /// Counts a failed attempt of a first message, and gives it a new turn.
-  void repeat(turn_number turn, const applied_at& at) {
+  /// Counts a failed attempt or a deferral of a first message, and gives it a new turn.
+  void repeat(turn_number turn, bool is_deferral, interval pause, const applied_at& at) {
     auto message = take_first(turn);
-    ++message.attempts;
-    auto& box = boxes_.at(message.what.to);
-    box.turn = put_first(std::move(message), at);
+    if (is_deferral)
+      ++message.deferrals;
+    else
+      ++message.attempts;
+    if (pause > interval{0})
+      message.resumes = at.stamp + pause;
+    put_back(std::move(message), at);
   }
+
+  /// Gives the message with the time `pause_due()` a new turn.
+  void end_pause(const applied_at& at) { put_back(take_first(pauses_.earliest()), at); }
 
   /// Removes and returns a first message. The next message of its mailbox gets a turn.
   stored_message consume(turn_number turn, const applied_at& at) {
     auto message = take_first(turn);
     const auto& name = message.what.to;
-    bytes_ -= message.what.size();
+    discount(message);
     if (auto& box = boxes_.at(name); --box.size > 0) {
       const auto next = std::as_const(later_).lower_bound({name, 0});
       box.turn = put_first(next->second, at);
@@ -102,9 +129,58 @@ public:
     return message;
   }
 
+  /// Removes the message of a name that would run last, so its mailbox never has a gap.
+  std::optional<stored_message> take_last(const address& name, const applied_at& at) {
+    if (const auto held = std::as_const(outside_).lower_bound({name, {}});
+        held != outside_.cend() && held->first.first == name)
+      return take_outside(name, held->first.second);
+    const auto box = mailbox_of(name);
+    if (box.size > 1)
+      return take_later(
+          name, std::prev(std::as_const(later_).upper_bound({name, UINT64_MAX}))->first.second);
+    return box.size > 0 ? std::optional{consume(box.turn, at)} : std::nullopt;
+  }
+
+  // -- timers -------------------------------------------------------------------------------------
+
+  /// The keys are valid until the table changes.
+  [[nodiscard]] std::set<std::string_view> timer_keys(const address& name) const {
+    std::set<std::string_view> keys;
+    for (auto i = timers_.lower_bound({name, {}}); i != timers_.end() && i->first.first == name;
+         ++i)
+      keys.insert(keys.end(), i->first.second);
+    return keys;
+  }
+
+  [[nodiscard]] message_number id_of_timer(const timer_name& which) const {
+    return timers_.at(which).id;
+  }
+
+  /// Removes the message of a timer, wherever it is.
+  void cancel_timer(const timer_name& which, const applied_at& at) {
+    const auto* found = timers_.find_value(which);
+    if (!found)
+      return;
+    const auto& name = which.first;
+    if (outside_.contains({name, found->id}))
+      take_outside(name, found->id);
+    else if (later_.contains({name, found->place}))
+      take_later(name, found->place);
+    else
+      consume(mailbox_of(name).turn, at);
+  }
+
+  void cancel_timers(const address& name, const applied_at& at) {
+    const auto keys = timer_keys(name);
+    for (const auto& key : std::vector<std::string>(keys.begin(), keys.end()))
+      cancel_timer({name, key}, at);
+  }
+
+  // -- messages that are set aside ----------------------------------------------------------------
+
   /// Takes the result of `consume`.
   void put_aside(const aside_message& added) {
-    count(added);
+    count_aside(added);
     aside_.insert_or_assign(added.message.id, added);
   }
 
@@ -113,7 +189,9 @@ public:
     if (!found)
       return std::nullopt;
     auto message = found->message;
-    bytes_ -= message.what.size() + found->reason.size();
+    bytes_ -= found->reason.size();
+    discount(message);
+    outside_.erase({message.what.to, id});
     need_space_.erase(id);
     aside_.erase(id);
     return message;
@@ -125,8 +203,7 @@ public:
     if (!message)
       return false;
     if (has_failed)
-      message->attempts = 0;
-    bytes_ += message->what.size();
+      message->deferrals = message->attempts = 0;
     append(std::move(*message), at);
     return true;
   }
@@ -137,6 +214,8 @@ public:
       revive(*need_space_.begin(), at);
   }
 
+  // -- snapshots ----------------------------------------------------------------------------------
+
   template <class Archive> void save(Archive& archive) const {
     archive(numbers_, first_, later_, delayed_, aside_);
   }
@@ -146,56 +225,127 @@ public:
     archive(numbers_, first_, later_, delayed_, aside_);
     for (const auto& [turn, one] : first()) {
       require(boxes_.try_emplace(one.what.to, mailbox{turn, 1}).second);
-      bytes_ += one.what.size();
+      count(one);
+      index_first(turn, one);
     }
     for (const auto& [place, one] : std::as_const(later_)) {
       require(place.first == one.what.to && boxes_.contains(place.first));
       ++boxes_.at(place.first).size;
-      bytes_ += one.what.size();
+      count(one, place.second);
     }
-    for (const auto& [time, one] : std::as_const(delayed_))
-      bytes_ += one.what.size();
+    for (const auto& [key, one] : std::as_const(delayed_)) {
+      require(key.second == one.id);
+      count_outside(one, key.first);
+    }
     for (const auto& [id, one] : aside()) {
       require(id == one.message.id);
-      count(one);
+      count_aside(one);
     }
   }
 
 private:
+  struct timer {
+    message_number id = {};
+    std::uint64_t place = 0; ///< at which it has entered `later_`
+  };
+
   static void require(bool is_in_place) {
     if (!is_in_place)
       throw wire::malformed{"a message is stored in the wrong place"};
   }
 
   void append(stored_message message, const applied_at& at) {
+    if (records_arrivals_)
+      message.arrived = at.stamp;
     auto& box = boxes_[message.what.to];
     if (++box.size == 1) {
+      count(message);
       box.turn = put_first(std::move(message), at);
     } else {
       std::pair place{message.what.to, numbers_.draw(at)};
+      count(message, place.second);
       later_.insert_or_assign(std::move(place), std::move(message));
     }
   }
 
   turn_number put_first(stored_message message, const applied_at& at) {
     const turn_number turn{numbers_.draw(at)};
+    index_first(turn, message);
     first_.insert_or_assign(first_.cend(), turn, std::move(message));
     return turn;
   }
 
+  /// Takes the result of `take_first`.
+  void put_back(stored_message message, const applied_at& at) {
+    auto& box = boxes_.at(message.what.to);
+    box.turn = put_first(std::move(message), at);
+  }
+
+  /// Also ends the pause of the message.
   stored_message take_first(turn_number turn) {
     const auto found = first_.find(turn);
     auto message = std::move(found->second);
     first_.erase(found);
+    arrivals_.erase({message.arrived, turn});
+    if (message.pauses())
+      pauses_.move(turn, std::exchange(message.resumes, {}), std::nullopt);
     return message;
   }
 
-  void count(const aside_message& added) {
-    bytes_ += added.message.what.size() + added.reason.size();
+  stored_message take_later(const address& name, std::uint64_t place) {
+    auto message = std::as_const(later_).at({name, place});
+    later_.erase({name, place});
+    --boxes_.at(name).size;
+    discount(message);
+    return message;
+  }
+
+  stored_message take_delayed(std::pair<log_time, message_number> key) {
+    auto message = std::as_const(delayed_).at(key);
+    delayed_.erase(key);
+    outside_.erase({message.what.to, message.id});
+    discount(message);
+    return message;
+  }
+
+  std::optional<stored_message> take_outside(const address& name, message_number id) {
+    const auto due = end_of_delay(name, id);
+    return due ? take_delayed({*due, id}) : take_aside(id);
+  }
+
+  // -- derived data -------------------------------------------------------------------------------
+
+  void index_first(turn_number turn, const stored_message& added) {
+    arrivals_.emplace(added.arrived, turn);
+    if (added.pauses())
+      pauses_.move(turn, std::nullopt, added.resumes);
+  }
+
+  void count(const stored_message& added, std::uint64_t place = 0) {
+    bytes_ += added.size();
+    if (!added.timer.empty())
+      require(timers_.try_emplace({added.what.to, added.timer}, timer{added.id, place}).second);
+  }
+
+  void discount(const stored_message& removed) {
+    bytes_ -= removed.size();
+    if (!removed.timer.empty())
+      timers_.erase({removed.what.to, removed.timer});
+  }
+
+  void count_outside(const stored_message& added, std::optional<log_time> due) {
+    count(added);
+    outside_.insert_or_assign({added.what.to, added.id}, due);
+  }
+
+  void count_aside(const aside_message& added) {
+    count_outside(added.message, std::nullopt);
+    bytes_ += added.reason.size();
     if (added.space > 0)
       need_space_.insert(added.message.id);
   }
 
+  bool records_arrivals_ = false;
   detail::rising_numbers numbers_; ///< for ids, turns and places
   cow_map<turn_number, stored_message> first_;
   cow_map<std::pair<address, std::uint64_t>, stored_message> later_; ///< by name and place
@@ -204,6 +354,11 @@ private:
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message
+  /// The messages outside their mailboxes: delayed until a time, or set aside.
+  cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
+  cow_map<timer_name, timer> timers_;
+  cow_set<std::pair<log_time, turn_number>> arrivals_;
+  deadline_index<turn_number> pauses_;
   cow_set<message_number> need_space_;
   std::uint64_t bytes_ = 0;
 };

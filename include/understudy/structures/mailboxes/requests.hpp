@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Defines the commands and queries of `mailboxes`. Replicas never decode a `payload`.
+/// Defines the requests that all versions of `mailboxes` have. Replicas never decode a `payload`.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -219,7 +219,7 @@ struct take {
   template <class Archive> void serialize(Archive& archive) { archive(host, seen, count); }
 };
 
-/// Records the one suspect message that a host runs. It is set aside if that host dies.
+/// Records a suspect message that a host runs. It is set aside if that host dies.
 struct begin {
   using reply = bool; ///< false: the attempt is outdated
   attempt of = {};
@@ -328,6 +328,11 @@ public:
   }
 
   [[nodiscard]] bool is_full() const { return items_ >= batch_max || bytes_ > bytes_max_; }
+
+  /// Returns true if an item may join a command. A large item goes alone, so only it can fail.
+  [[nodiscard]] bool admits(std::uint64_t size) const {
+    return items_ == 0 || (!is_full() && size <= batch_bytes_max);
+  }
 
 private:
   std::uint64_t bytes_max_;

@@ -4,22 +4,27 @@
 /// \file
 /// Sends the messages of one process to named actors, and reads their answers.
 ///
-/// One `send` is open at a time, and carries a batch. So the messages keep their order, even if a
-/// command fails. A message that may have been accepted is never sent again.
+/// Each `send` carries a batch, and a name is in only one open `send`. So its messages keep their
+/// order, even if a command fails. A message that may have been accepted is never sent again.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes/channel.hpp>
 
 #include <algorithm>
+#include <bitset>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::mail {
 
@@ -32,7 +37,8 @@ public:
   static constexpr std::uint64_t open_bytes_max = 64 << 20;
 
   /// `id` is random.
-  sender(call_driver& driver, holder_id id) : id_{id}, sending_{driver}, reading_{driver} {}
+  sender(call_driver& driver, holder_id id)
+      : id_{id}, sending_{driver, channel::pipelined}, reading_{driver} {}
 
   [[nodiscard]] ticket newest() const { return newest_; }
 
@@ -42,11 +48,14 @@ public:
   }
 
   void add(letter what, bool wants_answer, instant deadline, taker then) {
+    if (what.size() >= open_bytes_max)
+      return then(fail(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
     if (bytes_ >= open_bytes_max)
       return then(fail(errc::overloaded, "this process has 64 MiB of open messages"));
     ++newest_.value;
     bytes_ += what.size();
     deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
+    unsent_.insert(unsent_.end(), newest_);
     open_.emplace_hint(open_.end(), newest_,
                        request{std::move(what), wants_answer, deadline, std::move(then)});
   }
@@ -54,9 +63,9 @@ public:
   [[nodiscard]] instant step(instant now) {
     while (!deadlines_.empty() && deadlines_.begin()->first <= now)
       time_out(deadlines_.begin()->second);
-    if (sending_.is_free(now) && open_.upper_bound(sent_) != open_.end())
+    while (sending_.is_free(now) && !unsent_.empty() && !is_in_flight(open_.at(*unsent_.begin())))
       send_batch(now);
-    if (reading_.is_free(now) && !has_ended(settled_))
+    if (reading_.is_free(now) && awaited_ > 0)
       reading_.await(read_answers{id_, seen_}, read_limit,
                      [this](const auto& got, instant) { return on_answers(got); });
     return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
@@ -66,57 +75,91 @@ public:
 private:
   /// A node waits for its open queries before it shuts down.
   static constexpr interval read_limit = std::chrono::seconds{1};
+  /// Names with the same bucket count as one name.
+  static constexpr std::size_t buckets = 16'384;
 
   struct request {
     letter what;
     bool wants_answer = false;
     instant deadline;
     taker then;
+    bool is_awaited = false; ///< its `send` has ended
+    std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
+  };
+
+  /// An open `send`.
+  struct flight {
+    std::vector<ticket> requests;
+    std::bitset<buckets> names;
   };
 
   [[nodiscard]] static bool is_final(errc code) {
     return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped;
   }
 
-  void send_batch(instant now) {
-    send batch{id_, seen_};
-    auto space = sending_.space();
-    for (auto i = open_.upper_bound(sent_); i != open_.end() && !space.is_full(); ++i) {
-      const auto& [number, one] = *i;
-      batch.items.push_back({one.what, number, one.wants_answer});
-      batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
-      space.add(one.what.size());
-      sent_ = number;
-    }
-    sending_.submit(batch, batch.keep,
-                    [this, count = batch.items.size()](const auto& got, instant) {
-                      got ? on_sent(*got) : on_failure(got.error(), count);
-                    });
+  [[nodiscard]] bool is_in_flight(const request& one) const {
+    return std::ranges::any_of(flights_, [&](const flight& in) { return in.names[one.bucket]; });
   }
 
-  void on_sent(const send::reply& got) {
+  void send_batch(instant now) {
+    send batch{id_, seen_};
+    flight sent;
+    auto space = sending_.space();
+    for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
+      const auto& one = open_.at(*i);
+      if (!space.admits(one.what.size()) || is_in_flight(one))
+        break;
+      batch.items.push_back({one.what, *i, one.wants_answer});
+      batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
+      space.add(one.what.size());
+      sent.requests.push_back(*i);
+      sent.names.set(one.bucket);
+    }
+    const auto own = flights_.insert(flights_.end(), std::move(sent));
+    sending_.submit(batch, batch.keep, [this, own](const auto& got, instant) {
+      got ? on_sent(own->requests, *got) : on_failure(own->requests, got.error());
+      flights_.erase(own);
+    });
+  }
+
+  void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
     obstacle_.clear();
     for (const auto& one : got.refused)
       end(one);
-    end_range(std::exchange(settled_, sent_), bytes{}, false);
+    settle(sent, bytes{});
   }
 
-  void on_failure(const failure& why, std::size_t count) {
+  void on_failure(const std::vector<ticket>& sent, const failure& why) {
     if (contender::may_have_effect(why.code))
-      return end_range(std::exchange(settled_, sent_), fail(errc::outcome_unknown, why.detail),
-                       false);
-    if (is_final(why.code) && (why.code != errc::too_large || count == 1))
-      return end_range(std::exchange(settled_, sent_), tl::unexpected{why}, true);
-    obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
-    sent_ = settled_;
+      return settle(sent, fail(errc::outcome_unknown, why.detail));
+    const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
+    if (!gives_up)
+      obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
+    for (const auto number : sent) {
+      if (gives_up)
+        end(number, tl::unexpected{why});
+      else if (open_.contains(number))
+        unsent_.insert(number);
+    }
+  }
+
+  /// Ends the requests that need no answer, and begins to wait for the other answers.
+  void settle(const std::vector<ticket>& sent, const expected<bytes>& how) {
+    for (const auto number : sent) {
+      if (const auto one = open_.find(number); one != open_.end() && one->second.wants_answer) {
+        one->second.is_awaited = true;
+        ++awaited_;
+      } else {
+        end(number, how);
+      }
+    }
   }
 
   bool on_answers(const expected<read_answers::reply>& got) {
     if (!got) {
       if (is_final(got.error().code))
-        end_range({},
-                  fail(errc::outcome_unknown, "the answer cannot be read: " + got.error().detail),
-                  true);
+        end_awaited(
+            fail(errc::outcome_unknown, "the answer cannot be read: " + got.error().detail));
       return false;
     }
     seen_ = got->seen;
@@ -127,16 +170,15 @@ private:
 
   void time_out(ticket number) {
     const auto& to = open_.at(number).what.to;
-    end(number, number > sent_
+    end(number, unsent_.contains(number)
                     ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
                     : fail(errc::outcome_unknown,
                            to + " has not answered in time, but the message may still run"));
   }
 
-  /// Ends the requests after `after` and up to `settled_`.
-  void end_range(ticket after, const expected<bytes>& how, bool even_with_answer) {
-    for (auto i = open_.upper_bound(after); i != open_.end() && i->first <= settled_;)
-      if (const auto& [number, one] = *i++; even_with_answer || !one.wants_answer)
+  void end_awaited(const expected<bytes>& how) {
+    for (auto i = open_.begin(); i != open_.end();)
+      if (const auto& [number, one] = *i++; one.is_awaited)
         end(number, how);
   }
 
@@ -152,6 +194,8 @@ private:
     if (!ended)
       return;
     bytes_ -= ended.mapped().what.size();
+    awaited_ -= ended.mapped().is_awaited ? 1 : 0;
+    unsent_.erase(number);
     deadlines_.erase({ended.mapped().deadline, number});
     ended.mapped().then(std::move(how));
   }
@@ -161,8 +205,9 @@ private:
   channel reading_;
   std::map<ticket, request> open_;
   std::set<std::pair<instant, ticket>> deadlines_;
-  ticket settled_ = {}; ///< the last request whose `send` has ended
-  ticket sent_ = {};    ///< the last request in the open `send`, or `settled_`
+  std::set<ticket> unsent_;
+  std::list<flight> flights_;
+  std::size_t awaited_ = 0;
   ticket newest_ = {};
   std::uint64_t seen_ = 0;
   std::uint64_t bytes_ = 0;

@@ -51,6 +51,7 @@ public:
 
   [[nodiscard]] const cow_map<holder_id, host>& hosts() const { return hosts_; }
   [[nodiscard]] const slot& of(const address& name) const { return slots_[slot_of(name)]; }
+  [[nodiscard]] const slot& operator[](std::size_t position) const { return slots_[position]; }
 
   /// Returns a number that changes with the hosts and their slots. It is 0 before the first host.
   [[nodiscard]] std::uint64_t placement() const { return tokens_.last(); }
@@ -121,6 +122,17 @@ public:
   /// The slot of the attempt must have an owner.
   void set_trial(const attempt& trial) { hosts_.at(of(trial.name).owner).trial = trial; }
 
+  /// Makes all hosts read their slots and their work again.
+  void change_placement(const applied_at& at) { static_cast<void>(tokens_.draw(at)); }
+
+  /// Outdates all actors in the slot of a name, which must have an owner. Its trial stays open.
+  void replace_token(const address& name, const applied_at& at) {
+    auto& one = slots_[slot_of(name)];
+    const auto before = std::exchange(one.token, {tokens_.draw(at)});
+    if (auto& trial = hosts_.at(one.owner).trial; trial.token == before)
+      trial.token = one.token;
+  }
+
   template <class Archive> void save(Archive& archive) const { archive(tokens_, hosts_, slots_); }
 
   template <class Archive> void load(Archive& archive) {
@@ -161,7 +173,7 @@ private:
 
   /// Gives each free slot to the host with the fewest, under a new token.
   void place(const applied_at& at) {
-    static_cast<void>(tokens_.draw(at)); // changes `placement`
+    change_placement(at);
     auto all = count_slots();
     for (auto& one : slots_) {
       if (one.owner || all.empty())

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks each reply to a host for a sign that the host cannot continue under its lease.
+
+#include <understudy/structures/mailboxes/host_driver.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+/// Drops all replies once the host is lost.
+class host_calls final : public mail::call_driver {
+public:
+  host_calls(mail::host_driver& driver, bool is_on_node)
+      : driver_{driver}, is_on_node_{is_on_node} {}
+
+  [[nodiscard]] bool is_lost() const { return is_lost_; }
+  /// Returns the highest index of all replies.
+  [[nodiscard]] log_index index() const { return index_; }
+
+  void lose() { is_lost_ = true; }
+
+  void on_machine_stopped() {
+    if (!std::exchange(is_lost_, true))
+      driver_.on_unfit(errc::machine_stopped);
+  }
+
+  void call(request_body what, interval deadline, taker then) override {
+    driver_.call(std::move(what), deadline,
+                 [this, then = std::move(then)](const expected<reply>& got, instant now) {
+                   got ? on_index(got->index) : on_error(got.error().code);
+                   if (!is_lost_)
+                     then(got, now);
+                 });
+  }
+
+private:
+  /// A host on a client can survive a restore with its lease, but its actors then have states that
+  /// the cluster has lost.
+  void on_index(log_index index) {
+    if (index_.value != 0 && index - index_ >= mail::restore_gap)
+      lose();
+    index_ = std::max(index_, index);
+  }
+
+  /// Other hosts take over as soon as the node has stopped, even if its process continues.
+  void on_error(errc code) {
+    if (code == errc::machine_stopped)
+      on_machine_stopped();
+    else if (code == errc::stopped && is_on_node_)
+      lose();
+  }
+
+  mail::host_driver& driver_;
+  bool is_on_node_;
+  log_index index_ = {};
+  bool is_lost_ = false;
+};
+
+/// Converts the reply of a node that lacks `take_timed`.
+[[nodiscard]] inline mail::take_timed::reply as_timed(mail::take::reply got) {
+  mail::take_timed::reply timed{std::move(got.slots), {}, got.seen, got.has_more, got.version};
+  for (auto& one : got.first)
+    timed.first.push_back({std::move(one)});
+  return timed;
+}
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Defines the requests by which hosts use version 2 of `mailboxes`: timers, pauses and takeovers.
+
+#include <understudy/core/machine_version.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::mail {
+
+// Stored commands depend on these constants, so they never change.
+inline constexpr std::size_t trials_max = 100;   ///< open at one host
+inline constexpr std::size_t timers_max = 1'000; ///< of one name
+inline constexpr std::size_t timer_key_bytes_max = 256;
+inline constexpr std::size_t label_bytes_max = 256; ///< a longer label of a host is cut
+inline constexpr interval retry_pause_min = std::chrono::milliseconds{100};
+/// A restored log skips more indexes than this, and no lease lasts for as many entries.
+inline constexpr std::uint64_t restore_gap = std::uint64_t{1} << 32;
+
+// -- messages -------------------------------------------------------------------------------------
+
+/// The first message of a mailbox, with its history.
+struct timed_work : work {
+  interval age{0};             ///< time since it has entered its mailbox
+  std::uint32_t failures = 0;  ///< attempts that have failed
+  std::uint64_t deferrals = 0; ///< times that its handler has asked to get it again
+  bool is_stateless = false;   ///< the name has no state, even if its actor has loaded one
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
+  }
+};
+
+/// A `take` that also returns the contested slots, whose previous host has ended before its lease.
+struct take_timed : take {
+  static constexpr structure_version since{2};
+  static constexpr bool idle_ticks = false;
+  struct reply {
+    std::vector<share> slots = {};
+    std::vector<timed_work> first = {};
+    position seen = {};
+    bool has_more = false;
+    std::uint32_t version = 1;                 ///< of the kinds
+    std::uint32_t format = 1;                  ///< the version of `mailboxes` that is in use
+    std::vector<std::uint16_t> contested = {}; ///< positions in `slots`
+    template <class Archive> void serialize(Archive& archive) {
+      archive(slots, first, seen, has_more, version, format, contested);
+    }
+  };
+};
+
+/// Cancels the timer with this key, and sets a new timer if there is a body.
+struct timer_change {
+  std::string key = {};
+  std::optional<payload> body = {};
+  interval delay{0};
+  template <class Archive> void serialize(Archive& archive) { archive(key, body, delay); }
+};
+
+/// The next attempt after `ending::crashed`.
+struct retry_terms {
+  interval pause{0};
+  std::uint32_t attempts = attempts_max; ///< the message is set aside after so many failures
+  bool is_deferral = false;              ///< the handler has asked for it, so no attempt counts
+  template <class Archive> void serialize(Archive& archive) {
+    archive(pause, attempts, is_deferral);
+  }
+};
+
+struct timed_result : result {
+  std::vector<timer_change> timers = {}; ///< apply in their order, and after `erases`
+  retry_terms again = {};
+
+  /// Returns the bytes that the new timers count for.
+  [[nodiscard]] std::uint64_t timer_bytes() const {
+    std::uint64_t sum = 0;
+    for (const auto& one : timers)
+      sum += one.body ? item_bytes + of.name.size() + one.key.size() + one.body->data.size() : 0;
+    return sum;
+  }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<result&>(*this), timers, again);
+  }
+};
+
+/// A `finish` with timers and pauses.
+struct finish_timed {
+  static constexpr structure_version since{2};
+  using reply = finish::reply;
+  std::vector<timed_result> results = {};
+
+  [[nodiscard]] std::pair<finish, reply> as_older(const reply& got) const {
+    return {finish{{results.begin(), results.end()}}, got};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(results); }
+};
+
+// -- processes ------------------------------------------------------------------------------------
+
+/// The process of a host.
+struct host_origin {
+  member_id node = {};      ///< none: the host runs on a client
+  std::uint64_t start = 0;  ///< random, and equal for all hosts of one start of the node
+  std::string label = {};   ///< human-readable
+  bool keeps_lease = false; ///< only the host itself or its deadline ends the lease
+  template <class Archive> void serialize(Archive& archive) {
+    archive(node, start, label, keeps_lease);
+  }
+};
+
+/// Records the process of a host, which reads its work with `take_timed` from now on. Ends the
+/// hosts of earlier starts of its node, and all hosts on nodes from before a restore.
+struct introduce {
+  static constexpr structure_version since{2};
+  using reply = bool; ///< false: the lease has ended
+  fencing_token host = {};
+  host_origin origin = {};
+  template <class Archive> void serialize(Archive& archive) { archive(host, origin); }
+};
+
+/// Ends the hosts of a node after the event `process_ended`, but only once for each start.
+struct report_end {
+  static constexpr structure_version since{2};
+  using reply = std::uint64_t; ///< number of hosts that have ended
+  member_id node = {};
+  log_index through = {};     ///< a host that was introduced after this entry stays
+  member_id yields_to = {};   ///< the command has no effect if this node has a host
+  bool defers_trials = false; ///< suspect messages wait for the deadline of the old lease
+  template <class Archive> void serialize(Archive& archive) {
+    archive(node, through, yields_to, defers_trials);
+  }
+};
+
+} // namespace understudy::structures::mail

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Gives the hosts of `mailboxes` their work, and finds the message that has ended a host.
+///
+/// The first messages of a dead host are suspect. The next host records each of them as a trial
+/// before it runs. If that host dies too, its open trials are set aside.
+
+#include <understudy/core/refusal.hpp>
+#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/mail_store.hpp>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// Without `sees_contests`, the host gets a contested slot only at the end of the old lease.
+[[nodiscard]] inline mail::take_timed::reply find_work(const mail_store& in, const mail::take& q,
+                                                       bool sees_contests, log_time now) {
+  const auto host = in.slots.host_with(q.host);
+  mail::take_timed::reply found{.seen = q.seen, .version = in.version, .format = in.format};
+  if (q.seen.placement != in.slots.placement()) {
+    found.slots = in.slots.shares_of(host);
+    found.seen = {in.slots.placement()};
+    for (const auto& one : in.takeovers.contests()) {
+      found.contested.push_back(one.first);
+      if (!sees_contests)
+        found.slots[one.first] = {};
+    }
+  }
+  if (!host)
+    return found;
+  mail::batch_space space;
+  const auto& all = in.messages.first();
+  auto next = all.upper_bound(found.seen.turn);
+  for (; next != all.end() && !space.is_full() && found.first.size() < q.count; ++next) {
+    const auto& [turn, one] = *next;
+    const auto& name = one.what.to;
+    const auto& slot = in.slots.of(name);
+    const auto* contest = in.takeovers.contest_of(name);
+    const bool is_suspect = one.is_suspect || turn <= slot.suspect_through;
+    const bool waits = contest && (!sees_contests || (is_suspect && contest->defers_trials));
+    const bool is_due = slot.owner == host && !one.pauses() && !waits;
+    found.seen.turn = turn;
+    space.add(is_due ? one.what.size() : 0);
+    if (!is_due)
+      continue;
+    mail::work what{{name, slot.token, turn},
+                    one.id,
+                    one.what.body.data,
+                    static_cast<bool>(one.caller),
+                    is_suspect};
+    found.first.push_back({std::move(what), in.age_of(one.arrived, now), one.attempts,
+                           one.deferrals, !in.states.contains(name)});
+  }
+  found.has_more = next != all.end();
+  return found;
+}
+
+/// Returns the open trials of a host, oldest first.
+[[nodiscard]] inline std::vector<mail::attempt> open_trials(const mail_store& in, holder_id host) {
+  auto all = in.takeovers.of(host).earlier_trials;
+  all.push_back(in.slots.hosts().at(host).trial);
+  std::erase_if(all, [&](const mail::attempt& one) { return !in.is_open(one); });
+  return all;
+}
+
+/// The attempt must be open. In version 1 it replaces the host's previous trial.
+inline void begin_trial(mail_store& in, const mail::attempt& of) {
+  if (in.format >= 2) {
+    const auto host = in.slots.of(of.name).owner;
+    auto open = open_trials(in, host);
+    if (std::ranges::count(open, of.turn, &mail::attempt::turn) > 0)
+      return;
+    if (open.size() >= mail::trials_max)
+      refuse("the host has " + std::to_string(mail::trials_max) + " open trials");
+    in.takeovers.change(host).earlier_trials = std::move(open);
+  }
+  in.messages.mark_suspect(of.turn);
+  in.slots.set_trial(of);
+}
+
+/// The turns up to `suspect_through` in the host's slots may have ended it.
+inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspect_through,
+                        const applied_at& at) {
+  in.slots.remove(host, suspect_through, at);
+  in.takeovers.forget(host);
+}
+
+inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& at) {
+  if (in.format >= 2 && in.takeovers.precedes_restore(host, in.slots, at))
+    return remove_host(in, host, {}, at);
+  const auto newest = in.messages.newest_turn();
+  const auto trials = open_trials(in, host);
+  for (const auto& one : trials) {
+    std::string why = "two hosts have died with it";
+    if (const auto last = trials.back().turn; one.turn != last)
+      why += ", probably because of " + mail_store::label_of(in.messages.first().at(last));
+    in.set_aside(one.turn, why, at);
+  }
+  remove_host(in, host, newest, at);
+}
+
+/// Removes hosts before the deadlines of their leases.
+inline void take_over(mail_store& in, const std::vector<holder_id>& ended, bool defers_trials,
+                      const applied_at& at) {
+  for (const auto host : ended) {
+    in.takeovers.contest_slots_of(host, in.slots, defers_trials);
+    remove_dead_host(in, host, at);
+  }
+}
+
+} // namespace understudy::structures::detail

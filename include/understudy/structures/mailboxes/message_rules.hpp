@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Accepts the messages of `mailboxes`, and applies the results of their handlers.
+
+#include <understudy/structures/checks.hpp>
+#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/mail_store.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+[[nodiscard]] inline expected<void> check_payload(const mail_store& in, std::string_view what,
+                                                  const mail::payload& data,
+                                                  std::string_view limit_name,
+                                                  std::uint64_t limit) {
+  if (auto bad = check_size(what, data.data.size(), limit_name, limit))
+    return fail(errc::too_large, std::move(*bad));
+  if (data.version > in.version && !in.is_new())
+    return fail(errc::version_not_in_use,
+                std::string{what} + " needs version " + std::to_string(data.version)
+                    + " of the kinds: update all hosts, and submit raise_version");
+  return {};
+}
+
+[[nodiscard]] inline expected<void> check_letter(const mail_store& in, const mail::letter& what) {
+  if (auto bad
+      = check_range("the size of kind and name", what.to.size(), 1, mail::address_bytes_max))
+    return fail(errc::rejected, std::move(*bad));
+  if (auto bad = check_duration("delay", what.delay))
+    return fail(errc::rejected, std::move(*bad));
+  return check_payload(in, "a message", what.body, "message_bytes_max",
+                       in.limits.message_bytes_max);
+}
+
+[[nodiscard]] inline expected<void> check_timers(const mail_store& in,
+                                                 const mail::timed_result& r) {
+  if (r.timers.empty())
+    return {};
+  auto keys = r.erases ? std::set<std::string_view>{} : in.messages.timer_keys(r.of.name);
+  keys.erase(in.messages.first().at(r.of.turn).timer);
+  for (const auto& one : r.timers) {
+    if (auto bad
+        = check_range("the size of a timer's key", one.key.size(), 1, mail::timer_key_bytes_max))
+      return fail(errc::rejected, std::move(*bad));
+    if (!one.body)
+      keys.erase(one.key);
+    else if (auto good = check_letter(in, {r.of.name, *one.body, one.delay}); !good)
+      return good;
+    else
+      keys.insert(one.key);
+  }
+  if (auto bad = check_range("the number of the name's timers", keys.size(), 0, mail::timers_max))
+    return fail(errc::too_large, std::move(*bad));
+  return {};
+}
+
+[[nodiscard]] inline expected<void> check_result(const mail_store& in,
+                                                 const mail::timed_result& r) {
+  if (auto bad = check_growth("the handler's messages", 0, r.letters.size() + r.timers.size(),
+                              "letters_max", in.limits.letters_max))
+    return fail(errc::too_large, std::move(*bad));
+  for (const auto& one : r.letters)
+    if (auto good = check_letter(in, one); !good)
+      return good;
+  if (auto good = check_timers(in, r); !good)
+    return good;
+  if (auto good
+      = check_payload(in, "the reply", {r.reply}, "message_bytes_max", in.limits.message_bytes_max);
+      !good || !r.state)
+    return good;
+  const auto* before = in.states.find_value(r.of.name); // may shrink above a lowered limit
+  const bool grows = !before || r.state->data.size() > before->data.size();
+  return check_payload(in, "the state", *r.state, "state_bytes_max",
+                       grows ? in.limits.state_bytes_max : UINT64_MAX);
+}
+
+/// Takes a message from outside. Full mailboxes accept those of handlers, or two actors could
+/// block each other.
+inline expected<mail::message_number> accept_message(mail_store& in, mail::stored_message added,
+                                                     const applied_at& at) {
+  const auto& what = added.what;
+  if (auto good = check_letter(in, what); !good)
+    return tl::unexpected{std::move(good.error())};
+  if (in.messages.mailbox_of(what.to).size >= in.limits.mailbox_max)
+    return fail(errc::overloaded, "the mailbox of " + what.to + " is full: mailbox_max is "
+                                      + std::to_string(in.limits.mailbox_max));
+  if (auto bad
+      = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
+    return fail(errc::overloaded, std::move(*bad));
+  return in.messages.add(std::move(added), at);
+}
+
+inline void change_timers(mail_store& in, const mail::timed_result& r, const applied_at& at) {
+  if (r.erases)
+    in.messages.cancel_timers(r.of.name, at);
+  for (const auto& one : r.timers) {
+    in.messages.cancel_timer({r.of.name, one.key}, at);
+    if (one.body)
+      in.messages.add({.what = {r.of.name, *one.body, one.delay}, .timer = one.key}, at);
+  }
+}
+
+inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
+                                   const applied_at& at) {
+  if (const auto good = check_result(in, r); !good)
+    return in.set_aside(r.of.turn, good.error().detail, at);
+  const auto space = in.free_bytes();
+  const auto message = in.messages.consume(r.of.turn, at);
+  const auto& name = r.of.name;
+  const auto before = mail_store::size_of(name, in.states.find_value(name));
+  const auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
+  const auto freed = message.size() + before;
+  auto added = after + r.timer_bytes() + (message.caller ? mail::item_bytes + r.reply.size() : 0);
+  for (const auto& one : r.letters)
+    added += one.size();
+  if (added > freed && added - freed > space) {
+    in.messages.put_aside({message, "it waits for space below twice bytes_max", added - freed});
+    return mail::verdict::set_aside;
+  }
+  in.state_bytes = in.state_bytes - before + after;
+  if (r.erases)
+    in.states.erase(name);
+  else if (r.state)
+    in.states.insert_or_assign(name, *r.state);
+  in.answer(message, errc::none, r.reply, at);
+  for (const auto& one : r.letters)
+    in.messages.add({one}, at);
+  change_timers(in, r, at);
+  return mail::verdict::done;
+}
+
+inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r,
+                                  const applied_at& at) {
+  if (!in.is_open(r.of))
+    return mail::verdict::outdated;
+  if (r.how == mail::ending::handled)
+    return commit_result(in, r, at);
+  const auto turn = r.of.turn;
+  const std::string reason{r.reply.text().substr(0, mail::reason_bytes_max)};
+  if (r.how == mail::ending::refused) {
+    in.answer(in.messages.consume(turn, at), errc::rejected, bytes{reason}, at);
+    return mail::verdict::done;
+  }
+  if (r.how == mail::ending::too_large)
+    return in.set_aside(turn, reason, at);
+  const auto attempts = std::min(r.again.attempts, mail::stored_message::more_follows);
+  if (!r.again.is_deferral && in.messages.first().at(turn).attempts + 1 >= attempts)
+    return in.set_aside(turn, "its last attempt has failed: " + reason, at);
+  const auto least = r.again.is_deferral ? mail::retry_pause_min : interval{0};
+  in.messages.repeat(turn, r.again.is_deferral, std::clamp(r.again.pause, least, duration_max), at);
+  return mail::verdict::repeated;
+}
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides which hosts end before their leases, and records the slots that they may still use.
+///
+/// Such an end can be a false alarm. So the host's slots are contested until its lease would have
+/// ended. The table is empty in version 1 of `mailboxes`.
+
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/containers/cow_set.hpp>
+#include <understudy/structures/deadline_index.hpp>
+#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/slot_table.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+class takeover_table {
+public:
+  /// Extends a `slot_table::host`.
+  struct record {
+    log_index renewed = {};
+    log_index introduced = {}; ///< 0: the host knows only version 1, as far as the log shows
+    mail::host_origin origin = {};
+    std::vector<mail::attempt> earlier_trials = {}; ///< were open at its newest `begin`
+
+    [[nodiscard]] bool may_end_early() const { return origin.node && !origin.keeps_lease; }
+    template <class Archive> void serialize(Archive& archive) {
+      archive(renewed, introduced, origin, earlier_trials);
+    }
+  };
+
+  struct contest {
+    log_time until = {};
+    bool defers_trials = false;
+    template <class Archive> void serialize(Archive& archive) { archive(until, defers_trials); }
+  };
+
+  // -- hosts --------------------------------------------------------------------------------------
+
+  [[nodiscard]] const record& of(holder_id host) const {
+    static const record none;
+    const auto* found = records_.find_value(host);
+    return found ? *found : none;
+  }
+
+  [[nodiscard]] record& change(holder_id host) { return records_[host]; }
+  void forget(holder_id host) { records_.erase(host); }
+
+  /// Returns true if the log was restored after the last renewal of the host. A token is at least
+  /// the index of its `join`.
+  [[nodiscard]] bool precedes_restore(holder_id host, const mail::slot_table& slots,
+                                      const applied_at& at) const {
+    const log_index joined{slots.hosts().at(host).token.value};
+    return at.index - std::max(joined, of(host).renewed) >= mail::restore_gap;
+  }
+
+  /// Returns the hosts that the command ends. `host` has the command's token.
+  std::vector<holder_id> take(const mail::introduce& c, holder_id host,
+                              const mail::slot_table& slots, const applied_at& at) {
+    auto& own = change(host);
+    own.introduced = at.index;
+    own.origin = c.origin;
+    own.origin.label = c.origin.label.substr(0, mail::label_bytes_max);
+    std::vector<holder_id> ended;
+    for (const auto& [id, other] : slots.hosts()) {
+      const auto& its = of(id).origin;
+      const bool is_other_start = its.node == c.origin.node && its.start != c.origin.start;
+      if (other.token < c.host && of(id).may_end_early()
+          && (is_other_start || precedes_restore(id, slots, at)))
+        ended.push_back(id);
+    }
+    return ended;
+  }
+
+  /// Returns the hosts that the command ends.
+  std::vector<holder_id> take(const mail::report_end& c, const mail::slot_table& slots,
+                              const applied_at& at) {
+    std::vector<holder_id> ended;
+    for (const auto& host : slots.hosts()) {
+      const auto& one = of(host.first);
+      if (c.yields_to && one.origin.node == c.yields_to)
+        return {};
+      if (one.may_end_early() && one.origin.node == c.node && one.introduced <= c.through
+          && !was_reported(one.origin.start))
+        ended.push_back(host.first);
+    }
+    for (const auto id : ended)
+      reported_.emplace(at.index, of(id).origin.start);
+    while (reported_.size() > reported_max)
+      reported_.erase(reported_.begin());
+    return ended;
+  }
+
+  // -- slots --------------------------------------------------------------------------------------
+
+  [[nodiscard]] const cow_map<std::uint16_t, contest>& contests() const { return contests_; }
+
+  /// Returns null unless the slot of the name is contested.
+  [[nodiscard]] const contest* contest_of(const mail::address& name) const {
+    return contests_.empty()
+               ? nullptr
+               : contests_.find_value(static_cast<std::uint16_t>(mail::slot_of(name)));
+  }
+
+  /// Call it before the host is removed from `slots`.
+  void contest_slots_of(holder_id host, const mail::slot_table& slots, bool defers_trials) {
+    const auto deadline = slots.hosts().at(host).deadline;
+    for (std::size_t i = 0; i < mail::slot_count; ++i) {
+      if (slots[i].owner != host)
+        continue;
+      const auto slot = static_cast<std::uint16_t>(i);
+      auto& one = contests_[slot];
+      const auto until = std::max(one.until, deadline);
+      deadlines_.move(slot, one.until, until);
+      one = {until, one.defers_trials || defers_trials};
+    }
+  }
+
+  [[nodiscard]] std::optional<log_time> due() const { return deadlines_.due(); }
+
+  /// Ends the contest with the deadline `due()`.
+  void expire() {
+    const auto slot = deadlines_.earliest();
+    deadlines_.move(slot, due(), std::nullopt);
+    contests_.erase(slot);
+  }
+
+  template <class Archive> void save(Archive& archive) const {
+    archive(records_, reported_, contests_);
+  }
+
+  template <class Archive> void load(Archive& archive) {
+    *this = {};
+    archive(records_, reported_, contests_);
+    for (const auto& [slot, one] : contests()) {
+      if (slot >= mail::slot_count)
+        throw wire::malformed{"a contested slot does not exist"};
+      deadlines_.move(slot, std::nullopt, one.until);
+    }
+  }
+
+private:
+  /// Stored commands depend on this constant, so it never changes.
+  static constexpr std::size_t reported_max = 1'024;
+
+  [[nodiscard]] bool was_reported(std::uint64_t start) const {
+    return std::ranges::any_of(reported_, [&](const auto& one) { return one.second == start; });
+  }
+
+  cow_map<holder_id, record> records_;
+  cow_set<std::pair<log_index, std::uint64_t>> reported_; ///< the newest starts that a report ended
+  cow_map<std::uint16_t, contest> contests_;
+  deadline_index<std::uint16_t> deadlines_;
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/recovery/remains.hpp>
+#include <understudy/structures/mailboxes/host.hpp>
+
+#include <doctest/doctest.h>
+
+#include "structures/support/host_bench.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace mailboxes_host_test {
+
+using namespace structure_support;
+using namespace std::chrono_literals;
+using structures::mailboxes;
+
+struct hosting : host_bench {
+  /// Starts the host after the death of another host, which has had messages for these names.
+  void inherit(int names, std::uint32_t format) {
+    apply(mail::join{{2}, 1s});
+    for (int i = 0; i < names; ++i)
+      apply(mail::letter{"k/" + std::to_string(i)});
+    run(1s);
+    start_host(format);
+  }
+
+  void return_promise(const std::string& name) {
+    host->on_returned(actors.at(name)->open.value().of);
+    run();
+  }
+
+  void send(const std::string& name, const std::string& body) {
+    sender.add({name, {bytes{body}}}, false, time() + 1h, [this, name](const expected<bytes>& got) {
+      sent[name] = got ? errc::none : got.error().code;
+    });
+  }
+
+  const mail::timed_result crashes{{.how = mail::ending::crashed}};
+  std::map<std::string, errc> sent;
+};
+
+TEST_CASE_FIXTURE(hosting, "a trial begins once the previous handler has returned, up to 100") {
+  inherit(102, 2);
+  for (std::size_t i = 0; i < 100; ++i) {
+    REQUIRE(actors.size() == i + 1);
+    return_promise("k/" + std::to_string(i));
+  }
+  CHECK(actors.size() == 100);
+  end("k/7");
+  run();
+  CHECK(actors.size() == 101);
+}
+
+TEST_CASE_FIXTURE(hosting, "trials do not overlap in version 1, which records only one") {
+  inherit(2, 1);
+  return_promise("k/0");
+  CHECK_FALSE(runs("k/1"));
+  end("k/0");
+  run();
+  CHECK(runs("k/1"));
+}
+
+TEST_CASE_FIXTURE(hosting, "a trial waits for the verdict of a trial that has ended") {
+  inherit(2, 2);
+  delays = [](const command& what) {
+    return std::holds_alternative<mail::finish>(decode_command<mailboxes>(what.body).value());
+  };
+  host->on_returned(actors.at("k/0")->open.value().of);
+  end("k/0");
+  run();
+  CHECK_FALSE(runs("k/1"));
+  delays = [](const command&) { return false; };
+  run();
+  CHECK(runs("k/1"));
+}
+
+TEST_CASE_FIXTURE(hosting, "after a known end, only a name that is always on waits for the lease") {
+  use_version(2);
+  apply(mail::introduce{apply(mail::join{{2}, 10s}), {{2}, 2}});
+  terms.always_on = {"k/on"};
+  start_host();
+  next_error = errc::no_leader;
+  host->on_event({.what = node_event::kind::process_ended, .who = {2}, .leader = {1}}, time());
+  run();
+  run(10ms);
+  post("k/a");
+  post("k/on");
+  CHECK(runs("k/a"));
+  CHECK_FALSE(actors.contains("k/on"));
+  run(10s);
+  CHECK(runs("k/on"));
+}
+
+TEST_CASE_FIXTURE(hosting, "a surplus slot serves until none of its handlers runs") {
+  std::vector<std::string> names;
+  for (int i = 0; names.size() < 2; ++i)
+    if (const auto name = "k/" + std::to_string(i); mail::slot_of(name) == 255)
+      names.push_back(name);
+  start_host();
+  post(names[0]);
+  const auto other = apply(mail::join{{2}, 1h});
+  run();
+  run(20s);
+  post(names[1]);
+  post(names[1]);
+  for (const auto& name : names) {
+    REQUIRE(runs(name));
+    end(name);
+    run();
+  }
+  CHECK(machine.query(mail::take{other}).first.size() == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "failed attempts have pauses without an actor") {
+  SUBCASE("in version 1") {
+    start_host(1);
+  }
+  SUBCASE("in version 2") {
+    start_host(2);
+  }
+  post("k/a");
+  for (const auto pause : {1s, 5s}) {
+    end("k/a", crashes);
+    run();
+    run(pause - 1ms);
+    CHECK(actors.empty());
+    run(1ms);
+  }
+  end("k/a", crashes);
+  run();
+  CHECK(usage().set_aside == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "an error without a caller is counted, or is a failed attempt") {
+  terms.kinds["strict"] = {1, {}, true};
+  start_host();
+  for (const auto* name : {"k/a", "strict/a"}) {
+    post(name);
+    end(name, {{.how = mail::ending::refused}});
+    run();
+  }
+  CHECK(errors == 1);
+  CHECK(machine.query(mail::list_aside{}).items.at(0).to == "strict/a");
+}
+
+TEST_CASE_FIXTURE(hosting, "an idle actor does not outlive the erasure of its state") {
+  start_host();
+  post("k/a");
+  end("k/a", {{.state = mail::payload{}}});
+  run();
+  const auto before = actors.at("k/a")->start.number;
+  apply(mail::erase_names{"k", "a"});
+  post("k/a");
+  CHECK(actors.at("k/a")->start.number > before);
+}
+
+TEST_CASE_FIXTURE(hosting, "a host lets the messages of a missing kind wait, and logs that once") {
+  start_host();
+  post("other/a");
+  post("other/b");
+  CHECK(usage().waiting == 2);
+  CHECK(warnings == std::vector<std::string>{"it lacks the kind other, so those messages wait"});
+}
+
+TEST_CASE_FIXTURE(hosting, "a host serves beside a node that lacks take_timed") {
+  next_error = errc::undecodable;
+  start_host(1);
+  run(10ms);
+  post("k/a");
+  CHECK(runs("k/a"));
+}
+
+TEST_CASE_FIXTURE(hosting, "a host leaves only if a new actor gets no thread either") {
+  start_host();
+  post("k/a");
+  end("k/a");
+  post("k/a");
+  for (const auto wanted : {errc::none, errc::timed_out}) {
+    actors.at("k/a")->is_blocked = true;
+    run(30s);
+    CHECK(unfit == wanted);
+  }
+}
+
+TEST_CASE_FIXTURE(hosting, "a busy host ends at a stopped state machine, but not at a timeout") {
+  terms.active_max = 1;
+  start_host();
+  post("k/a");
+  end("k/a");
+  next_error = errc::timed_out;
+  post("k/a");
+  CHECK_FALSE(host->has_ended());
+  SUBCASE("in a reply") {
+    end("k/a");
+    next_error = errc::machine_stopped;
+    run();
+  }
+  SUBCASE("in an event") {
+    host->on_event({.what = node_event::kind::machine_failed}, time());
+  }
+  CHECK(host->has_ended());
+  CHECK(unfit == errc::machine_stopped);
+}
+
+TEST_CASE_FIXTURE(
+    hosting, "a host ends when the indexes jump, because a restore has lost its actors' states") {
+  constexpr auto jump = static_cast<std::uint64_t>(recovery_jump_min);
+  now.index = {jump};
+  start_host();
+  for (const auto skipped : {std::uint64_t{1'000'000}, jump}) {
+    now.index = now.index + skipped;
+    run();
+    CHECK(host->has_ended() == (skipped == jump));
+  }
+}
+
+TEST_CASE_FIXTURE(hosting, "in a batch only the oversized result is set aside") {
+  start_host();
+  for (const auto* name : {"k/a", "k/b", "k/c"})
+    post(name);
+  end("k/a");
+  end("k/b", {{.reply = bytes{std::string(std::size_t{70} << 20, 'x')}}});
+  end("k/c");
+  run();
+  CHECK(usage().waiting == 0);
+  CHECK(usage().set_aside == 1);
+  CHECK(oversized == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "in a batch only the oversized messages fail") {
+  send("a", "");
+  send("b", std::string(std::size_t{9} << 20, 'x'));
+  send("c", std::string(std::size_t{70} << 20, 'x'));
+  send("d", "");
+  run();
+  CHECK(sent
+        == decltype(sent){
+            {"a", errc::none}, {"b", errc::too_large}, {"c", errc::too_large}, {"d", errc::none}});
+  CHECK(oversized == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "a sender has several open commands, but a name keeps its order") {
+  for (const auto* name : {"k/a", "k/b", "k/a"}) {
+    send(name, std::to_string(calls.size()));
+    step();
+  }
+  CHECK(calls.size() == 2);
+  next_error = errc::overloaded;
+  run();
+  run(10ms);
+  start_host();
+  CHECK(usage().waiting == 3);
+  CHECK(actors.at("k/a")->open.value().body.text() == "0");
+}
+
+} // namespace mailboxes_host_test
