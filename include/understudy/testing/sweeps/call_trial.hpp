@@ -80,16 +80,16 @@ private:
   /// Loses the first attempts of `count` commands, until every second command has expired.
   void send_burst(std::size_t count) {
     loses_until_ = run_.now() + 2 * short_deadline;
-    std::vector<std::pair<ticket, errc>> wanted;
+    std::vector<std::pair<ticket, errc>> awaited;
     for (std::size_t i = 0; i < count; ++i)
       if (i % 2 == 1)
         bump({}, short_deadline);
       else if (random_.chance(0.1))
-        wanted.emplace_back(bump(oversized_ballast(random_), long_deadline), errc::too_large);
+        awaited.emplace_back(bump(oversized_ballast(random_), long_deadline), errc::too_large);
       else
-        wanted.emplace_back(bump({}, long_deadline), errc::none);
+        awaited.emplace_back(bump({}, long_deadline), errc::none);
     std::uint64_t newest = 0;
-    for (const auto& [id, code] : wanted) {
+    for (const auto& [id, code] : awaited) {
       const auto got = await(id);
       if (const auto seen = got ? errc::none : got.error().code; seen != code)
         run_.fail_run("L12",

@@ -71,11 +71,12 @@ public:
   /// Stops the random requests. `ask` still works.
   void stop() { stopped_ = true; }
 
-  /// Sends a command and a query to each of these nodes.
-  void ask(const std::vector<member_id>& nodes) {
+  /// Sends a command and a query to each of these nodes. `delay` extends their deadlines.
+  void ask(const std::vector<member_id>& nodes, interval delay = {}) {
     for (const auto id : nodes) {
       auto& c = add_caller();
       c.persists = true;
+      c.delay = delay;
       bump(c, id);
       count(c, id, consistency::linearizable);
     }
@@ -141,6 +142,7 @@ private:
     member_id client = {};
     bool persists = false; ///< retries when a node is overloaded or a command is refused
     bool is_lost = false;  ///< its cluster is lost, and some of its commands may be
+    interval delay{0};     ///< extends the default deadline
     tally_ledger ledger = {};
     log_index newest = {};     ///< highest index of the caller's commands
     std::uint64_t counted = 0; ///< reply to the command at `newest`
@@ -243,7 +245,7 @@ private:
     const bool mixes = plan_.mixes && !c.persists;
     if (mixes && random_.chance(0.03))
       what.ballast = detail::oversized_ballast(random_);
-    const auto deadline = mixes && random_.chance(0.3) ? soon(at) : instant{};
+    const auto deadline = mixes && random_.chance(0.3) ? soon(at) : deadline_of(c, at);
     const auto then = [this, &c, floor, at, turn = c.ledger.asked()](const expected<reply>& r) {
       auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
       if (const auto wrong = c.ledger.bumped(floor, count); wrong && !c.is_lost)
@@ -261,6 +263,11 @@ private:
       }
     };
     run_.call(at, command{.body = encode_command<tally>(what)}, then, deadline);
+  }
+
+  instant deadline_of(const caller& c, member_id at) {
+    const auto usual = plan_.options.forwarder.calls.deadline_default;
+    return c.delay == interval{0} ? instant{} : run_.clock_of(at) + usual + c.delay;
   }
 
   /// Returns a deadline that an election outlasts.
@@ -305,7 +312,7 @@ private:
                      .at_least = how == consistency::session ? c.newest : log_index{}};
     const bool local = how == consistency::local && !c.client;
     const auto before = local ? seen_at(c, at) : local_view{};
-    run_.call(at, what, [this, &c, floor, how, at, local, before](const expected<reply>& r) {
+    const auto then = [this, &c, floor, how, at, local, before](const expected<reply>& r) {
       if (!r) {
         refused(c, r.error());
         if (c.persists && r.error().code == errc::overloaded)
@@ -321,7 +328,8 @@ private:
       const auto seen = decode_reply<tally::count>(r->body).value_or(0);
       if (const auto wrong = c.ledger.counted(floor, seen); wrong && !c.is_lost)
         throw invariant_violated{"I7", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
-    });
+    };
+    run_.call(at, what, then, deadline_of(c, at));
   }
 
   /// Checks that a local read at `at` is no older than `before`, the view when it was sent.

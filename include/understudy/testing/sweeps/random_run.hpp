@@ -301,7 +301,8 @@ private:
       const auto zone = faults_.zones().split_at(random_.pick(in_force().voters));
       const auto evict_after = in_force().rules.evict_after();
       run_.partition({zone.inside, zone.outside});
-      load_.ask(zone.outside);
+      // A listener may try each lost source before it learns of the new leader.
+      load_.ask(zone.outside, plan_.options.puller.source_timeout * std::ssize(zone.inside));
       if (!wait_for([this] { return load_.unserved().empty(); }, std::chrono::minutes{1}))
         run_.fail_run("L9", load_.unserved() + ", after the loss of one zone");
       run_.run_for(random_.between(interval{0}, 3 * evict_after));
