@@ -188,7 +188,7 @@ TEST_CASE_FIXTURE(hosting, "a host leaves only if a new actor gets no thread eit
   }
 }
 
-TEST_CASE_FIXTURE(hosting, "a busy host ends at a stopped state machine, but not at a timeout") {
+TEST_CASE_FIXTURE(hosting, "a busy host ends only if the state machine of its own node stops") {
   terms.active_max = 1;
   start_host();
   post("k/a");
@@ -196,14 +196,11 @@ TEST_CASE_FIXTURE(hosting, "a busy host ends at a stopped state machine, but not
   next_error = errc::timed_out;
   post("k/a");
   CHECK_FALSE(host->has_ended());
-  SUBCASE("in a reply") {
-    end("k/a");
-    next_error = errc::machine_stopped;
-    run();
-  }
-  SUBCASE("in an event") {
-    host->on_event({.what = node_event::kind::machine_failed}, time());
-  }
+  end("k/a");
+  next_error = errc::machine_stopped; // of the leader
+  run();
+  CHECK_FALSE(host->has_ended());
+  host->on_event({.what = node_event::kind::machine_failed}, time());
   CHECK(host->has_ended());
   CHECK(unfit == errc::machine_stopped);
 }
@@ -257,6 +254,19 @@ TEST_CASE_FIXTURE(hosting, "a sender has several open commands, but a name keeps
   start_host();
   CHECK(usage().waiting == 3);
   CHECK(actors.at("k/a")->open.value().body.text() == "0");
+}
+
+TEST_CASE_FIXTURE(hosting, "a host ends if its query meets a stopped state machine") {
+  next_error = errc::machine_stopped;
+  start_host(1);
+  CHECK(unfit == errc::machine_stopped);
+}
+
+TEST_CASE_FIXTURE(hosting, "the sender of a message learns of a full disk at once") {
+  send("k/a", "");
+  next_error = errc::storage_full;
+  run();
+  CHECK(sent.at("k/a") == errc::storage_full);
 }
 
 } // namespace mailboxes_host_test

@@ -153,11 +153,13 @@ TEST_CASE_FIXTURE(office, "an erasure removes all data of one name, and answers 
   for (const auto& how : {stores, too_large, sets_timer})
     handle("k/a", how);
   handle("k/ab", stores);
-  apply(mail::send{{7}, 0, 5s, {{{"k/a"}, {1}, true}}});
+  apply(mail::send{{7}, 0, 5s, {{{"k/a"}, {1}, true}, {{"k/a"}, {2}, true}}});
   const auto running = work().at(0).of;
-  CHECK(apply_and_reload(mail::erase_names{"k", "a"}).messages == 3);
+  CHECK(apply_and_reload(mail::erase_names{"k", "a"}).messages == 4);
   CHECK(listed(mail::list_names{}) == "k/ab ");
   CHECK(ask(mail::read_answers{{7}}).answers.at(0).error == errc::rejected);
+  CHECK(ask(mail::read_answers{{7}}).answers.at(1).error
+        == errc::outcome_unknown); // it was running
   apply(mail::letter{"k/a"});
   CHECK(finish({running}) == verdict::outdated);
   CHECK(work().at(0).is_stateless);

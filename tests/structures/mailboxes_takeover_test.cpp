@@ -61,6 +61,18 @@ TEST_CASE_FIXTURE(takeover, "a trial that could lose the data waits for the old 
   CHECK(work().size() == 2);
 }
 
+TEST_CASE_FIXTURE(takeover, "the successor of a fatal trial waits too if it could lose the data") {
+  apply(mail::letter{"a"});
+  apply(mail::letter{"a"});
+  apply(mail::begin{work().at(0).of});
+  add_host({{2}, 2});
+  report({1}, true);
+  CHECK(usage().set_aside == 1);
+  CHECK(work().empty());
+  wait(lease);
+  CHECK(work().at(0).is_suspect);
+}
+
 TEST_CASE_FIXTURE(takeover, "a false alarm does not repeat for one start") {
   CHECK(report({1}) == 1);
   add_host({{1}, 1});

@@ -32,12 +32,14 @@ namespace detail {
 class host_admission {
 public:
   /// `result` has the code `none` if the host has joined. A service must be ready while `mailboxes`
-  /// is not in use yet, or the update that adds it could never complete.
+  /// is not in use yet, or the update that adds it could never complete. Full disks leave it ready
+  /// too.
   void on_join(const failure& result) {
     const std::lock_guard lock{mutex_};
     if (result.code == errc::rejected)
       obstacle_ = "the host of named actors is refused: " + result.detail;
-    else if (result.code == errc::none || contender::is_final(result.code))
+    else if (result.code == errc::none || result.code == errc::storage_full
+             || contender::is_final(result.code))
       obstacle_.clear();
   }
 

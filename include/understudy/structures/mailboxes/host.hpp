@@ -134,7 +134,8 @@ private:
     bool is_surplus = false;
     bool is_contested = false; ///< starts no name that is always on
     std::size_t names = 0;
-    std::size_t handlers = 0; ///< names in the phase `running`
+    std::size_t handlers = 0;           ///< names in the phase `running`
+    instant vacate_by = instant::max(); ///< the time at which its actors are killed
   };
 
   struct active_name {
@@ -341,17 +342,22 @@ private:
   }
 
   void close(slot& one, instant now) {
-    if (!std::exchange(one.closes, true) && one.names > 0)
-      vacate_by_ = now + terms_.stop_limit;
+    if (std::exchange(one.closes, true) || one.names == 0)
+      return;
+    one.vacate_by = now + terms_.stop_limit;
+    vacate_by_ = std::min(vacate_by_, one.vacate_by);
   }
 
   /// Kills the actors that still block a slot, and counts no attempt. They may be waiting for a
   /// name that is served again only after its move.
   void evict_actors(instant now) {
     vacate_by_ = instant::max();
+    for (const auto& one : slots_)
+      if (one.vacate_by > now)
+        vacate_by_ = std::min(vacate_by_, one.vacate_by);
     for (const auto in : {running, stopping}) {
       for (auto i = lists_[in].begin(); i != lists_[in].end();) {
-        if (const auto one = i++; one->home->closes) {
+        if (const auto one = i++; one->home->vacate_by <= now) {
           driver_.warn(one->name + " is killed after stop_limit, because it moves");
           one->actor = nullptr;
           proceed(one, now);
@@ -501,7 +507,10 @@ private:
       finishes_.submit(batch, terms_.lease,
                        std::bind_front(&host::on_verdicts, this, std::move(sent), format_));
     };
-    is_timed&& format_ >= 2 ? submit(finish_timed{}) : submit(finish{});
+    if (is_timed && format_ >= 2)
+      submit(finish_timed{});
+    else
+      submit(finish{});
   }
 
   /// `format` was in use when the command was sent.
@@ -525,8 +534,10 @@ private:
       one->has_state = !ended.erases && (one->has_state || ended.state);
     else if (got != verdict::repeated || !ended.again.is_deferral)
       one->actor = nullptr;
-    got == verdict::repeated&& format < 2 && !one->home->closes ? back_off(one, now)
-                                                                : proceed(one, now);
+    if (got == verdict::repeated && format < 2 && !one->home->closes)
+      back_off(one, now);
+    else
+      proceed(one, now);
   }
 
   void hand_over_slots(instant now) {
@@ -567,7 +578,7 @@ private:
   active_name* newest_trial_ = nullptr; ///< until its handler has returned
   std::size_t open_trials_ = 0;
   generation last_actor_ = {};
-  instant vacate_by_ = instant::max();
+  instant vacate_by_ = instant::max(); ///< the earliest time of all slots
   bool leaves_ = false;
 };
 

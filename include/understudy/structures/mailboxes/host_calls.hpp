@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace understudy::structures::detail {
 
@@ -29,9 +30,10 @@ public:
   }
 
   void call(request_body what, interval deadline, taker then) override {
+    const bool is_query = std::holds_alternative<query>(what);
     driver_.call(std::move(what), deadline,
-                 [this, then = std::move(then)](const expected<reply>& got, instant now) {
-                   got ? on_index(got->index) : on_error(got.error().code);
+                 [this, is_query, then = std::move(then)](const expected<reply>& got, instant now) {
+                   got ? on_index(got->index) : on_error(got.error().code, is_query);
                    if (!is_lost_)
                      then(got, now);
                  });
@@ -47,8 +49,9 @@ private:
   }
 
   /// Other hosts take over as soon as the node has stopped, even if its process continues.
-  void on_error(errc code) {
-    if (code == errc::machine_stopped)
+  /// Only a query shows the state machine of this node, because the leader answers commands.
+  void on_error(errc code, bool is_query) {
+    if (code == errc::machine_stopped && is_query)
       on_machine_stopped();
     else if (code == errc::stopped && is_on_node_)
       lose();

@@ -91,7 +91,10 @@ inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspec
   in.takeovers.forget(host);
 }
 
-inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& at) {
+/// With `defers_trials`, the successors of its trials are suspect too. They may be just as fatal,
+/// and must not run at once.
+inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& at,
+                             bool defers_trials = false) {
   if (in.format >= 2 && in.takeovers.precedes_restore(host, in.slots, at))
     return remove_host(in, host, {}, at);
   const auto newest = in.messages.newest_turn();
@@ -102,7 +105,7 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
       why += ", probably because of " + mail_store::label_of(in.messages.first().at(last));
     in.set_aside(one.turn, why, at);
   }
-  remove_host(in, host, newest, at);
+  remove_host(in, host, defers_trials ? in.messages.newest_turn() : newest, at);
 }
 
 /// Removes hosts before the deadlines of their leases.
@@ -110,7 +113,7 @@ inline void take_over(mail_store& in, const std::vector<holder_id>& ended, bool 
                       const applied_at& at) {
   for (const auto host : ended) {
     in.takeovers.contest_slots_of(host, in.slots, defers_trials);
-    remove_dead_host(in, host, at);
+    remove_dead_host(in, host, at, defers_trials);
   }
 }
 

@@ -111,9 +111,13 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
        name = next_name(in, target, *name)) {
     if (std::max(done.states, done.messages) >= mail::batch_max)
       return {done.states, done.messages, name};
+    const bool has_mail = in.messages.mailbox_of(*name).size > 0;
     if (const auto last = in.messages.take_last(*name, at)) {
       ++done.messages;
-      in.answer(*last, errc::rejected, bytes{*name + " was erased with its messages"}, at);
+      // The handler of a first message may have had an outside effect.
+      const bool was_first = has_mail && in.messages.mailbox_of(*name).size == 0;
+      in.answer(*last, was_first ? errc::outcome_unknown : errc::rejected,
+                bytes{*name + " was erased with its messages"}, at);
     }
     if (in.messages.next_name(*name) != name && erase_state(in, *name, at))
       ++done.states;

@@ -94,7 +94,8 @@ private:
   };
 
   [[nodiscard]] static bool is_final(errc code) {
-    return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped;
+    return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped
+           || code == errc::storage_full;
   }
 
   [[nodiscard]] bool is_in_flight(const request& one) const {
@@ -170,10 +171,11 @@ private:
 
   void time_out(ticket number) {
     const auto& to = open_.at(number).what.to;
-    end(number, unsent_.contains(number)
-                    ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
-                    : fail(errc::outcome_unknown,
-                           to + " has not answered in time, but the message may still run"));
+    end(number,
+        unsent_.contains(number)
+            ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
+            : fail(errc::outcome_unknown,
+                   to + " has not answered in time, but the message may still run" + obstacle_));
   }
 
   void end_awaited(const expected<bytes>& how) {
