@@ -107,7 +107,8 @@ private:
     }
     void warn(const std::string&) override {}
     void count_error(const mail::address&) override {}
-    void on_unfit(errc) override {}
+    /// A real host does not join again through a node whose state machine has stopped.
+    void on_unfit(errc) override { in_.leave(); }
 
   private:
     static char timed_tag() {
