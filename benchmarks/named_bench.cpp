@@ -6,6 +6,8 @@
 //   requests/N   `of_plain` is the ratio of the rates, with N outstanding calls over 1,000 names
 //   idle_hosts/N `of_alone` compares plain commands with those of a second cluster without hosts
 //   leave        the longest wait of 64 callers while a fourth node with a host leaves
+//   kill_follower, kill_leader
+//                the longest wait of 64 callers after SIGKILL to another of three durable nodes
 //   idle_names   the memory of a million names beyond their states, and what still runs for them
 
 #include <understudy/named.hpp>
@@ -19,9 +21,11 @@
 #include "figures.hpp"
 #include "guarded.hpp"
 #include "remote_followers.hpp"
+#include "scratch_directory.hpp"
 #include <malloc.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
@@ -55,7 +59,7 @@ struct tally {
 };
 
 struct numbers : understudy::as_member<1, counters<>, 2> {};
-struct entities : understudy::as_member<2, mailboxes> {};
+struct entities : understudy::as_member<2, mailboxes, 2> {};
 struct service : understudy::combined<service, numbers, entities> {};
 
 } // namespace named_bench
@@ -80,8 +84,9 @@ void host_forever(const service_node& node) {
 
 struct followers {
   remote_follower<service>::application beside = nullptr;
-  remote_follower<service> second{tcp_node("second", {}), beside};
-  remote_follower<service> third{tcp_node("third", {}), beside};
+  std::array<std::string, 3> directories = {}; ///< of the leader and of both followers
+  remote_follower<service> second{tcp_node("second", directories[1]), beside};
+  remote_follower<service> third{tcp_node("third", directories[2]), beside};
 };
 
 struct sharing_config : understudy::networked_config {
@@ -90,7 +95,7 @@ struct sharing_config : understudy::networked_config {
 
 struct leader {
   leader() = default;
-  explicit leader(followers& others) {
+  explicit leader(followers& others) : directory{others.directories[0]} {
     others.second.enter(node);
     others.third.enter(node);
     checked(node.wait_until(
@@ -98,10 +103,15 @@ struct leader {
   }
   ~leader() { node.stop(); }
 
+  std::string directory;
   sharing_config config;
   caf::actor_system system{config};
-  service_node node = checked(understudy::spawn_node<service>(
-      system, {.name = "first", .found = true, .network = understudy::over_tcp({}), .log = {}}));
+  service_node node = [this] {
+    auto options = tcp_node("first", directory);
+    options.found = true;
+    options.log = {};
+    return checked(understudy::spawn_node<service>(system, options));
+  }();
 };
 
 /// Keeps `count` calls open for half a second. `call(name, then)` leads to `then(reply)`.
@@ -213,6 +223,29 @@ void leave(benchmark::State& state) {
   state.counters["max_ms"] = std::ranges::max(longest).count();
 }
 
+template <bool Leads> void kill_node(benchmark::State& state) {
+  std::vector<milliseconds> longest;
+  for (auto round : state) {
+    const scratch_directory disk{disk_to_measure()};
+    followers others{host_forever, {disk.make("first"), disk.make("second"), disk.make("third")}};
+    leader own{others};
+    const auto host = host_on(own.node);
+    const named_client names{own.system, own.node.member<entities>()};
+    for (const auto& one : own.node.status().members)
+      if (Leads && one.name == "second")
+        checked(own.node.transfer_leadership(one.id).get());
+    for (int i = 0; i < 3; ++i) // spreads the actors
+      static_cast<void>(named_round(names, 64));
+    auto load = std::async(std::launch::async, [&] { return named_round(names, 64); });
+    load.wait_for(100ms);
+    others.second.kill();
+    longest.emplace_back(std::ranges::max(load.get().waits));
+    state.SetIterationTime(seconds{longest.back()}.count());
+  }
+  state.counters["p50_ms"] = median(longest).count();
+  state.counters["max_ms"] = std::ranges::max(longest).count();
+}
+
 /// Measures a copy of the node's data, because the node's own memory includes its log.
 void idle_names(benchmark::State& state) {
   constexpr int count = 1'000'000;
@@ -250,6 +283,8 @@ void in_rounds(benchmark::internal::Benchmark* of) {
 BENCHMARK_CAPTURE(named_actors, requests, requests)->Arg(1)->Arg(1'024)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_hosts, idle_hosts)->Arg(1)->Arg(1'024)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, leave, leave)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, kill_follower, kill_node<false>)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, kill_leader, kill_node<true>)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
 
 } // namespace named_bench

@@ -59,9 +59,11 @@ public:
   remote_follower(const remote_follower&) = delete;
   remote_follower& operator=(const remote_follower&) = delete;
   ~remote_follower() {
-    ::kill(process_, SIGKILL);
+    kill();
     ::waitpid(process_, nullptr, 0);
   }
+
+  void kill() const { ::kill(process_, SIGKILL); }
 
   void enter(const understudy::contact& seed) {
     const std::string text = std::to_string(seed.id.value) + ' ' + seed.address;
