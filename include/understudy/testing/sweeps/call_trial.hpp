@@ -50,9 +50,12 @@ public:
     if (is_client)
       wait_in_vain();
     const auto& o = run_.options();
-    const auto rule = run_.net().drop([this](member_id from, member_id, const peer_message& what) {
-      return from == caller_ && what.is<requests>() && loses(*what.as<requests>());
-    });
+    const auto rule
+        = run_.net().drop([this](member_id from, member_id to, const peer_message& what) {
+            if (to == caller_ && what.is<answers>())
+              note_excuses(*what.as<answers>());
+            return from == caller_ && what.is<requests>() && loses(*what.as<requests>());
+          });
     send_burst(
         std::min<std::size_t>({burst_max, o.rules.session_window, o.forwarder.calls.calls_max / 2,
                                is_client ? o.client.window : burst_max}));
@@ -91,12 +94,23 @@ private:
     std::uint64_t newest = 0;
     for (const auto& [id, code] : awaited) {
       const auto got = await(id);
-      if (const auto seen = got ? errc::none : got.error().code; seen != code)
+      const auto seen = got ? errc::none : got.error().code;
+      if (seen != code && !(seen == errc::not_applied && has_lost_session_))
         run_.fail_run("L12",
                       "a command among others has ended with " + std::string{to_string(seen)});
       const auto turn = got ? decode_reply<tally::bump>(got->body).value_or(0) : 0;
       if (got && turn <= std::exchange(newest, turn))
         run_.fail_run("I25", "a command has overtaken its predecessor across a gap");
+    }
+  }
+
+  /// With the smallest limits, a leader is too slow for the burst, or the session has expired.
+  void note_excuses(const answers& got) {
+    for (const auto& one : got.batch) {
+      const auto code = one.result ? errc::none : one.result.error().code;
+      has_lost_session_ = has_lost_session_ || code == errc::session_unknown;
+      if (code == errc::overloaded || code == errc::outcome_unknown)
+        attempts_.clear();
     }
   }
 
@@ -129,6 +143,7 @@ private:
   random_stream random_;
   member_id caller_;
   instant loses_until_;
+  bool has_lost_session_ = false;
   std::map<std::pair<session_id, request_number>, int> attempts_;
 };
 
