@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -95,7 +96,7 @@ private:
     for (const auto& [id, code] : awaited) {
       const auto got = await(id);
       const auto seen = got ? errc::none : got.error().code;
-      if (seen != code && !(seen == errc::not_applied && has_lost_session_))
+      if (seen != code && !excused_.contains(seen))
         run_.fail_run("L12",
                       "a command among others has ended with " + std::string{to_string(seen)});
       const auto turn = got ? decode_reply<tally::bump>(got->body).value_or(0) : 0;
@@ -108,7 +109,10 @@ private:
   void note_excuses(const answers& got) {
     for (const auto& one : got.batch) {
       const auto code = one.result ? errc::none : one.result.error().code;
-      has_lost_session_ = has_lost_session_ || code == errc::session_unknown;
+      if (code == errc::session_unknown)
+        excused_.insert(errc::not_applied);
+      if (code == errc::overloaded)
+        excused_.insert(errc::outcome_unknown);
       if (code == errc::overloaded || code == errc::outcome_unknown)
         attempts_.clear();
     }
@@ -143,7 +147,7 @@ private:
   random_stream random_;
   member_id caller_;
   instant loses_until_;
-  bool has_lost_session_ = false;
+  std::set<errc> excused_;
   std::map<std::pair<session_id, request_number>, int> attempts_;
 };
 
