@@ -32,7 +32,8 @@ foreach(benchmark IN LISTS benchmarks)
   else()
     understudy_program(${name} understudy::pure)
   endif()
-  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+  target_include_directories(${name} PRIVATE
+    "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/tools/programs")
   target_link_libraries(${name} PRIVATE benchmark::benchmark benchmark::benchmark_main)
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release") # after understudy_program, to override its launcher
     set_target_properties(${name} PROPERTIES

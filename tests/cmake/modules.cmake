@@ -64,7 +64,7 @@ set_tests_properties(forwarding.exactly_once membership.evicting storage.bit_fli
 # tests/examples/ has the parts of the programs that need no running node, and the code on which the
 # demo's verdict depends. tests/node_program/ has the parts that need running nodes.
 if(UNDERSTUDY_CAF)
-  include("${PROJECT_SOURCE_DIR}/examples/node/node_code.cmake")
+  include("${PROJECT_SOURCE_DIR}/tools/programs/node/node_code.cmake")
   understudy_module(examples node_code)
   understudy_module(node_program node_code)
   understudy_with_examples(test_node_program)

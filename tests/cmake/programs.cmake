@@ -43,9 +43,10 @@ function(understudy_tests program library)
   endforeach()
 endfunction()
 
-# understudy_with_examples(<program>) lets tests include the headers of examples/, and the manual.
+# understudy_with_examples(<program>) lets tests include the headers of our programs, and the manual.
 function(understudy_with_examples program)
-  target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+  target_include_directories(${program} PRIVATE
+    "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/tools/programs")
   target_link_libraries(${program} PRIVATE understudy::compiled_http
     understudy::httplib CLI11::CLI11)
   target_compile_definitions(${program} PRIVATE "UNDERSTUDY_DOCS=\"${PROJECT_SOURCE_DIR}/docs\"")

@@ -57,7 +57,7 @@ list(TRANSFORM lives PREPEND processes.)
 set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free processors
 
 # An update of a cluster that begins with table version 1.
-add_executable(node_1 "${PROJECT_SOURCE_DIR}/examples/node.cpp")
+add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)
 target_link_libraries(node_1 PRIVATE understudy::compiled_service CLI11::CLI11)
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)

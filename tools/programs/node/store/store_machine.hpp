@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The state machine of `examples/node.cpp`: the table, job queues and rate limits.
+/// The state machine of `tools/programs/node.cpp`: the table, job queues and rate limits.
 
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/limiter.hpp>
