@@ -1,5 +1,11 @@
 # Tests what the headers include.
 
+# The headers that any number of files may include.
+set(understudy_inline_headers ${understudy_pure_headers} ${understudy_caf_headers})
+list(FILTER understudy_inline_headers EXCLUDE REGEX "^understudy/engine")
+set(understudy_every_header "${CMAKE_CURRENT_BINARY_DIR}/odr/every_header.hpp")
+understudy_include_all("${understudy_every_header}" ${understudy_inline_headers})
+
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
 # It takes minutes, so only `tools/test release` builds it.
 function(understudy_headers_alone target library)
@@ -39,6 +45,7 @@ if(UNDERSTUDY_CAF)
   add_library(understudy_caf_hidden OBJECT "${stubs}/pure_headers.cpp")
   target_include_directories(understudy_caf_hidden BEFORE PRIVATE "${stubs}")
   target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
+  target_compile_definitions(understudy_caf_hidden PRIVATE UNDERSTUDY_COMPILED)
   target_compile_options(understudy_caf_hidden PRIVATE -E) # preprocessing finds these errors
 endif()
 

@@ -18,19 +18,17 @@ endfunction()
 set(long_runs testing/linearizability_test.cpp testing/seeds_test.cpp)
 understudy_tests(test_long_runs understudy_checked_headers ${long_runs})
 target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
-understudy_module(storage understudy_checked_headers)
-foreach(program IN ITEMS test_long_runs test_storage)
-  target_compile_options(${program} PRIVATE ${understudy_optimization})
-endforeach()
+target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
 
 understudy_module(testing understudy_compiled_testing ${long_runs})
 add_dependencies(test_testing test_long_runs)
-understudy_module(structures understudy_compiled_testing)
 
 foreach(row IN LISTS understudy_rooms)
   cmake_path(GET row STEM module)
   if(understudy_${row}_kind MATCHES "caf|service")
     understudy_module(${module} understudy_compiled)
+  elseif(module MATCHES "^(${understudy_simulated_modules}|protocol)$")
+    understudy_module(${module} understudy_compiled_testing)
   else()
     understudy_module(${module} understudy_compiled_pure)
   endif()
@@ -52,6 +50,9 @@ if(TARGET test_transport)
   set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES
     PROCESSORS 2 COST 100)
 endif()
+
+# Long tests start first, so that no processor is idle at the end.
+set_tests_properties(testing.seeds storage.bit_flip storage.crash_matrix PROPERTIES COST 50)
 
 # In these long tests, ASan's copies of stack frames would take up to half of the time. The other
 # tests of their modules still detect a use after return.

@@ -43,7 +43,7 @@ function(understudy_tests program library)
   endforeach()
 endfunction()
 
-# understudy_with_examples(<program>) lets tests include the headers of our programs, and the manual.
+# understudy_with_examples(<program>) lets tests include the parts of programs, and the manual.
 function(understudy_with_examples program)
   target_include_directories(${program} PRIVATE
     "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/tools/programs")

@@ -81,7 +81,7 @@ function check_include(    target, other) {
     complain(FNR, "the room " room " does without CAF")
   if (target !~ /^understudy\//)
     return
-  if (room == "api" && target ~ /_engine\.hpp$/)
+  if (room ~ /^(api$|engine)/ && target ~ /_engine\.hpp$/)
     return
   other = target
   sub(/^understudy\//, "", other)

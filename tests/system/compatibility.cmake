@@ -46,3 +46,10 @@ foreach(file IN LISTS current released)
   endif()
   list(APPEND built ${hash})
 endforeach()
+
+# This program compiles the engine with its own code. It includes every header, so that the test odr
+# finds definitions that lack `inline`.
+understudy_released(header_only "${tests}/compatibility/first_release/smallest_cluster.cpp"
+  understudy::understudy)
+target_compile_options(header_only PRIVATE "-include${understudy_every_header}")
+understudy_system_test(compatibility.odr 120 "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)

@@ -45,12 +45,17 @@ endmacro()
 
 include(UnderstudySharedCode)
 
+# The simulator has an optimized copy of these modules, which also serves their tests.
+set(understudy_simulated_modules
+  "forwarding|listener|membership|parts|raft|recovery|replica|status|storage|structures|timing")
+
 # Each library of the engine holds the code of its headers, for the tests of these headers.
 foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing understudy_compiled)
   if(TARGET ${_engine})
     target_link_libraries(${_engine} PRIVATE $<BUILD_INTERFACE:understudy_dev>)
     get_target_property(_headers ${_engine} UNDERSTUDY_HEADERS)
-    list(FILTER _headers EXCLUDE REGEX "_engine[.]hpp$")
+    list(FILTER _headers EXCLUDE REGEX "_engine[.]hpp$|^understudy/engine")
+    list(FILTER _headers EXCLUDE REGEX "^understudy/(${understudy_simulated_modules}|view)[/.]")
     understudy_share_code(${_engine} ${_headers})
   endif()
 endforeach()

@@ -15,6 +15,7 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/bytes_pool.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 
 #include <iterator>
 #include <utility>
@@ -116,6 +117,21 @@ template <class M, class... Qs>
 /// Returns the handler for a `member_request`.
 [[nodiscard]] UNDERSTUDY_SEAM caf::message_handler member_handler(request_taker& to);
 
+template <class M> [[nodiscard]] caf::message_handler request_handlers(request_taker& to) {
+  return command_handlers<M>(to, typename M::commands{})
+      .or_else(query_handlers<M>(to, typename queries_of<M>::type{}));
+}
+
+/// With CAF 1.x the application chooses the ids of its messages, so the engine cannot know them.
+template <class M>
+inline constexpr bool has_compiled_messages = is_compiled<M> && !UNDERSTUDY_CAF_1;
+
+/// The `request_handlers` and the `request_reader` of a structure, if `has_compiled_messages`.
+template <class M> struct message_code {
+  [[nodiscard]] static caf::message_handler handlers(request_taker& to);
+  static bool read(caf::mailbox_element& message, member_request& to);
+};
+
 template <class... Signatures> struct signatures {
   using actor = caf::typed_actor<Signatures...>;
 };
@@ -141,16 +157,14 @@ using machine_actor = typename decltype(detail::machine_signatures(
 
 /// Returns handlers for the commands and queries of `M`, which hand them to `to`.
 template <state_machine M> [[nodiscard]] caf::message_handler machine_handlers(request_taker& to) {
-  if constexpr (detail::are_messages<decltype(detail::requests_and_replies<M>())>) {
-    auto own = detail::command_handlers<M>(to, typename M::commands{})
-                   .or_else(detail::query_handlers<M>(to, typename detail::queries_of<M>::type{}));
-    if constexpr (combined_machine<M>)
-      return detail::member_handler(to).or_else(own);
-    else
-      return own;
-  } else {
+  if constexpr (!detail::are_messages<decltype(detail::requests_and_replies<M>())>)
     return {};
-  }
+  else if constexpr (detail::has_compiled_messages<M>)
+    return detail::message_code<M>::handlers(to);
+  else if constexpr (combined_machine<M>)
+    return detail::member_handler(to).or_else(detail::request_handlers<M>(to));
+  else
+    return detail::request_handlers<M>(to);
 }
 
 /// Checks and CAF handlers for the commands and queries of one state machine type.

@@ -58,15 +58,21 @@ bool read_request_as(caf::mailbox_element& message, member_request& to) {
   return true;
 }
 
-/// The `request_reader` for the commands and queries of `M`.
-template <class M> bool read_request(caf::mailbox_element& message, member_request& to) {
+template <class M> bool read_any_request(caf::mailbox_element& message, member_request& to) {
   const auto read = [&]<template <class...> class List, class... Rs>(List<Rs...>) {
     return (read_request_as<M, Rs>(message, to) || ...);
   };
-  if constexpr (are_messages<decltype(requests_and_replies<M>())>)
-    return read(typename M::commands{}) || read(typename queries_of<M>::type{});
-  else
+  return read(typename M::commands{}) || read(typename queries_of<M>::type{});
+}
+
+/// The `request_reader` for the commands and queries of `M`.
+template <class M> bool read_request(caf::mailbox_element& message, member_request& to) {
+  if constexpr (!are_messages<decltype(requests_and_replies<M>())>)
     return false;
+  else if constexpr (has_compiled_messages<M>)
+    return message_code<M>::read(message, to);
+  else
+    return read_any_request<M>(message, to);
 }
 
 } // namespace understudy::detail

@@ -42,20 +42,6 @@ template <class T, class Begin> [[nodiscard]] auto as_deferred(executor on, Begi
       on ? std::make_shared<const executor>(std::move(on)) : nullptr, std::move(adapted)};
 }
 
-/// Implements `lease_order::send` for a lock.
-template <class Locks, class Key>
-void send_lock_call(const lock_request<Key>& request, const lease_call& call,
-                    const lease_link& own) {
-  const auto take = [own](const auto& got) {
-    if (got)
-      own.take_result(as_lease_reply(got->value, got->receipt.index));
-    else
-      own.take_result(tl::unexpected{got.error()});
-  };
-  send_command<Locks>(request, call,
-                      [&](const auto& what) { own.call<Locks>(what, call.deadline, take); });
-}
-
 /// The part of an order that ends the application's wait with a `Result`.
 template <class Result> class waiting_order : public lease_order {
 public:
@@ -78,6 +64,19 @@ private:
   result_taker<Result> then_;
 };
 
+/// Begins the wait for a request. The state machine checks the other fields of the request.
+template <class Order>
+void begin_order(lease_handler& at, const typename Order::request& what,
+                 const std::stop_token& stop, result_taker<typename Order::result> then) {
+  auto order = std::make_shared<Order>(what, std::move(then));
+  const contender_terms terms = order->terms();
+  if (auto bad = first_of(
+          {check_duration("lease", terms.lease, std::chrono::milliseconds{1}), order->check()}))
+    order->fail_wait({errc::rejected, std::move(*bad)});
+  else
+    begin_wait(at, std::move(order), terms, stop);
+}
+
 /// The calls of a `lock_client` or a `queue_client`.
 ///
 /// An `Order` derives from `waiting_order<Order::result>`, and is made from an
@@ -93,32 +92,19 @@ public:
   [[nodiscard]] auto future(const typename Order::request& what,
                             const std::stop_token& stop) const {
     return as_future<typename Order::result>(
-        [&](auto then) { this->template begin<Order>(what, stop, std::move(then)); });
+        [&](auto then) { begin_order<Order>(*handler_, what, stop, std::move(then)); });
   }
 
   template <class Order>
   [[nodiscard]] auto deferred(executor on, const typename Order::request& what,
                               const std::stop_token& stop) const {
     return as_deferred<typename Order::result>(
-        std::move(on), [calls = *this, what, stop](auto then) {
-          calls.template begin<Order>(what, stop, std::move(then));
+        std::move(on), [handler = handler_, what, stop](auto then) {
+          begin_order<Order>(*handler, what, stop, std::move(then));
         });
   }
 
 private:
-  /// The state machine checks the other fields of the request.
-  template <class Order>
-  void begin(const typename Order::request& what, const std::stop_token& stop,
-             result_taker<typename Order::result> then) const {
-    auto order = std::make_shared<Order>(what, std::move(then));
-    const contender_terms terms = order->terms();
-    if (auto bad = first_of(
-            {check_duration("lease", terms.lease, std::chrono::milliseconds{1}), order->check()}))
-      order->fail_wait({errc::rejected, std::move(*bad)});
-    else
-      begin_wait(*handler_, std::move(order), terms, stop);
-  }
-
   caf::actor_system* system_;
   std::shared_ptr<lease_handler> handler_;
 };

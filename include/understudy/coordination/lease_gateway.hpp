@@ -101,4 +101,8 @@ private:
   std::uint64_t last_ = 0;
 };
 
+template <class... Orders> [[nodiscard]] caf::actor spawn_gateway(const lease_calls& calls) {
+  return calls.system().spawn<lease_gateway<Orders...>>(calls);
+}
+
 } // namespace understudy::structures::detail

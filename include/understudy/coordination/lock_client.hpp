@@ -14,6 +14,7 @@
 #include <understudy/coordination/held_lock.hpp>
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/coordination/lease_gateway.hpp>
+#include <understudy/coordination/lock_calls.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
 
@@ -94,8 +95,7 @@ public:
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
   [[nodiscard]] actor_type spawn_actor() const {
-    using gateway = detail::lease_gateway<order>;
-    return caf::actor_cast<actor_type>(calls_.system().template spawn<gateway>(calls_));
+    return caf::actor_cast<actor_type>(detail::spawn_gateway<order>(calls_));
   }
 
 private:
@@ -103,3 +103,14 @@ private:
 };
 
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+namespace understudy::structures::detail {
+
+UNDERSTUDY_DECLARE_INSTANCE(begin_order<lock_order<std::string>>);
+#if !UNDERSTUDY_CAF_1 // see `has_compiled_messages`
+UNDERSTUDY_DECLARE_INSTANCE(spawn_gateway<lock_order<std::string>>);
+#endif
+
+} // namespace understudy::structures::detail
+#endif

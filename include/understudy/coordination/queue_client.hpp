@@ -92,8 +92,8 @@ public:
 
   /// Starts an actor that takes requests. It cancels the waits of a sender that ends.
   [[nodiscard]] gateway_type spawn_actor() const {
-    using gateway = detail::lease_gateway<plain_order, work_order, batch_order>;
-    return caf::actor_cast<gateway_type>(calls_.system().template spawn<gateway>(calls_));
+    return caf::actor_cast<gateway_type>(
+        detail::spawn_gateway<plain_order, work_order, batch_order>(calls_));
   }
 
 private:
@@ -101,3 +101,21 @@ private:
 };
 
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+namespace understudy::structures::detail {
+
+using text_job_order = job_order<queue<>, job_request<>, queue<>::job>;
+using text_work_order = job_order<queue<>, work_request<>, held_job<>>;
+using text_batch_order = job_order<queue<>, batch_request<>, job_batch<>>;
+
+UNDERSTUDY_DECLARE_INSTANCE(add_granted<queue<>>);
+UNDERSTUDY_DECLARE_INSTANCE(begin_order<text_job_order>);
+UNDERSTUDY_DECLARE_INSTANCE(begin_order<text_work_order>);
+UNDERSTUDY_DECLARE_INSTANCE(begin_order<text_batch_order>);
+#if !UNDERSTUDY_CAF_1 // see `has_compiled_messages`
+UNDERSTUDY_DECLARE_INSTANCE(spawn_gateway<text_job_order, text_work_order, text_batch_order>);
+#endif
+
+} // namespace understudy::structures::detail
+#endif

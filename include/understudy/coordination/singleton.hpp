@@ -12,6 +12,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/coordination/lease_calls.hpp>
+#include <understudy/coordination/lock_calls.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>

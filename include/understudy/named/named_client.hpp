@@ -16,6 +16,7 @@
 #include <exception>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -34,6 +35,11 @@ sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 /// See `mail::sender::add`. `then` runs in the sender's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then);
+
+/// Passes the stored state of a name to `then`, or none for a new name.
+UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::address& name,
+                                const read_options& how, interval timeout,
+                                result_taker<std::optional<mail::payload>> then);
 
 /// A message of an actor for a name.
 struct encoded_message {
@@ -168,13 +174,11 @@ private:
 
   template <class K>
   [[nodiscard]] auto reading(std::string_view name, const read_options& how) const {
-    return [from = from_, what = mail::read_states{{mail::address_of<K>(name)}}, how,
-            limit = timeout_](auto then) {
-      from.async({})
-          .query(what, how, limit)
-          .then([then](const expected<mail::read_states::reply>& got) {
-            then(got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()});
-          });
+    return [from = from_, address = mail::address_of<K>(name), how, limit = timeout_](auto then) {
+      detail::read_state(from, address, how, limit,
+                         [then](const expected<std::optional<mail::payload>>& got) {
+                           then(got ? mail::decode_state<K>(*got) : tl::unexpected{got.error()});
+                         });
     };
   }
 

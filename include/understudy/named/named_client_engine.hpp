@@ -97,6 +97,16 @@ UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& sys
   });
 }
 
+UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::address& name,
+                                const read_options& how, interval timeout,
+                                result_taker<std::optional<mail::payload>> then) {
+  from.async({})
+      .query(mail::read_states{{name}}, how, timeout)
+      .then([then = std::move(then)](const expected<mail::read_states::reply>& got) {
+        then(got.map([](const mail::read_states::reply& found) { return found.states.front(); }));
+      });
+}
+
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then) {
   if (!what)

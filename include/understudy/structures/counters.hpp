@@ -14,6 +14,7 @@
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
@@ -203,6 +204,14 @@ public:
 
   template <class Archive> void serialize(Archive& archive) { archive(table_); }
 
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  counters();
+  counters(const counters&);
+  counters(counters&&) noexcept;
+  counters& operator=(const counters&);
+  counters& operator=(counters&&) noexcept;
+  ~counters();
+
 private:
   struct number {
     std::int64_t value = 0;
@@ -297,4 +306,16 @@ private:
   detail::key_table<Key, number> table_;
 };
 
+template <class Key> counters<Key>::counters() = default;
+template <class Key> counters<Key>::counters(const counters&) = default;
+template <class Key> counters<Key>::counters(counters&&) noexcept = default;
+template <class Key> counters<Key>& counters<Key>::operator=(const counters&) = default;
+template <class Key> counters<Key>& counters<Key>::operator=(counters&&) noexcept = default;
+template <class Key> counters<Key>::~counters() = default;
+
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+extern template class understudy::structures::counters<>;
+UNDERSTUDY_COMPILED_MACHINE(understudy::structures::counters<>);
+#endif

@@ -13,6 +13,7 @@
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_table.hpp>
@@ -139,6 +140,14 @@ public:
 
   template <class Archive> void serialize(Archive& archive) { archive(table_); }
 
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  limiter();
+  limiter(const limiter&);
+  limiter(limiter&&) noexcept;
+  limiter& operator=(const limiter&);
+  limiter& operator=(limiter&&) noexcept;
+  ~limiter();
+
 private:
   /// The deadline of a row is the time at which its bucket is full.
   struct stored {
@@ -174,4 +183,16 @@ private:
   bool stores_rates_ = false;
 };
 
+template <class Key> limiter<Key>::limiter() = default;
+template <class Key> limiter<Key>::limiter(const limiter&) = default;
+template <class Key> limiter<Key>::limiter(limiter&&) noexcept = default;
+template <class Key> limiter<Key>& limiter<Key>::operator=(const limiter&) = default;
+template <class Key> limiter<Key>& limiter<Key>::operator=(limiter&&) noexcept = default;
+template <class Key> limiter<Key>::~limiter() = default;
+
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+extern template class understudy::structures::limiter<>;
+UNDERSTUDY_COMPILED_MACHINE(understudy::structures::limiter<>);
+#endif

@@ -13,6 +13,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease.hpp>
 #include <understudy/structures/lease_table.hpp>
@@ -266,6 +267,14 @@ public:
 
   template <class Archive> void serialize(Archive& archive) { archive(limits_, leases_); }
 
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  locks();
+  locks(const locks&);
+  locks(locks&&) noexcept;
+  locks& operator=(const locks&);
+  locks& operator=(locks&&) noexcept;
+  ~locks();
+
 private:
   struct lock_terms {
     std::uint32_t permits = 0; ///< equal in all leases of a lock
@@ -307,4 +316,16 @@ private:
   table leases_;
 };
 
+template <class Key> locks<Key>::locks() = default;
+template <class Key> locks<Key>::locks(const locks&) = default;
+template <class Key> locks<Key>::locks(locks&&) noexcept = default;
+template <class Key> locks<Key>& locks<Key>::operator=(const locks&) = default;
+template <class Key> locks<Key>& locks<Key>::operator=(locks&&) noexcept = default;
+template <class Key> locks<Key>::~locks() = default;
+
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+extern template class understudy::structures::locks<>;
+UNDERSTUDY_COMPILED_MACHINE(understudy::structures::locks<>);
+#endif

@@ -14,6 +14,7 @@
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
@@ -307,6 +308,14 @@ public:
 
   template <class Archive> void serialize(Archive& archive) { archive(table_); }
 
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  map();
+  map(const map&);
+  map(map&&) noexcept;
+  map& operator=(const map&);
+  map& operator=(map&&) noexcept;
+  ~map();
+
 private:
   struct stored {
     Value value = {};
@@ -414,4 +423,17 @@ private:
   detail::key_table<Key, stored> table_;
 };
 
+template <class Key, class Value> map<Key, Value>::map() = default;
+template <class Key, class Value> map<Key, Value>::map(const map&) = default;
+template <class Key, class Value> map<Key, Value>::map(map&&) noexcept = default;
+template <class Key, class Value> map<Key, Value>& map<Key, Value>::operator=(const map&) = default;
+template <class Key, class Value>
+map<Key, Value>& map<Key, Value>::operator=(map&&) noexcept = default;
+template <class Key, class Value> map<Key, Value>::~map() = default;
+
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+extern template class understudy::structures::map<std::string, std::string>;
+UNDERSTUDY_COMPILED_MACHINE(understudy::structures::map<std::string, std::string>);
+#endif

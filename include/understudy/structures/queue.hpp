@@ -16,6 +16,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/job_board.hpp>
 #include <understudy/structures/lease.hpp>
@@ -437,6 +438,14 @@ public:
     archive(limits_, all_.jobs, all_.workers);
   }
 
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  queue();
+  queue(const queue&);
+  queue(queue&&) noexcept;
+  queue& operator=(const queue&);
+  queue& operator=(queue&&) noexcept;
+  ~queue();
+
 private:
   using board = detail::job_board<Key, Payload>;
   static_assert(base::batch_jobs_max <= board::hands_max);
@@ -587,4 +596,18 @@ private:
   board all_;
 };
 
+template <class Payload, class Key> queue<Payload, Key>::queue() = default;
+template <class Payload, class Key> queue<Payload, Key>::queue(const queue&) = default;
+template <class Payload, class Key> queue<Payload, Key>::queue(queue&&) noexcept = default;
+template <class Payload, class Key>
+queue<Payload, Key>& queue<Payload, Key>::operator=(const queue&) = default;
+template <class Payload, class Key>
+queue<Payload, Key>& queue<Payload, Key>::operator=(queue&&) noexcept = default;
+template <class Payload, class Key> queue<Payload, Key>::~queue() = default;
+
 } // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+extern template class understudy::structures::queue<>;
+UNDERSTUDY_COMPILED_MACHINE(understudy::structures::queue<>);
+#endif

@@ -33,6 +33,7 @@ namespace understudy::detail {
 template <class M> struct combination {
   using tags = typename M::combined_tags;
   template <class Tag> using versions = member_versions<M, Tag>;
+  template <class Tag> using code = machine_code<typename Tag::machine>;
 
   static_assert(explain_combined<M>(tags{}, typename M::commands{}));
 
@@ -93,13 +94,14 @@ template <class M> struct combination {
     if (part.member == wire::whole_machine)
       return check_in_list<M>(part.body);
     return route<void>(part.member, errc::version_not_in_use,
-                       [&]<class Tag>(Tag) { return check_for<Tag, void>(part.body); });
+                       [&]<class Tag>(Tag) { return check_for<Tag>(part.body, code<Tag>::check); });
   }
 
   template <class C> [[nodiscard]] static expected<void> check_as(const bytes& command) {
     const auto body = wire::split_address(command).body;
     if constexpr (is_member_command<C, M>)
-      return check_for<typename C::tag, decltype(C::request)>(body);
+      return check_for<typename C::tag>(
+          body, check_in_list<typename C::tag::machine, decltype(C::request)>);
     else
       return check_in_list<M, C>(body);
   }
@@ -126,8 +128,8 @@ template <class M> struct combination {
     }
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
       return require<Tag>(1, version).and_then([&] {
-        return apply_command(machine.template member<Tag>(), part.body, at,
-                             versions<Tag>::in(version), pool);
+        return code<Tag>::apply(machine.template member<Tag>(), part.body, at,
+                                versions<Tag>::in(version), pool);
       });
     });
   }
@@ -139,8 +141,8 @@ template <class M> struct combination {
       return answer_in_list(machine, part.body, at, version);
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
       return require<Tag>(1, version).and_then([&] {
-        return answer_in_list(machine.template member<Tag>(), part.body, at,
-                              versions<Tag>::in(version));
+        return code<Tag>::answer(machine.template member<Tag>(), part.body, at,
+                                 versions<Tag>::in(version));
       });
     });
   }
@@ -185,9 +187,11 @@ template <class M> struct combination {
   }
 
 private:
-  template <class Tag, class C> [[nodiscard]] static expected<void> check_for(const bytes& body) {
+  template <class Tag>
+  [[nodiscard]] static expected<void> check_for(const bytes& body,
+                                                expected<void> (&own_check)(const bytes&)) {
     using machine = typename Tag::machine;
-    if (auto good = check_in_list<machine, C>(body); !good)
+    if (auto good = own_check(body); !good)
       return good;
     return require<Tag>(since_in_list<machine>(body), version_of<M>);
   }

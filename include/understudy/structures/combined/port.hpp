@@ -35,12 +35,13 @@ template <state_machine M>
 class typed_machine<M> final : public machine_port {
   using members = detail::combination<M>;
   template <class Tag> using versions = detail::member_versions<M, Tag>;
+  template <class Tag> using code = detail::machine_code<typename Tag::machine>;
 
 public:
   explicit typed_machine(M machine) : machine_{std::move(machine)} {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
       if (Tag::first_version > 1)
-        detail::use_version_in(machine_.template member<Tag>(), Tag::first_version);
+        code<Tag>::use_version(machine_.template member<Tag>(), Tag::first_version);
     });
   }
 
@@ -71,7 +72,7 @@ public:
   [[nodiscard]] std::optional<log_time> due() const override {
     std::optional<log_time> earliest;
     members::for_each_in(version_, [&]<class Tag>(Tag) {
-      const auto next = detail::due_in(machine_.template member<Tag>());
+      const auto next = code<Tag>::due(machine_.template member<Tag>());
       if (next && (!earliest || *next < *earliest))
         earliest = next;
     });
@@ -82,7 +83,7 @@ public:
   /// deadlines of another.
   [[nodiscard]] std::optional<bytes> expire(const applied_at& at) override {
     return results_of([&]<class Tag>(Tag) {
-      return detail::expire_in(machine_.template member<Tag>(), at, fields<Tag>());
+      return code<Tag>::expire(machine_.template member<Tag>(), at, fields<Tag>());
     });
   }
 
@@ -90,7 +91,7 @@ public:
                                                   const applied_at& at) override {
     return results_of([&]<class Tag>(Tag) {
       const auto used = fields<Tag>();
-      auto results = detail::end_sessions_in(machine_.template member<Tag>(), ended, at, used);
+      auto results = code<Tag>::end_sessions(machine_.template member<Tag>(), ended, at, used);
       if (used.used < kind_of<typename Tag::machine>().sessions_since)
         results.reset(); // builds without the member's `end_session` have no results
       return results;
@@ -100,14 +101,14 @@ public:
   [[nodiscard]] bool needs_ticks() const override {
     bool any = false;
     members::for_each_in(version_, [&]<class Tag>(Tag) {
-      any = any || detail::needs_ticks_in(machine_.template member<Tag>());
+      any = any || code<Tag>::needs_ticks(machine_.template member<Tag>());
     });
     return any;
   }
 
   void measure(std::vector<resource_usage>& to) const override {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
-      detail::measure_in(machine_.template member<Tag>(), {to, detail::tag_name<Tag>()});
+      code<Tag>::measure(machine_.template member<Tag>(), {to, detail::tag_name<Tag>()});
     });
   }
 
@@ -115,15 +116,14 @@ public:
     const auto before = std::exchange(version_, version);
     members::for_each_in(version, [&]<class Tag>(Tag) {
       if (const auto own = versions<Tag>::in(version); own > 1 && own != versions<Tag>::in(before))
-        detail::use_version_in(machine_.template member<Tag>(), own);
+        code<Tag>::use_version(machine_.template member<Tag>(), own);
     });
   }
 
   void save(wire::output_archive& to) const override {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
       write_number(to, Tag::number);
-      to.select(fields<Tag>());
-      to(machine_.template member<Tag>());
+      code<Tag>::save(machine_.template member<Tag>(), to, fields<Tag>());
     });
   }
 
@@ -135,8 +135,7 @@ public:
       if (number != Tag::number)
         throw wire::malformed{detail::member_text<Tag>()
                               + " is missing: a new member needs adds_member in `versions`"};
-      from.select(fields<Tag>());
-      from(machine_.template member<Tag>());
+      code<Tag>::load(machine_.template member<Tag>(), from, fields<Tag>());
     });
   }
 
@@ -146,7 +145,7 @@ public:
     std::vector<std::pair<std::uint16_t, std::function<void(wire::output_archive&)>>> frozen;
     members::for_each_in(version_, [&]<class Tag>(Tag) {
       frozen.emplace_back(Tag::number,
-                          detail::freeze_in(machine_.template member<Tag>(), fields<Tag>()));
+                          code<Tag>::freeze(machine_.template member<Tag>(), fields<Tag>()));
     });
     return [frozen = std::move(frozen)](wire::output_archive& to) {
       for (const auto& [number, write] : frozen) {

@@ -17,6 +17,7 @@
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/version_table.hpp>
 #include <understudy/wire/members.hpp>
@@ -69,7 +70,7 @@ public:
   /// Returns a member's reply to a query, at the time of the command.
   template <member_tag_of<M> Tag, query_of<typename Tag::machine> Q>
   [[nodiscard]] typename Q::reply query(const Q& what) const {
-    return detail::ask_of(member<Tag>(), what, {at_.index, at_.stamp});
+    return detail::ask_decoded(member<Tag>(), what, {at_.index, at_.stamp});
   }
 
   /// Applies a command to a member, and returns its reply. The member's `check` and `apply` may
@@ -117,7 +118,7 @@ private:
     require<Tag>(since_in<machine>(body));
     if (const auto good = detail::check_as<machine, C>(body); !good)
       refuse(good.error().detail);
-    auto reply = detail::apply_to(machine_.template member<Tag>(), what, at_);
+    auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
     steps_.push_back({Tag::number, std::move(body), wire::encode_layered(reply, fields)});
     return reply;

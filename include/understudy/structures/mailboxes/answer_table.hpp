@@ -16,7 +16,7 @@
 
 namespace understudy::structures::mail {
 
-class answer_table {
+template <class = void> class lazy_answer_table {
 public:
   [[nodiscard]] std::uint64_t total_bytes() const {
     return bytes_ + item_bytes * (callers_.size() + answers_.size());
@@ -88,5 +88,7 @@ private:
   deadline_index<holder_id> deadlines_;
   std::uint64_t bytes_ = 0; ///< of the bodies
 };
+
+using answer_table = lazy_answer_table<>;
 
 } // namespace understudy::structures::mail

@@ -3,6 +3,9 @@
 
 /// \file
 /// Holds the tables of `mailboxes`, with the operations that its rules share.
+///
+/// The store and its tables are templates only so that the compiler instantiates their functions on
+/// use. Otherwise each file with named actors would take twice as long to read its headers.
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/structures/mailboxes/answer_table.hpp>
@@ -18,7 +21,7 @@
 
 namespace understudy::structures::detail {
 
-struct mail_store {
+template <class = void> struct lazy_mail_store {
   std::uint32_t format = 1;  ///< the version of `mailboxes` that is in use
   std::uint32_t version = 1; ///< of the kinds
   mail::limits limits;
@@ -101,5 +104,7 @@ struct mail_store {
     }
   }
 };
+
+using mail_store = lazy_mail_store<>;
 
 } // namespace understudy::structures::detail

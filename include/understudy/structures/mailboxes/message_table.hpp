@@ -22,7 +22,7 @@
 
 namespace understudy::structures::mail {
 
-class message_table {
+template <class = void> class lazy_message_table {
 public:
   struct mailbox {
     turn_number turn = {}; ///< of the first message
@@ -362,5 +362,7 @@ private:
   cow_set<message_number> need_space_;
   std::uint64_t bytes_ = 0;
 };
+
+using message_table = lazy_message_table<>;
 
 } // namespace understudy::structures::mail

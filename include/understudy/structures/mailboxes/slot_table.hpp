@@ -27,7 +27,7 @@ namespace understudy::structures::mail {
   return digest_of(std::as_bytes(std::span{name})) % slot_count;
 }
 
-class slot_table {
+template <class = void> class lazy_slot_table {
 public:
   struct host {
     fencing_token token = {};
@@ -190,5 +190,7 @@ private:
   std::array<slot, slot_count> slots_ = {};
   deadline_index<holder_id> deadlines_;
 };
+
+using slot_table = lazy_slot_table<>;
 
 } // namespace understudy::structures::mail

@@ -22,7 +22,7 @@
 
 namespace understudy::structures::detail {
 
-class takeover_table {
+template <class = void> class lazy_takeover_table {
 public:
   /// Extends a `slot_table::host`.
   struct record {
@@ -160,5 +160,7 @@ private:
   cow_map<std::uint16_t, contest> contests_;
   deadline_index<std::uint16_t> deadlines_;
 };
+
+using takeover_table = lazy_takeover_table<>;
 
 } // namespace understudy::structures::detail

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Defines the commands, queries and deadlines of `mailboxes`.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/structures/checks.hpp>
+#include <understudy/structures/mailboxes.hpp>
+#include <understudy/structures/mailboxes/host_rules.hpp>
+#include <understudy/structures/mailboxes/message_rules.hpp>
+#include <understudy/structures/mailboxes/name_rules.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures {
+
+UNDERSTUDY_SEAM mailboxes::mailboxes() = default;
+UNDERSTUDY_SEAM mailboxes::mailboxes(const mailboxes&) = default;
+UNDERSTUDY_SEAM mailboxes::mailboxes(mailboxes&&) noexcept = default;
+UNDERSTUDY_SEAM mailboxes& mailboxes::operator=(const mailboxes&) = default;
+UNDERSTUDY_SEAM mailboxes& mailboxes::operator=(mailboxes&&) noexcept = default;
+UNDERSTUDY_SEAM mailboxes::~mailboxes() = default;
+
+UNDERSTUDY_SEAM void mailboxes::require_version_2() const {
+  if (all_.format < 2)
+    refuse("the command needs version 2 of mailboxes");
+}
+
+UNDERSTUDY_SEAM void mailboxes::note_renewal(holder_id host, const applied_at& at) {
+  if (all_.format < 2)
+    return;
+  all_.takeovers.change(host).renewed = at.index;
+  all_.first_renewal = all_.first_renewal.value_or(at.stamp);
+  all_.last_renewal = at.stamp;
+}
+
+template <class Result>
+mail::finish::reply mailboxes::apply_results(const std::vector<Result>& results,
+                                             const applied_at& at) {
+  mail::finish::reply reply;
+  for (const auto& one : results) {
+    reply.verdicts.push_back(detail::apply_result(all_, {one}, at));
+    all_.messages.offer_space(all_.free_bytes(), at);
+  }
+  return reply;
+}
+
+UNDERSTUDY_SEAM void mailboxes::use_version(std::uint32_t version) {
+  all_.use_format(version);
+}
+
+UNDERSTUDY_SEAM mail::message_number mailboxes::apply(const mail::letter& c, const applied_at& at) {
+  const auto id = detail::accept_message(all_, {c}, at);
+  if (!id)
+    refuse(id.error().detail);
+  return *id;
+}
+
+UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send& c, const applied_at& at) {
+  detail::refuse_if(detail::check_holder("caller", c.caller));
+  detail::refuse_if(detail::check_duration("keep", c.keep));
+  all_.answers.drop_seen(c.caller, c.seen);
+  mail::send::reply reply;
+  bool expects = false;
+  for (const auto& [what, request, wants_answer] : c.items) {
+    if (const auto id
+        = detail::accept_message(all_, {what, wants_answer ? c.caller : holder_id{}, request}, at);
+        !id)
+      reply.refused.push_back({request, id.error().code, bytes{id.error().detail}});
+    else
+      expects = expects || wants_answer;
+  }
+  if (expects)
+    all_.answers.expect(c.caller, at.stamp + c.keep);
+  return reply;
+}
+
+UNDERSTUDY_SEAM mail::read_answers::reply mailboxes::query(const mail::read_answers& q) const {
+  return all_.answers.read(q);
+}
+
+UNDERSTUDY_SEAM mail::read_states::reply mailboxes::query(const mail::read_states& q) const {
+  mail::read_states::reply found;
+  mail::batch_space space;
+  for (auto name = q.names.begin(); name != q.names.end() && !space.is_full(); ++name) {
+    const auto* state = all_.states.find_value(*name);
+    found.states.push_back(state ? std::optional{*state} : std::nullopt);
+    space.add(detail::mail_store::size_of(*name, state));
+  }
+  return found;
+}
+
+UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applied_at& at) {
+  detail::refuse_if(detail::check_holder("host", c.host));
+  if (const auto token = apply(mail::renew{c.host, c.lease}, at); token.value != 0)
+    return token;
+  if (c.version < all_.version)
+    refuse("the host knows version " + std::to_string(c.version) + " of the kinds, but version "
+           + std::to_string(all_.version) + " is in use");
+  if (all_.slots.hosts().size() >= mail::slot_count)
+    refuse("there are already " + std::to_string(mail::slot_count) + " hosts");
+  if (all_.is_new())
+    all_.version = c.version;
+  note_renewal(c.host, at);
+  return all_.slots.add(c, at);
+}
+
+UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::renew& c, const applied_at& at) {
+  detail::refuse_if(detail::check_duration("lease", c.lease, std::chrono::milliseconds{1}));
+  const auto token = all_.slots.extend(c.host, at.stamp + c.lease);
+  if (token.value != 0) {
+    note_renewal(c.host, at);
+    all_.messages.offer_space(all_.free_bytes(), at);
+  }
+  return token;
+}
+
+UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::leave& c, const applied_at& at) {
+  detail::remove_host(all_, c.host, {}, at);
+  return {};
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::hand_over& c, const applied_at& at) {
+  return all_.slots.take_back(c, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::introduce& c, const applied_at& at) {
+  require_version_2();
+  const auto host = all_.slots.host_with(c.host);
+  if (!host)
+    return false;
+  detail::take_over(all_, all_.takeovers.take(c, host, all_.slots, at), false, at);
+  all_.slots.change_placement(at); // `take` may have hidden contested slots from this host
+  return true;
+}
+
+UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end& c, const applied_at& at) {
+  require_version_2();
+  const auto ended = all_.takeovers.take(c, all_.slots, at);
+  detail::take_over(all_, ended, c.defers_trials, at);
+  return ended.size();
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {
+  if (!all_.is_open(c.of))
+    return false;
+  detail::begin_trial(all_, c.of);
+  return true;
+}
+
+UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish& c, const applied_at& at) {
+  return apply_results(c.results, at);
+}
+
+UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish_timed& c,
+                                                     const applied_at& at) {
+  require_version_2();
+  return apply_results(c.results, at);
+}
+
+UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
+  auto found = detail::find_work(all_, q, false, {});
+  return {std::move(found.slots),
+          {found.first.begin(), found.first.end()},
+          found.seen,
+          found.has_more,
+          found.version};
+}
+
+UNDERSTUDY_SEAM mail::take_timed::reply mailboxes::query(const mail::take_timed& q,
+                                                         const read_at& at) const {
+  return detail::find_work(all_, q, true, at.stamp);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const revive& c, const applied_at& at) {
+  return all_.messages.revive(c.id, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const erase& c, const applied_at&) {
+  return all_.messages.take_aside(c.id).has_value();
+}
+
+UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
+  if (all_.slots.hosts().empty())
+    refuse("no host runs that knows version " + std::to_string(c.version) + " of the kinds");
+  for (const auto& [id, host] : all_.slots.hosts())
+    if (host.version < c.version)
+      refuse("a host knows only version " + std::to_string(host.version) + " of the kinds");
+  all_.version = std::max(all_.version, c.version);
+  return query(get_usage{});
+}
+
+UNDERSTUDY_SEAM mail::usage mailboxes::apply(const set_limits& c, const applied_at&) {
+  all_.limits = c.limits;
+  return query(get_usage{});
+}
+
+UNDERSTUDY_SEAM mail::erase_names::reply mailboxes::apply(const erase_names& c,
+                                                          const applied_at& at) {
+  require_version_2();
+  return detail::erase_some(all_, c, at);
+}
+
+UNDERSTUDY_SEAM mail::name_page mailboxes::query(const list_names& q, const read_at& at) const {
+  return detail::find_names(all_, q, at.stamp);
+}
+
+UNDERSTUDY_SEAM mail::name_page mailboxes::query(const list_oldest& q, const read_at& at) const {
+  return detail::find_oldest(all_, q, at.stamp);
+}
+
+UNDERSTUDY_SEAM mail::describe_name::reply mailboxes::query(const describe_name& q,
+                                                            const read_at& at) const {
+  return detail::description_of(all_, detail::with_kind(q.kind, q.name), at.stamp);
+}
+
+UNDERSTUDY_SEAM mail::list_aside::reply mailboxes::query(const list_aside& q) const {
+  list_aside::reply found;
+  mail::batch_space space;
+  const auto& all = all_.messages.aside();
+  for (auto i = all.upper_bound(q.after); i != all.end() && !space.is_full(); ++i) {
+    const auto& what = i->second.message.what;
+    found.items.push_back({i->first, what.to, what.body, i->second.reason});
+    space.add(what.size() + i->second.reason.size());
+  }
+  return found;
+}
+
+UNDERSTUDY_SEAM mail::usage mailboxes::query(const get_usage&) const {
+  return {all_.slots.hosts().size(),
+          all_.states.size(),
+          all_.messages.waiting(),
+          all_.messages.delayed(),
+          all_.messages.aside().size(),
+          all_.total_bytes(),
+          all_.version,
+          all_.limits};
+}
+
+UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
+  const auto now = query(get_usage{});
+  to.add("mailboxes", "hosts", now.hosts, mail::slot_count);
+  to.add("mailboxes", "states", now.states);
+  to.add("mailboxes", "waiting", now.waiting);
+  to.add("mailboxes", "delayed", now.delayed);
+  to.add("mailboxes", "set_aside", now.set_aside);
+  to.add("mailboxes", "bytes", now.bytes, all_.limits.bytes_max);
+  const auto& arrivals = all_.messages.arrivals();
+  const auto oldest
+      = arrivals.empty() ? interval{0} : all_.age_of(arrivals.begin()->first, all_.last_renewal);
+  to.add("mailboxes", "oldest_seconds",
+         static_cast<std::uint64_t>(oldest / std::chrono::seconds{1}));
+  auto known = now.hosts > 0 ? UINT32_MAX : now.version;
+  for (const auto& [id, host] : all_.slots.hosts())
+    known = std::min(known, host.version);
+  to.add("mailboxes", "kinds_version", now.version);
+  to.add("mailboxes", "kinds_version_of_hosts", known);
+}
+
+UNDERSTUDY_SEAM std::optional<log_time> mailboxes::due() const {
+  std::optional<log_time> earliest;
+  for (const auto one : {all_.slots.due(), all_.messages.due(), all_.answers.due(),
+                         all_.messages.pause_due(), all_.takeovers.due()})
+    if (one && (!earliest || one < earliest))
+      earliest = one;
+  return earliest;
+}
+
+UNDERSTUDY_SEAM holder_id mailboxes::expire(const applied_at& at) {
+  const auto next = due();
+  const auto host = all_.slots.due() == next ? all_.slots.earliest() : holder_id{};
+  if (host) {
+    detail::remove_dead_host(all_, host, at);
+  } else if (all_.messages.due() == next) {
+    all_.messages.end_delay(at);
+  } else if (all_.answers.due() == next) {
+    all_.answers.expire();
+  } else if (all_.messages.pause_due() == next) {
+    all_.messages.end_pause(at);
+  } else {
+    all_.takeovers.expire();
+    all_.slots.change_placement(at);
+  }
+  return host;
+}
+
+UNDERSTUDY_SEAM bool mailboxes::needs_ticks() const noexcept {
+  return all_.format >= 2 && all_.messages.waiting() > 0;
+}
+
+} // namespace understudy::structures
+
+#ifdef UNDERSTUDY_COMPILED
+template struct understudy::detail::machine_code<understudy::structures::mailboxes>;
+#endif
