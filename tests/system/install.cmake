@@ -24,11 +24,15 @@ if(NOT UNDERSTUDY_CAF)
 endif()
 add_dependencies(system_tests understudy_compiled_service)
 understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
+understudy_system_test(install.missing_archive 120 "${tests}/install/missing_archive" "${stage}"
+  "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")
+set_tests_properties(install.missing_archive PROPERTIES FIXTURES_REQUIRED stage)
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
 understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run"
-  -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
+  $<IF:$<CONFIG:Release>,--link,--compile>
+  "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 if(TARGET node)
   understudy_system_test(install.starter 600 "${tests}/install/starter" $<TARGET_FILE_DIR:node>
     -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"

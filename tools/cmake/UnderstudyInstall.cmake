@@ -6,20 +6,16 @@ include(CMakePackageConfigHelpers)
 
 set(_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/understudy")
 
-install(TARGETS understudy_pure understudy_compiled_pure understudy_compiled_testing
-  EXPORT understudyPureTargets FILE_SET HEADERS)
-install(EXPORT understudyPureTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
-if(UNDERSTUDY_CAF)
-  # A separate export set, so that users of only the pure component need no CAF.
-  install(TARGETS understudy understudy_compiled EXPORT understudyTargets FILE_SET HEADERS)
-  install(EXPORT understudyTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
-endif()
-if(TARGET understudy_service) # and only the users of this set need Boost
-  install(TARGETS understudy_http understudy_compiled_http understudy_service
-    understudy_compiled_service EXPORT understudyServiceTargets FILE_SET HEADERS
-    ARCHIVE OPTIONAL) # other users need not build them
-  install(EXPORT understudyServiceTargets NAMESPACE understudy:: DESTINATION "${_package_dir}")
-endif()
+# Each target has its own export set. So a user needs CAF and Boost only for the targets that use
+# them, and an installation works with any of the archives.
+foreach(_target IN ITEMS "" _pure _http _service
+    _compiled _compiled_pure _compiled_testing _compiled_http _compiled_service)
+  string(PREPEND _target understudy)
+  if(TARGET ${_target})
+    install(TARGETS ${_target} EXPORT ${_target}_target FILE_SET HEADERS ARCHIVE OPTIONAL)
+    install(EXPORT ${_target}_target NAMESPACE understudy:: DESTINATION "${_package_dir}")
+  endif()
+endforeach()
 
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/understudyConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/understudyConfig.cmake" INSTALL_DESTINATION "${_package_dir}")

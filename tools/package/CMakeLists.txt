@@ -23,6 +23,12 @@ if(TARGET node AND TARGET nodectl)
   set(CPACK_UNDERSTUDY_PROGRAMS_DIR "${PROJECT_BINARY_DIR}/examples")
 endif()
 
+set(CPACK_UNDERSTUDY_BUILD_DIR "${PROJECT_BINARY_DIR}")
+set(CPACK_UNDERSTUDY_ARCHIVES understudy_compiled_testing)
+if(UNDERSTUDY_CAF)
+  list(APPEND CPACK_UNDERSTUDY_ARCHIVES understudy_compiled)
+endif()
+
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_PACKAGE_CONTACT "The maintainers of understudy <maintainers@understudy.invalid>")
