@@ -4,6 +4,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 
 find_program(UNDERSTUDY_CCACHE ccache)
 mark_as_advanced(UNDERSTUDY_CCACHE)
+if(NOT UNDERSTUDY_CCACHE) # ends the search, because a later launcher would compile everything again
+  set_property(CACHE UNDERSTUDY_CCACHE PROPERTY VALUE OFF)
+endif()
 if(UNDERSTUDY_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER "${UNDERSTUDY_CCACHE}")
 endif()
