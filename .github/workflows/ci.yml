@@ -12,6 +12,8 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    env:
+      JOBS: 2 # two builds run side by side, and the runner has 16 GB for their compilers
     container:
       image: debian:12
       # The system tests make namespaces and mounts, and need an init that reaps processes.

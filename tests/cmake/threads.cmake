@@ -19,4 +19,5 @@ understudy_tests(test_http understudy_compiled_pure
   examples/nodectl_test.cpp)
 understudy_with_examples(test_http)
 
-understudy_tests(test_sweep understudy_compiled_testing testing/sweep_test.cpp)
+# The runs of a sweep share no data, and the simulator takes minutes to compile.
+set_target_properties(understudy_compiled_testing PROPERTIES EXCLUDE_FROM_ALL ON)

@@ -79,6 +79,7 @@ set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
   understudy_system_test(example.node.${script} 900 "${tests}/node_program/${script}" ${node})
 endforeach()
+set_tests_properties(example.node.scale PROPERTIES COST 100) # the longest test starts first
 
 foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
   understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
