@@ -111,10 +111,10 @@ private:
       const auto code = one.result ? errc::none : one.result.error().code;
       if (code == errc::session_unknown)
         excused_.insert(errc::not_applied);
-      if (code == errc::overloaded)
+      if (code == errc::overloaded || code == errc::outcome_unknown) {
         excused_.insert(errc::outcome_unknown);
-      if (code == errc::overloaded || code == errc::outcome_unknown)
         attempts_.clear();
+      }
     }
   }
 
