@@ -2,6 +2,17 @@
 #
 # Defines the target understudy::boost.
 
+# The application's choice comes first: its target, or the variables of find_package(Boost).
+if(Boost_DIR AND NOT TARGET Boost::headers)
+  find_package(Boost CONFIG QUIET)
+endif()
+set(_chosen "")
+if(TARGET Boost::headers)
+  get_target_property(_chosen Boost::headers INTERFACE_INCLUDE_DIRECTORIES)
+endif()
+find_path(UNDERSTUDY_BOOST_INCLUDE_DIR boost/beast/version.hpp NO_DEFAULT_PATH PATH_SUFFIXES include
+  HINTS ${_chosen} ${Boost_INCLUDE_DIRS} ${Boost_INCLUDE_DIR} ${BOOST_INCLUDEDIR} ${Boost_ROOT}
+    ${BOOST_ROOT} ENV BOOST_INCLUDEDIR ENV Boost_ROOT ENV BOOST_ROOT)
 find_path(UNDERSTUDY_BOOST_INCLUDE_DIR boost/beast/version.hpp)
 mark_as_advanced(UNDERSTUDY_BOOST_INCLUDE_DIR)
 

@@ -29,6 +29,11 @@ endfunction()
 
 understudy_add_kind(http understudy_compiled_pure
   understudy_pure understudy::boost nlohmann_json::nlohmann_json)
+# Only this archive has code of Boost. objcopy cannot rename the symbols of code for LTO.
+target_compile_options(understudy_compiled_http PRIVATE -fno-lto)
+add_custom_command(TARGET understudy_compiled_http POST_BUILD VERBATIM
+  COMMAND sh "${CMAKE_CURRENT_LIST_DIR}/hide_boost" "${CMAKE_NM}" "${CMAKE_OBJCOPY}"
+    $<TARGET_FILE:understudy_compiled_http>)
 if(UNDERSTUDY_CAF)
   understudy_add_kind(service "understudy_compiled_http;understudy_compiled"
     understudy understudy_http)

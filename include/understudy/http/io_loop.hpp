@@ -71,6 +71,8 @@ public:
   /// and jobs. Join the servers of the loop first.
   void finish();
 
+  /// The compiled library has a private copy of Asio. So your own sockets on this context need the
+  /// target `understudy::service`.
   [[nodiscard]] boost::asio::io_context& context();
 
 private:

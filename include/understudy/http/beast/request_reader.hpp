@@ -14,6 +14,7 @@
 #include <understudy/http/http_target.hpp>
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/version.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -211,6 +212,9 @@ private:
     return on_body_impl(part, failed);
   }
 
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(beast::http::field, text, text, beast::error_code&) override {}
+#endif
   void on_response_impl(int, text, int, beast::error_code&) override {}
   void on_body_init_impl(const boost::optional<std::uint64_t>&, beast::error_code&) override {}
   void on_finish_impl(beast::error_code&) override {}
