@@ -10,10 +10,10 @@ foreach(name IN ITEMS check_history inspect play simulate)
   set(${name}_needs CLI11::CLI11)
 endforeach()
 set(cluster_demo_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
-set(node_needs CLI11::CLI11 understudy::compiled_http)
+set(node_needs understudy::compiled_http)
 set(bank_needs understudy::compiled_service)
 set(job_service_needs understudy::compiled_service)
-set(nodectl_needs ${node_needs})
+set(nodectl_needs CLI11::CLI11 ${node_needs})
 set(sqlite_store_needs SQLite::SQLite3)
 
 # The programs of tools/ are built here too, so that one directory has all programs.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 // A service with login sessions, a rate limiter, a job queue and one scheduler, in one log:
-//   job_service --understudy.name=a --understudy.listen=127.0.0.1:7001 --understudy.found
-//   job_service --understudy.name=b --understudy.seeds=127.0.0.1:7001
+//   job_service --name a --listen 127.0.0.1:7001 --found
+//   job_service --name b --seed 127.0.0.1:7001
 // Each process has a visitor that places orders, and a worker. SIGTERM makes it leave. Add
-// --understudy.admin=127.0.0.1:9001 for nodectl.
+// --admin 127.0.0.1:9001 for nodectl.
 
 #include <understudy/coordination/queue_client.hpp>
 #include <understudy/coordination/singleton.hpp>

@@ -2,7 +2,7 @@
 //
 // Reads the lines `sign GUEST` and `count GUEST`, and prints each guest's visits:
 //
-//   echo sign ann | guest_client --understudy.seeds=127.0.0.1:7101
+//   echo sign ann | guest_client --seed 127.0.0.1:7101
 
 #include <understudy/understudy.hpp>
 
@@ -20,12 +20,9 @@ int complain(const understudy::failure& why) {
 
 int main(int argc, char** argv) {
   understudy::networked_config config;
-  understudy::add_options(config);
-  if (const auto why = config.parse(argc, argv))
-    return complain({understudy::errc::invalid_option, to_string(why)});
-  const auto options = understudy::remote_options_from(config);
-  if (!options)
-    return complain(options.error());
+  const auto options = understudy::remote_options_from(config, argc, argv);
+  if (!options) // `stopped` after --help
+    return options.error().code == understudy::errc::stopped ? 0 : complain(options.error());
   caf::actor_system system{config};
   const auto book = understudy::connect_client<guest_book>(system, *options);
   if (!book)

@@ -107,24 +107,22 @@ namespace detail {
 template <class M>
 [[nodiscard]] application application_of(const M& first, const service_starter<M>& start) {
   const auto metrics = std::make_shared<kept_metrics>();
-  return {[&first] {
-            return hosted_machine{make_port(first), machine_handlers<M>,
-                                  spawn_keeper<machine_keeper<M>>};
-          },
-          [&start, metrics](application_run& run) {
-            if (service<M> here{run, *metrics}; start)
-              start(here);
-          },
-          metrics};
+  application made{.metrics = metrics};
+  made.machine = [&first] {
+    return hosted_machine{make_port(first), machine_handlers<M>, spawn_keeper<machine_keeper<M>>};
+  };
+  if (start)
+    made.start = [&start, metrics](application_run& run) {
+      service<M> here{run, *metrics};
+      start(here);
+    };
+  return made;
 }
 
 } // namespace detail
 
-/// Reads CAF's command line and configuration file, and runs a node of `M` with its admin port
-/// until SIGTERM or SIGINT. Calls `start` once the node is ready. Returns the exit status for
-/// `main`.
-///
-/// Call it before the process has other threads, because they must inherit its blocked signals.
+/// Reads the command line and its configuration file, and runs a node of `M` with its admin port
+/// until SIGTERM or SIGINT. Calls `start` once the node is ready. Returns the exit status.
 template <state_machine M>
 [[nodiscard]] int run_service(int argc, char** argv, const service_starter<M>& start = {},
                               service_options defaults = {}) {

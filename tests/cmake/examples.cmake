@@ -55,11 +55,20 @@ understudy_exit(option play 2 "--bogus" --bogus)
 understudy_exit(nothing play 2 "file is required")
 understudy_exit(seeds simulate 2 "seeds" --seeds none)
 understudy_exit(help node 0 "EXIT STATUS" --help)
+understudy_exit(defaults node 0 "--http HOST:PORT=127.0.0.1:8080" --help)
 understudy_exit(metrics node 0 "| `understudy_ready` | gauge |" --metrics-help)
 understudy_exit(option node 2 "did you mean --found?" --fuond)
 understudy_exit(directory node 3 "storage_missing" --found --http 127.0.0.1:0 --data no/such)
 understudy_exit(admin node 2 "--insecure admits all peers" --found --admin 203.0.113.1:9)
 understudy_exit(port node 3 "cannot listen at 203.0.113.1:9" --found --http 203.0.113.1:9)
+
+# No symbol of Boost may have its usual name, or the linker mixes it with an application's Boost.
+if(TARGET node)
+  add_test(NAME example.node.private_boost COMMAND "${CMAKE_NM}" --extern-only
+    $<TARGET_FILE:understudy_compiled_http> $<TARGET_FILE:understudy_compiled_service>)
+  set_tests_properties(example.node.private_boost PROPERTIES LABELS example
+    FAIL_REGULAR_EXPRESSION "5boost[A-Za-z0-9_]*\n")
+endif()
 
 understudy_exit(help nodectl 0 "EXIT STATUS" --help)
 understudy_exit(command nodectl 2 "did you mean status?" --admin 127.0.0.1:1 stauts)

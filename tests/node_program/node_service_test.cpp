@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_faults.hpp>
 #include <understudy/http/http_server.hpp>
+#include <understudy/service.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -53,8 +54,10 @@ struct fixture {
 
   fixture() {
     for (const auto* name : {"a", "b", "c", "d"}) {
-      auto made
-          = make_node_options({.name = name, .found = nodes.empty(), .max_voters = 3}, {}).value();
+      auto made = default_options().node;
+      made.name = name;
+      made.found = nodes.empty();
+      made.rules.max_voters = 3;
       if (!nodes.empty())
         made.seeds = {nodes.front().node};
       if (nodes.size() == 3)
@@ -197,17 +200,6 @@ TEST_CASE_FIXTURE(fixture, "a node that has left says so, and is not ready") {
   CHECK(json_of(refused).at("error") == "stopped");
   CHECK(json_of(refused).at("certainty") == "not_applied");
   CHECK(listener().client.Put("/kv/a", "1", "text/plain")->status == 201);
-}
-
-TEST_CASE("options for other processes are passed on, and a file that is of no use is named") {
-  const auto made = make_node_options({.seeds = {"a:1", "b:2"}, .listen = "127.0.0.1:0"}, {});
-  REQUIRE(made);
-  CHECK(made->network);
-  REQUIRE(made->seeds.size() == 2);
-  CHECK(made->seeds[1].address == "tcp:b:2");
-  const auto refused = read_trust({.cluster_key = "/no/such/key"});
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error().detail.find("/no/such/key") != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(fixture, "a listener streams the end of a ttl and of a lock's session") {

@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_guests.hpp>
+#include <understudy/core/text_file.hpp>
 #include <understudy/service.hpp>
 #include <understudy/structures/counters.hpp>
 
 #include <doctest/doctest.h>
 
 #include "coordination/support/small_cluster.hpp"
+#include "support/eventually.hpp"
 #include "support/scratch.hpp"
 #include <httplib.h>
 
+#include <atomic>
+#include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <stdexcept>
 #include <string>
 
 // Both structures have `key_usage`.
@@ -67,6 +73,104 @@ TEST_CASE_FIXTURE(cluster, "a node is not ready while a helper beside it cannot 
   CHECK(answer_of(port, {"GET", "/readyz"}).body.find("it is refused") != std::string::npos);
   refused = nullptr;
   CHECK(answer_of(port, {"GET", "/readyz"}).status == 200);
+}
+
+bool shows(const admin_port& port, const char* path, const char* text) {
+  return answer_of(port, {"GET", path}).body.find(text) != std::string::npos;
+}
+
+TEST_CASE_FIXTURE(cluster,
+                  "probes, status, metrics and other members agree about an unready application") {
+  std::atomic<bool> is_ready = false;
+  const auto second = add_node({.name = "b"});
+  auto port
+      = admin_port::open({.insecure = true, .is_ready = [&] { return is_ready.load(); }}).value();
+  port.serve(first);
+  const auto is_reported = [&](const char* problem) {
+    return test_support::eventually([&] {
+      const auto reports = got(second.survey()).value().reports;
+      return reports.contains(first.id()) && reports.at(first.id()).problem == problem;
+    });
+  };
+  CHECK(is_reported("the application is not ready"));
+  for (const auto* path : {"/readyz", "/status", "/admin/status"})
+    CHECK(shows(port, path, "the application is not ready"));
+  CHECK(shows(port, "/status", R"("ready": false)"));
+  CHECK(shows(port, "/metrics", "\nunderstudy_ready 0\n"));
+  CHECK(shows(port, "/metrics", R"(understudy_unready{reason="application"} 1)"));
+  is_ready = true;
+  CHECK(is_reported(""));
+  CHECK(shows(port, "/metrics", "\nunderstudy_ready 1\n"));
+  port.begin_to_drain();
+  CHECK(shows(port, "/metrics", R"(understudy_unready{reason="stopping"} 1)"));
+  CHECK(is_reported("stopping"));
+}
+
+TEST_CASE_FIXTURE(cluster, "bad metrics of the application are left out, and logged once") {
+  bool throws = false;
+  const auto own = [&] {
+    if (throws)
+      throw std::runtime_error{"no till"};
+    return std::vector<metric>{{.name = "shop-open", .samples = 1},
+                               {.name = "understudy_ready", .samples = 7},
+                               {.name = "shop_tills", .samples = 2}};
+  };
+  std::vector<std::string> lines;
+  const web::event_log log{web::level::warning, [&](auto line) { lines.emplace_back(line); }};
+  auto port = admin_port::open({.metrics = own, .log = log}).value();
+  port.serve(first);
+  CHECK(shows(port, "/metrics", "\nshop_tills 2\n"));
+  CHECK_FALSE(shows(port, "/metrics", "shop-open"));
+  CHECK_FALSE(shows(port, "/metrics", "understudy_ready 7"));
+  throws = true;
+  CHECK(shows(port, "/metrics", "\nunderstudy_ready 1\n"));
+  REQUIRE(lines.size() == 2);
+  CHECK(lines[0].find("shop-open") != std::string::npos);
+  CHECK(lines[1].find("no till") != std::string::npos);
+}
+
+/// Returns the descriptors, and the blocked and ignored signals, with which a child starts.
+std::string inheritance() {
+  const test_support::scratch files;
+  const auto command = "exec >" + files.path("list")
+                       + "; ls /proc/self/fd; exec grep -E 'Sig(Blk|Ign)' /proc/self/status";
+  CHECK(std::system(command.c_str()) == 0);
+  return read_text_file(files.path("list")).value();
+}
+
+int serve_numbers(const service_starter<numbers>& start, admin_options admin = {}) {
+  return run_service<numbers>(0, nullptr, start,
+                              {.node = {.found = true},
+                               .admin = std::move(admin),
+                               .drain = {},
+                               .log_level = web::level::error});
+}
+
+TEST_CASE("a child of a service inherits no port, no connection and no state of a signal") {
+  const auto before = inheritance();
+  std::string during;
+  const auto start = [&](service<numbers>& here) {
+    const auto page = here.node().status().pages.admin;
+    httplib::Client caller{page.substr(0, page.rfind('/'))};
+    caller.set_keep_alive(true);
+    CHECK(caller.Get("/livez"));
+    during = inheritance();
+    here.stopper()();
+  };
+  CHECK(serve_numbers(start, {.listen = "127.0.0.1:0"}) == 0);
+  CHECK(during == before);
+}
+
+TEST_CASE("a service takes the signals of an earlier thread, and restores the handlers") {
+  const auto usual = std::signal(SIGHUP, SIG_DFL);
+  std::promise<void> started;
+  const std::jthread earlier{[&] {
+    started.get_future().wait();
+    for (const int number : {SIGPIPE, SIGHUP, SIGTERM})
+      std::raise(number);
+  }};
+  REQUIRE(serve_numbers([&](service<numbers>&) { started.set_value(); }) == 0);
+  CHECK((std::signal(SIGHUP, usual) == SIG_DFL));
 }
 
 TEST_CASE("an unprotected admin port beyond localhost is refused") {

@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/service.hpp>
+#include <understudy/service/service_options.hpp>
+#include <understudy/transport/config_options.hpp>
+#include <understudy/transport/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 
+#include "support/scratch.hpp"
+
 #include <chrono>
+#include <fstream>
+#include <map>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -45,6 +51,98 @@ TEST_CASE("invalid options of a service are named") {
 TEST_CASE("a client takes its seeds and its deadline from the configuration") {
   const auto options = remote_options_from(parsed{{"seeds=127.0.0.1:1", "deadline=7s"}}).value();
   CHECK(options.seeds.at(0) == "127.0.0.1:1");
+  CHECK(options.client.calls.deadline_default == 7s);
+}
+
+/// An application with options of its own in CAF's configuration, and a file for --config-file.
+struct shop : networked_config {
+  explicit shop(const std::string& content) {
+    opt_group{custom_options_, "global"}.add(zone, "zone,z", "of delivery");
+    opt_group{custom_options_, "shop"}.add(tills, "tills", "").add(prices, "prices", "");
+    std::ofstream{path} << content;
+  }
+
+  expected<service_options> read(std::vector<const char*> words = {}) {
+    words.insert(words.begin(), {"shop", "--config-file", path.c_str()});
+    return service_options_from(*this, static_cast<int>(words.size()), words.data(),
+                                {.node = {.found = true}});
+  }
+
+  expected<service_options> read_after_caf() {
+    add_service_options(*this);
+    static_cast<void>(parse(std::vector{"--config-file=" + path})); // CAF finds only some errors
+    return service_options_from(*this, {.node = {.found = true}});
+  }
+
+  test_support::scratch folder;
+  std::string path = folder.path("shop.conf");
+  std::string zone;
+  int tills = 0;
+  std::map<std::string, int> prices;
+};
+
+TEST_CASE("a line counts after the group, in a second group, and as people save it") {
+  for (const auto* content :
+       {"understudy {\n name = \"a\"\n}\ndirectory = \"/\"\n",
+        "understudy {\n name = \"a\"\n}\nunderstudy {\n directory = \"/\"\n}\n",
+        "\xef\xbb\xbf# one\r\n[understudy] ; two\r\nname = \"a\"\r\ndata = \"/\"\r\n"})
+    for (const auto& got : {shop{content}.read(), shop{content}.read_after_caf()}) {
+      CHECK(got.value().node.name == "a");
+      CHECK(got.value().node.directory == "/");
+    }
+}
+
+TEST_CASE("a line that would be lost stops the start with its place and the cause") {
+  for (const auto& [content, cause] : std::map<std::string, std::string>{
+           {"understudy {\n directory = \"/\"\n", "1: the '}' of this group is missing"},
+           {"understudie {\n name = \"a\"\n}\n", "2: 'name' has no effect in the group"},
+           {"[shop]\ntills = 1\nrestore = \"f\"\n", "3: 'restore' has no effect in the group"},
+           {"understudy {\n drian = 1s\n}\n", "2: unknown key 'understudy.drian'; did you mean"},
+           {"understudy {\n drain = 1s\n}\ndrain = 2s\n", "4: 'drain' is already set"}})
+    for (const auto& got : {shop{content}.read(), shop{content}.read_after_caf()}) {
+      REQUIRE_FALSE(got);
+      CHECK_MESSAGE(got.error().detail.find("shop.conf:" + cause) != std::string::npos,
+                    got.error());
+    }
+  for (const bool after_caf : {false, true}) {
+    shop mounted{""};
+    mounted.path = mounted.folder.path();
+    const auto got = after_caf ? mounted.read_after_caf() : mounted.read();
+    REQUIRE_FALSE(got);
+    CHECK(got.error().detail.starts_with(mounted.path + ": cannot read the file"));
+  }
+}
+
+TEST_CASE("the options of CAF and of the application reach CAF's configuration") {
+  const std::string threads
+      = UNDERSTUDY_CAF_1 ? "caf.scheduler.max-threads" : "scheduler.max-threads";
+  shop config{threads
+              + " = 3\nshop { tills = 2, prices { tea = 4 } }\ndatabase { name = \"b\", port = 5 "
+                "}\nname = \"a\"\n"};
+  const auto got = config.read({"-z", "north", "--shop.tills", "7", "--understudy.zone=east"});
+  CHECK(got.value().node.zone == "east");
+  CHECK(config.zone == "north");
+  CHECK(config.tills == 7);
+  CHECK(config.prices.at("tea") == 4);
+  CHECK(caf::get_or(config, threads, 0) == 3);
+  CHECK(caf::get_or(config, "database.port", 0) == 5);
+  CHECK(caf::get_or(config, "understudy.name", "") == "a");
+  CHECK(shop{"shop.tills = many"}.read().error().detail.find(
+            ":1: shop.tills has a value of the wrong type")
+        != std::string::npos);
+}
+
+TEST_CASE("CAF's parser passes on plain seconds and an IPv6 seed") {
+  const auto got = service_options_from(parsed{{"seeds=[::1]:7000", "drain=2.5"}}).value();
+  CHECK(got.node.seeds.at(0).address == "tcp:[::1]:7000");
+  CHECK(got.drain == 2500ms);
+}
+
+TEST_CASE("a client takes the flags of a node") {
+  networked_config config;
+  const char* words[]{"client", "--seed", "a:1,b:2", "--deadline=7"};
+  const auto options = remote_options_from(config, 4, words).value();
+  CHECK(options.seeds == std::vector<std::string>{"a:1", "b:2"});
   CHECK(options.client.calls.deadline_default == 7s);
 }
 

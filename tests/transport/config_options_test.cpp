@@ -71,7 +71,8 @@ TEST_CASE("--help shows the options") {
 
 TEST_CASE("an error names the option as the user wrote it") {
   CHECK(error_of({}) == "understudy.seeds must name a seed, unless understudy.found is set");
-  CHECK(error_of({}, "sedes=[\"a:1\"]") == "understudy.sedes is not an option");
+  CHECK(error_of({}, "sedes=[\"a:1\"]")
+        == "understudy.sedes is not an option; did you mean understudy.seeds?");
   CHECK(error_of({"--understudy.found", "--understudy.suspect-after=1s"})
         == "understudy.suspect-after (1000 ms) must not exceed understudy.election-timeout-min "
            "(300 ms)");
@@ -87,8 +88,7 @@ TEST_CASE("an error names the option as the user wrote it") {
   CHECK(error_of({"--understudy.listen=0.0.0.0:1", "--understudy.advertise=127.0.0.1:1"})
             .find("understudy.insecure")
         != std::string::npos);
-  CHECK(error_of({}, "heartbeat=50")
-        == "understudy.heartbeat must be a time such as 50ms, and is 50");
+  CHECK(error_of({}, "heartbeat=true").starts_with("understudy.heartbeat must be a time such as"));
   CHECK(error_of({}, "expect=-1").starts_with("understudy.expect must be a whole number"));
 }
 

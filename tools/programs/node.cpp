@@ -5,28 +5,38 @@
 
 #include <understudy/service.hpp>
 
-#include "node/process/allocator.hpp"
-#include "node/process/command_line.hpp"
 #include "node/process/node_options.hpp"
 #include "node/process/shrink_watch.hpp"
 #include "node/store/http_api.hpp"
 #include "node/store/node_service.hpp"
+#include <malloc.h>
 
-#include <iostream>
 #include <memory>
-#include <string>
+#include <thread>
 #include <utility>
+
+/// jemalloc's control function. Its address is null in a program without jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char*, void*, std::size_t*, void*, std::size_t);
 
 namespace node_program {
 
 namespace {
 
+/// Skips the allocator's usual delay. Blocks for a time that grows with the freed memory.
+void return_freed_memory() {
+  if (&mallctl != nullptr)
+    ::mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0); // 4096 stands for all arenas
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+}
+
 /// The routes of the HTTP port.
 class store_routes final : public own_routes {
 public:
   explicit store_routes(const route_context& in)
-      : store_{node_service::node{in.body}, in.loop}, api_{store_, in.counters, in.add_port_dates} {
-  }
+      : store_{node_service::node{in.body}, in.loop}, api_{store_, in.counters, in.add_port_dates},
+        shrink_watch_{watch_for_shrinking(node_service::node{in.body})} {}
 
   void answer(const http_request& asked, http_reply reply) override {
     api_.answer(asked, std::move(reply));
@@ -36,24 +46,8 @@ public:
 private:
   node_service store_;
   http_api api_;
+  std::jthread shrink_watch_;
 };
-
-int run(const program_options& given) {
-  auto options = make_service_options(given);
-  if (!options) {
-    log_failure(event_log{level::error}, "can_not_start", options.error());
-    return static_cast<int>(exit_code::bad_options);
-  }
-  options->admin.routes = [&](const route_context& in) {
-    if (!given.restore.empty() || !given.recover.empty())
-      return_freed_memory(); // the restore has built the table twice
-    return std::make_unique<store_routes>(in);
-  };
-  understudy::networked_config config;
-  config.share_work();
-  return understudy::run_service<store_machine>(
-      config, std::move(*options), [](auto& here) { here.keep(watch_for_shrinking(here.node())); });
-}
 
 } // namespace
 
@@ -61,14 +55,10 @@ int run(const program_options& given) {
 
 int main(int argc, char** argv) {
   using namespace node_program;
-  const auto line = read_command_line(argc, argv);
-  if (line.over) {
-    (line.status == exit_code::left ? std::cout : std::cerr) << line.text << std::flush;
-    return static_cast<int>(line.status);
-  }
-  if (line.metrics_help) {
-    std::cout << metrics_as_markdown() << std::flush;
-    return static_cast<int>(exit_code::left);
-  }
-  return run(line.options);
+  auto options = default_options();
+  options.admin.routes = [](const route_context& in) {
+    return_freed_memory(); // a restore has built the table twice
+    return std::make_unique<store_routes>(in);
+  };
+  return understudy::run_service<store_machine>(argc, argv, {}, std::move(options));
 }

@@ -288,12 +288,12 @@ inline const admin_request rows[]{
     {.method = "POST", .name = "use-version",
      .parameters = {{parameter_kind::number, "version", "VERSION",
                      "a version that every member supports"}},
-     .help = "makes the cluster use a newer table version for good; fails if a member does not "
-             "support it",
+     .help = "makes the cluster use a newer state machine version for good; fails if a member "
+             "does not support it",
      .serve = [](const admin_call& call) {
        execute(call, understudy::use_machine_version{call["version"].number});
      },
-     .command = {.help = "make the cluster use a newer table version, as the last step\n"
+     .command = {.help = "make the cluster use a newer state machine version, as the last step\n"
                          "of an update; this cannot be undone",
                  .sentence = "version {version} is used (entry {index})"}},
 
@@ -342,11 +342,11 @@ inline const admin_request rows[]{
                  .view = reply_view::safety}},
 
     {.method = "POST", .name = "snapshot",
-     .help = "stores a snapshot of this node's table; replies when it is stored",
+     .help = "stores a snapshot of this node's state machine; replies when it is stored",
      .serve = take_snapshot,
-     .command = {.help = "make a node store a snapshot of its table",
+     .command = {.help = "make a node store a snapshot of its state machine",
                  .at_one_node = true,
-                 .sentence = "{name} has stored its table up to entry {index}"}},
+                 .sentence = "{name} has stored its state machine up to entry {index}"}},
 
     {.method = "GET", .name = "backup",
      .help = "returns a backup with all writes that were acknowledged before the request",
@@ -355,7 +355,7 @@ inline const admin_request rows[]{
                  .view = reply_view::backup}},
 
     {.method = "GET", .name = "remains",
-     .help = "returns all data of this node as a file for `nodectl recover` and `node --recover`",
+     .help = "returns all data of this node as a file for `nodectl recover` and `--recover`",
      .serve = get_remains, .gives = "bytes",
      .command = {.name = "save",
                  .help = "write all data of a node to a new file, for recover",

@@ -15,15 +15,16 @@ namespace understudy::web {
 /// Returns `own` with the type `Status` and its parts.
 [[nodiscard]] inline body_types with_status_types(body_types own) {
   const body_types added{
-      {"Status", "id:string name:string cluster:string machine_version:integer "
-                 "version_in_use:integer protocol_in_use:integer ready:boolean draining:boolean "
-                 "leaving:string stopped:boolean trouble:Trouble obstacle:Trouble "
-                 "divergences:[Divergence] role:string rank:integer why_not_voter:string "
-                 "leader:string term:integer log:LogIndexes lag:integer catch_up:CatchUp "
-                 "copies:integer voters:[string] changing:boolean plan:string "
-                 "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
-                 "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
-                 "sessions:integer open_calls:integer retries:integer disk_full:boolean"},
+      {"Status",
+       "id:string name:string cluster:string machine_version:integer "
+       "version_in_use:integer protocol_in_use:integer ready:boolean draining:boolean "
+       "why_not_ready:string leaving:string stopped:boolean trouble:Trouble obstacle:Trouble "
+       "divergences:[Divergence] role:string rank:integer why_not_voter:string "
+       "leader:string term:integer log:LogIndexes lag:integer catch_up:CatchUp "
+       "copies:integer voters:[string] changing:boolean plan:string "
+       "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
+       "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
+       "sessions:integer open_calls:integer retries:integer disk_full:boolean"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean protocol_version:integer "
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean|null"

@@ -94,6 +94,10 @@ public:
     to_(text_of(how, event, all));
   }
 
+  void warn(std::string_view event, std::string_view detail) const {
+    line(level::warning, event, {{"detail", std::string{detail}}});
+  }
+
   /// Writes to standard error. Drops lines while the stream is blocked, and logs their number
   /// later.
   static void to_stderr(std::string_view line) {

@@ -22,23 +22,10 @@ namespace understudy::web {
 }
 
 [[nodiscard]] inline http_answer ready_answer(const node_status& now, bool draining) {
-  if (draining)
-    return error_answer("draining", "the node is about to stop");
-  using enum readiness;
-  const auto state = readiness_of(now);
-  if (state == ready)
+  if (now.serves() && !draining)
     return {.body = dump(nlohmann::ordered_json{{"ready", true}})};
-  if (state == failed)
-    return live_answer(now);
-  std::string why = state == stopping ? "the node is stopping"
-                    : state == catching_up && (now.cluster || now.catch_up.is_active())
-                        ? "the node is still catching up"
-                    : !now.cluster ? now.why_not_voter
-                    : !now.leader  ? "this node knows no leader"
-                                   : "this node cannot reach the leader";
-  if (const auto progress = progress_of(now); !progress.empty())
-    why += "; " + progress;
-  return error_answer("not_ready", why);
+  return error_answer(draining || now.draining ? "draining" : "not_ready",
+                      why_not_ready(now, draining));
 }
 
 } // namespace understudy::web

@@ -4,6 +4,7 @@
 /// \file
 /// The metrics that each service adds to those of its node.
 
+#include <understudy/core/text_file.hpp>
 #include <understudy/observe/metric.hpp>
 #include <understudy/observe/stderr_lines.hpp>
 
@@ -11,7 +12,7 @@
 
 #include <chrono>
 #include <cstdint>
-#include <fstream>
+#include <sstream>
 #include <vector>
 
 namespace understudy::web {
@@ -23,7 +24,7 @@ struct process_measures {
 };
 
 [[nodiscard]] inline double resident_bytes() {
-  std::ifstream pages{"/proc/self/statm"};
+  std::istringstream pages{read_text_file("/proc/self/statm").value_or("")};
   double size = 0;
   double resident = 0;
   return pages >> size >> resident ? resident * static_cast<double>(::sysconf(_SC_PAGESIZE)) : 0;

@@ -7,6 +7,7 @@
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/membership/leave_step.hpp>
+#include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
@@ -84,7 +85,8 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"machine_version", s.measures.replica.machine_version},
       {"version_in_use", s.machine_version},
       {"protocol_in_use", s.protocol_version},
-      {"ready", s.ready && !draining},
+      {"ready", s.serves() && !draining},
+      {"why_not_ready", why_not_ready(s, draining)},
       {"draining", draining},
       {"leaving", to_string(s.leaving)},
       {"stopped", s.stopped},

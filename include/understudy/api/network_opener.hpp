@@ -39,6 +39,7 @@ struct network_wish {
   std::vector<member_place> voters = {};                ///< the other voters, if the node resumes
   std::string former_address = {}; ///< the node's address in its own log, if it resumes
   understudy::timing timing = timing::standard;
+  bool logs_name = true; ///< each line for `log` begins with the node's name
 };
 
 /// The open network of one node or client.

@@ -79,6 +79,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
 
   [[nodiscard]] std::shared_ptr<detail::view_shelf> views() const;
   void wake_replica() const;
+  void note_service(bool draining, const std::string& application_problem) const;
 
   void subscribe(caf::actor who, bool with_state = false) const;
   void before_leave(const caf::actor& who, interval limit) const;

@@ -18,6 +18,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -166,6 +167,19 @@ template <class T> using expected = tl::expected<T, failure>;
                                                   member_id leader = {}) {
   return tl::unexpected<failure>{failure{code, std::move(detail), leader}};
 }
+
+namespace detail {
+
+[[nodiscard]] inline expected<void> one_failure(const std::vector<std::string>& complaints) {
+  std::string all;
+  for (const auto& complaint : complaints)
+    all += (all.empty() ? "" : "; ") + complaint;
+  if (all.empty())
+    return {};
+  return fail(errc::invalid_option, std::move(all));
+}
+
+} // namespace detail
 
 } // namespace understudy
 

@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -108,6 +109,35 @@ inline void unify_lines(std::string& text) {
          + " is not valid UTF-8; save the file as UTF-8, or convert it with iconv";
 }
 
+/// Returns user input in quotes, without control characters and cut after 80 bytes.
+[[nodiscard]] inline std::string in_quotes(std::string_view text) {
+  constexpr std::size_t shown_max = 80;
+  std::string result{"'"};
+  while (!text.empty() && result.size() <= shown_max) {
+    const auto length = std::max<std::size_t>(utf8_length(text), 1);
+    const auto first = static_cast<unsigned char>(text[0]);
+    const bool is_control = length == 1 ? first < ' ' || first > '~' : text < "\u00a0";
+    result += is_control ? "?" : text.substr(0, length);
+    text.remove_prefix(length);
+  }
+  return result + (text.empty() ? "'" : "...'");
+}
+
+[[nodiscard]] inline expected<std::string> read_whole_file(const std::string& path,
+                                                           std::size_t bytes_max = SIZE_MAX) {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(path.c_str(), "rbe"),
+                                                             &std::fclose};
+  std::string content;
+  std::array<char, std::size_t{1} << 16> part{};
+  while (const auto got = file ? std::fread(part.data(), 1, part.size(), file.get()) : 0)
+    if (content.append(part.data(), got).size() > bytes_max)
+      return fail(errc::invalid_option, path + " exceeds " + std::to_string(bytes_max) + " bytes");
+  if (!file || std::ferror(file.get()) != 0)
+    return fail(errc::invalid_option,
+                path + ": cannot read the file: " + std::generic_category().message(errno));
+  return content;
+}
+
 } // namespace detail
 
 /// Returns the content of a text file as UTF-8. Each line ends with LF, and byte-order marks are
@@ -142,20 +172,14 @@ inline void unify_lines(std::string& text) {
 
 /// Reads a text file with `decode_text`. Fails with `invalid_option` if the file cannot be read.
 /// The error text begins with the path.
-[[nodiscard]] inline expected<std::string> read_text_file(const std::string& path) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(path.c_str(), "rb"),
-                                                             &std::fclose};
-  std::string bytes;
-  std::array<char, std::size_t{1} << 16> part{};
-  while (const auto got = file ? std::fread(part.data(), 1, part.size(), file.get()) : 0)
-    bytes.append(part.data(), got);
-  if (!file || std::ferror(file.get()) != 0)
-    return fail(errc::invalid_option,
-                path + ": cannot read the file: " + std::generic_category().message(errno));
-  auto text = decode_text(std::move(bytes));
-  if (!text)
-    text.error().detail.insert(0, path + ":");
-  return text;
+[[nodiscard]] inline expected<std::string> read_text_file(const std::string& path,
+                                                          std::size_t bytes_max = SIZE_MAX) {
+  return detail::read_whole_file(path, bytes_max).and_then([&](std::string bytes) {
+    auto text = decode_text(std::move(bytes));
+    if (!text)
+      text.error().detail.insert(0, path + ":");
+    return text;
+  });
 }
 
 } // namespace understudy

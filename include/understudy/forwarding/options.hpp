@@ -151,19 +151,6 @@ namespace detail {
   return found;
 }
 
-namespace detail {
-
-[[nodiscard]] inline expected<void> one_failure(const std::vector<std::string>& complaints) {
-  std::string all;
-  for (const auto& complaint : complaints)
-    all += (all.empty() ? "" : "; ") + complaint;
-  if (all.empty())
-    return {};
-  return fail(errc::invalid_option, std::move(all));
-}
-
-} // namespace detail
-
 /// Returns all errors as one failure, or success.
 [[nodiscard]] inline expected<void> validate(const forwarder_options& o) {
   return detail::one_failure(complaints(o));

@@ -60,7 +60,8 @@ inline constexpr std::array call_errors{
     http_error{"not_applied", 409, not_applied, false,
                "the number is used up, but its write was never applied; use a new number"},
     http_error{"version_not_in_use", 409, not_applied, false,
-               "the request needs a newer table version or protocol version than the cluster uses"},
+               "the request needs a newer state machine version or protocol version than the "
+               "cluster uses"},
     http_error{
         "version_unsupported", 409, not_applied, false,
         "`/admin/use-version`: a member does not support this version; `detail` names the member"},
@@ -72,8 +73,9 @@ inline constexpr std::array call_errors{
                "a key, a value, a job, a transaction, a path or a body exceeds its limit"},
     http_error{"reply_too_large", 500, applied, false,
                "the write was applied, but the session has no space for its reply"},
-    http_error{"machine_stopped", 500, not_applied, false,
-               "the table has stopped before an entry that it cannot apply; `detail` names it"},
+    http_error{
+        "machine_stopped", 500, not_applied, false,
+        "the state machine has stopped before an entry that it cannot apply; `detail` names it"},
     http_error{"node_broken", 500, not_applied, false,
                "this node has stopped after an internal error; use another node"},
     http_error{"no_leader", 503, not_applied, true, "the cluster has no leader at the moment"},

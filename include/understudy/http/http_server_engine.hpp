@@ -24,9 +24,19 @@ namespace understudy::web {
 
 namespace detail {
 
+/// Takes the result of a system call, because Asio opens its own sockets without close-on-exec.
+template <class Socket> error_code adopt(Socket& into, const tcp& kind, int opened) {
+  error_code failed{errno, boost::system::system_category()};
+  if (opened >= 0)
+    into.assign(kind, opened, failed);
+  if (opened >= 0 && failed)
+    ::close(opened);
+  return failed;
+}
+
 inline error_code listen_at(tcp::acceptor& listener, const tcp::endpoint& at) {
-  error_code failed;
-  listener.open(at.protocol(), failed);
+  auto failed = adopt(listener, at.protocol(),
+                      ::socket(at.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!failed) // not SO_REUSEPORT, with which two nodes on one port would share their callers
     listener.set_option(tcp::acceptor::reuse_address{true}, failed);
   if (!failed)
@@ -102,8 +112,9 @@ private:
         port.on_next_close = [this] { await_connections(); }; // a displaced connection closes soon
         return;
       }
-      error_code failed;
-      auto socket = listener_.accept(failed);
+      tcp::socket socket{listener_.get_executor()};
+      const auto failed = detail::adopt(
+          socket, kind_, ::accept4(listener_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC));
       switch (failed.value()) {
       case 0:
         serve(std::move(socket));
@@ -152,6 +163,7 @@ private:
   }
 
   tcp::acceptor listener_;
+  const tcp kind_ = listener_.local_endpoint().protocol();
   io_loop::timer pause_ = {};
   port_state::clock::time_point complain_at_ = {};
 };

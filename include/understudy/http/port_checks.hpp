@@ -8,7 +8,6 @@
 #include <understudy/http/port_options.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
-#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -18,20 +17,7 @@
 namespace understudy::web {
 
 using complaint_list = std::vector<std::string>;
-
-/// Returns user input in quotes, without control characters and cut after 80 bytes.
-[[nodiscard]] inline std::string in_quotes(std::string_view text) {
-  constexpr std::size_t shown_max = 80;
-  std::string result{"'"};
-  while (!text.empty() && result.size() <= shown_max) {
-    const auto length = std::max<std::size_t>(utf8_length(text), 1);
-    const auto first = static_cast<unsigned char>(text[0]);
-    const bool is_control = length == 1 ? first < ' ' || first > '~' : text < "\u00a0";
-    result += is_control ? "?" : text.substr(0, length);
-    text.remove_prefix(length);
-  }
-  return result + (text.empty() ? "'" : "...'");
-}
+using understudy::detail::in_quotes;
 
 /// Parses an address. Adds a complaint if it is invalid. Returns nothing if the option is not set.
 [[nodiscard]] inline std::optional<protocol::endpoint>
@@ -86,6 +72,16 @@ inline void check_admin(const std::string& prefix, const std::string& address,
                     + "-certificate, " + name + "-key and " + name
                     + "-token-file, or use an address such as 127.0.0.1:9080 (" + prefix
                     + "insecure admits all peers)");
+}
+
+/// Checks both ports of an `admin_options`. `second` is the name of the second port's option.
+[[nodiscard]] complaint_list complaints_about_ports(const auto& o, const std::string& prefix,
+                                                    const char* second) {
+  complaint_list found;
+  check_admin(prefix, o.listen, o.access, o.insecure, found);
+  check_port(prefix + second, o.probe_access, found);
+  static_cast<void>(address_of(prefix + second, o.probes, found));
+  return found;
 }
 
 } // namespace understudy::web

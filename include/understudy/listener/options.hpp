@@ -80,12 +80,7 @@ struct puller_options {
 
 /// Returns all errors as one failure, or success.
 [[nodiscard]] inline expected<void> validate(const puller_options& o) {
-  std::string all;
-  for (const auto& complaint : complaints(o))
-    all += (all.empty() ? "" : "; ") + complaint;
-  if (all.empty())
-    return {};
-  return fail(errc::invalid_option, std::move(all));
+  return detail::one_failure(complaints(o));
 }
 
 } // namespace understudy

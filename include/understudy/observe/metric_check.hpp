@@ -57,21 +57,25 @@ namespace detail::metric_check {
   return {name};
 }
 
+/// Adds the names of a valid metric to `used`.
+[[nodiscard]] inline expected<void> admit(const metric& m, std::set<std::string>& used) {
+  auto why = complaint(m);
+  for (const auto& name : names_used_by(m))
+    if (why.empty() && !used.insert(name).second)
+      why = "needs another name, because " + name + " is already in use";
+  if (!why.empty())
+    return fail(errc::invalid_option, "the metric '" + m.name + "' " + why);
+  return {};
+}
+
 } // namespace detail::metric_check
 
 /// Fails with `invalid_option` and the name of the first metric that is malformed or a duplicate.
 [[nodiscard]] inline expected<void> check_metrics(std::span<const metric> all) {
   std::set<std::string> used;
-  for (const auto& m : all) {
-    const auto refuse = [&](const std::string& why) {
-      return fail(errc::invalid_option, "the metric '" + m.name + "' " + why);
-    };
-    if (const auto why = detail::metric_check::complaint(m); !why.empty())
-      return refuse(why);
-    for (const auto& name : detail::metric_check::names_used_by(m))
-      if (!used.insert(name).second)
-        return refuse("needs another name, because " + name + " is already in use");
-  }
+  for (const auto& m : all)
+    if (auto good = detail::metric_check::admit(m, used); !good)
+      return good;
   return {};
 }
 

@@ -75,10 +75,6 @@ public:
     return entries_.empty() ? base_stamp_ : entries_.back().stamp;
   }
 
-  [[nodiscard]] log_time stamp_at(log_index i) const {
-    return i == base_.index ? base_stamp_ : at(i).stamp;
-  }
-
   /// Returns the total weight of the entries after `i`, which must be at least the base.
   [[nodiscard]] std::size_t bytes_above(log_index i) const {
     std::size_t bytes = 0;

@@ -12,6 +12,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/text_file.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/file_names.hpp>
@@ -21,13 +22,11 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <span>
-#include <sstream>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -64,9 +63,8 @@ template <class T>
 
 /// Reads a file of `store_note`. Fails if the file is missing or cannot be decoded.
 template <class T> [[nodiscard]] expected<T> read_note(const std::filesystem::path& path) {
-  std::ostringstream content;
-  content << std::ifstream{path, std::ios::binary}.rdbuf();
-  return wire::decode<T>(std::as_bytes(std::span{content.view()}), "note");
+  const auto content = detail::read_whole_file(path).value_or("");
+  return wire::decode<T>(std::as_bytes(std::span{content}), "note");
 }
 
 /// Returns the content of an `aside-N/`; none if it cannot be read.

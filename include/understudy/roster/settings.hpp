@@ -26,12 +26,7 @@ namespace understudy {
 
 /// Returns all errors as one failure, or success.
 [[nodiscard]] inline expected<void> validate(const settings& s) {
-  std::string all;
-  for (const auto& complaint : complaints(s))
-    all += (all.empty() ? "" : "; ") + complaint;
-  if (all.empty())
-    return {};
-  return fail(errc::invalid_option, std::move(all));
+  return detail::one_failure(complaints(s));
 }
 
 /// Returns `base` with `values`, without validating the result. Fails with `invalid_option` for an

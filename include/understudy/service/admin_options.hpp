@@ -60,7 +60,7 @@ struct admin_options {
   // The thread of the ports calls these functions, so they must not block.
 
   std::function<std::vector<metric>()> metrics = {}; ///< of the application
-  std::function<bool()> is_ready = {};               ///< a further condition of `/readyz`
+  std::function<bool()> is_ready = {};               ///< a further condition of readiness
   /// An operator has asked the node to leave. Do that, and call `report_leave`. Empty: the port
   /// drains, and makes the node leave.
   std::function<void()> on_leave = {};

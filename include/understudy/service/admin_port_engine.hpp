@@ -4,8 +4,8 @@
 /// \file
 /// Implements `admin_port`.
 
-#include <understudy/admin/current_api.hpp>
 #include <understudy/admin/leave_wish.hpp>
+#include <understudy/admin/load_state.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/file_budget.hpp>
@@ -25,8 +25,6 @@
 namespace understudy {
 
 struct admin_port::parts {
-  using port_api = web::current_api<web::served_node::port>;
-
   /// The node's threads write them, and may outlive the port.
   struct reports {
     web::event_history events;
@@ -60,17 +58,22 @@ struct admin_port::parts {
     });
   }
 
-  void start(web::guarded_port& port, const port_api& api, std::optional<web::admin_rules> rules) {
+  void start(web::guarded_port& port, std::optional<web::admin_rules> rules) {
     const auto trouble = [this, &port](const std::string& why, bool for_good) {
       options.log.line(for_good ? web::level::error : web::level::warning, "http_trouble",
                        {{"at", port.address}, {"detail", why}});
       if (for_good && options.on_failure)
         options.on_failure();
     };
-    port.start(
-        std::move(rules),
-        [&api](const auto& asked, auto reply) { api.answer(asked, std::move(reply)); }, trouble,
-        [this] { return cluster(); });
+    const auto pass_on = [this, &port](const web::http_request& asked, web::http_reply reply) {
+      if (!served)
+        return news->loading.answer(asked, reply);
+      // A node that is replaced still exists until it has replied.
+      served->answer(&port == &admin, asked, [kept = served, reply = std::move(reply)](auto got) {
+        reply(std::move(got));
+      });
+    };
+    port.start(std::move(rules), pass_on, trouble, [this] { return cluster(); });
   }
 
   [[nodiscard]] cluster_id cluster() const { return served ? served->cluster() : cluster_id{}; }
@@ -95,8 +98,6 @@ struct admin_port::parts {
   web::guarded_port probes{options.probe_access};
   web::guarded_port admin{options.access};
   std::shared_ptr<web::served_node> served; ///< changes only while the owner waits for the loop
-  port_api probe_api{news->loading};
-  port_api admin_api{news->loading};
 };
 
 UNDERSTUDY_SEAM admin_port::admin_port(std::unique_ptr<parts> all) : parts_{std::move(all)} {}
@@ -104,11 +105,7 @@ UNDERSTUDY_SEAM admin_port::admin_port(admin_port&&) noexcept = default;
 UNDERSTUDY_SEAM admin_port::~admin_port() = default;
 
 UNDERSTUDY_SEAM expected<void> admin_port::check(const admin_options& options) {
-  web::complaint_list found;
-  web::check_admin("understudy.", options.listen, options.access, options.insecure, found);
-  web::check_port("understudy.probes", options.probe_access, found);
-  static_cast<void>(web::address_of("understudy.probes", options.probes, found));
-  return detail::one_failure(found)
+  return detail::one_failure(web::complaints_about_ports(options, "understudy.", "probes"))
       .and_then([&] { return web::port_secrets{options.probe_access}.load(); })
       .and_then([&] { return web::port_secrets{options.access}.load(); });
 }
@@ -117,8 +114,8 @@ UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
   auto all = std::make_unique<parts>(std::move(options));
   if (auto done = check(all->options).and_then([&] { return all->bind(); }); !done)
     return tl::unexpected{std::move(done.error())};
-  all->start(all->probes, all->probe_api, {});
-  all->start(all->admin, all->admin_api, {{all->admin.url, web::is_open_to_readers}});
+  all->start(all->probes, {});
+  all->start(all->admin, {{all->admin.url, web::is_open_to_readers}});
   return admin_port{std::move(all)};
 }
 
@@ -139,7 +136,6 @@ UNDERSTUDY_SEAM void admin_port::prepare(node_options& of) const {
 }
 
 UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of) {
-  using port = std::shared_ptr<web::served_node::port>;
   auto& all = *parts_;
   const auto add_dates = [&all](std::vector<certificate_dates>& to) {
     all.probes.secrets.add_dates("http", to);
@@ -151,8 +147,7 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of)
     all.served
         = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish, all.news->events)
                   : nullptr;
-    all.probe_api.set(all.served ? port{all.served, &all.served->at_probes} : nullptr);
-    all.admin_api.set(all.served ? port{all.served, &all.served->at_admin} : nullptr);
+    web::served_node::watch_readiness(all.served);
   });
 }
 

@@ -8,14 +8,16 @@
 /// The decision depends only on the directory. The backup may have been deleted since the first
 /// start, or replaced with a backup of the restored cluster.
 
-#include <understudy/core/errors.hpp>
+#include <understudy/admin/exit_code.hpp>
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/remains_image.hpp>
+#include <understudy/service/service_options.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/retired_files.hpp>
 
+#include <filesystem>
 #include <string>
 
 namespace understudy::web {
@@ -46,22 +48,36 @@ namespace detail {
 
 } // namespace detail
 
-/// Returns true if `directory` has the data of a restored cluster, and false if it has no data.
-/// Fails with `cluster_mismatch` if it has the data of a cluster that was never restored.
-[[nodiscard]] inline expected<bool> is_restored(const std::string& directory,
-                                                const std::string& directory_option,
-                                                const std::string& restore_option) {
-  const auto index = detail::stored_index(directory);
+/// Gives a node the data with which it founds a cluster, if it does so alone. Sets `status` if that
+/// data is unusable. Fails with `cluster_mismatch` if `restore` finds a cluster that was never
+/// restored.
+[[nodiscard]] inline expected<void> add_first_data(node_options& node, const service_options& o,
+                                                   const event_log& log, exit_code& status) {
+  const auto index = o.restore.empty() ? log_index{} : detail::stored_index(node.directory);
   if (!index)
     return tl::unexpected{index.error()};
-  if (index->value == 0)
-    return false;
-  if (*index >= understudy::begin_of_history({}, {})) // a restore skips all lower indexes
-    return true;
-  return fail(errc::cluster_mismatch, directory + " contains the data of a cluster, which "
-                                          + restore_option + " never replaces; set "
-                                          + directory_option + " to an empty directory, or remove "
-                                          + restore_option);
+  const auto advice = "set " + o.directory_option + " to an empty directory";
+  if (index->value != 0) {
+    if (*index < understudy::begin_of_history({}, {})) // a restore skips all lower indexes
+      return fail(errc::cluster_mismatch, node.directory + " contains the data of a cluster, which "
+                                              + o.restore_option + " never replaces; " + advice
+                                              + ", or remove " + o.restore_option);
+    log.warn("restore_skipped", "the node ignores " + o.restore
+                                    + " and resumes the restored cluster in " + node.directory
+                                    + "; to restore again, " + advice);
+    return {};
+  }
+  if (o.restore.empty() ? o.recover.empty() : node.expect > 0)
+    return {};
+  // At the next start, the node would mistake its new data for the data of the lost cluster.
+  std::error_code unknown;
+  auto left = std::filesystem::equivalent(o.recover, node.directory, unknown)
+                  ? fail(errc::invalid_option,
+                         "cannot recover " + o.recover + " into the same directory; " + advice)
+                  : open_remains(o.restore.empty() ? o.recover : o.restore, node.on_loading);
+  if (!left)
+    status = exit_code::bad_options;
+  return left.map([&](remains& data) { node.recover = std::move(data); });
 }
 
 } // namespace understudy::web

@@ -11,16 +11,19 @@
 #include <understudy/api/node_guests.hpp>
 #include <understudy/http/http_routes.hpp>
 #include <understudy/http/http_server.hpp>
+#include <understudy/observe/metric_check.hpp>
+#include <understudy/observe/metric_text.hpp>
+#include <understudy/page.hpp>
+#include <understudy/replica/thrown_by.hpp>
 #include <understudy/service/admin_options.hpp>
 #include <understudy/service/any_node.hpp>
 #include <understudy/service/node_admin.hpp>
-#include <understudy/service/with_page.hpp>
 #include <understudy/status/node_metrics.hpp>
 
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -45,28 +48,32 @@ public:
               const event_history& events)
       : node{in.body}, context_{in}, options_{options},
         admin_{node, in.loop, draining_, wish, events},
-        admin_page_{admin_routes_, page_of(node, in.loop, page::access::admin)},
-        own_{options.routes ? options.routes(in) : nullptr} {
-    if (own_)
-      own_page_.emplace(with_page<own_routes>{*own_, page_of(node, in.loop, page::access::open)});
+        own_{options.routes ? options.routes(in) : nullptr} {}
+
+  void answer(bool is_admin, const http_request& asked, http_reply reply) {
+    const bool is_state = is_probe(asked) || (asked.method == "GET" && asked.path == "/status");
+    if (is_admin || is_state)
+      note_readiness();
+    if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
+        && (asked.method == "GET" || asked.method == "HEAD"))
+      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3), std::move(reply));
+    else if (!is_admin && own_)
+      own_->answer(asked, std::move(reply));
+    else if (is_admin ? is_state : is_probe(asked))
+      reply(or_internal_error([&] { return state_for(asked.path); }));
+    else if (is_admin)
+      admin_routes_.answer(asked, std::move(reply));
+    else
+      reply(error_answer("no_such_route", "this port has only GET /livez, /readyz and /metrics"));
   }
 
-  /// The API of one port.
-  struct port {
-    served_node& of;
-    bool is_admin;
-
-    void answer(const http_request& asked, http_reply reply) const {
-      if (!is_admin && of.own_page_)
-        of.own_page_->answer(asked, std::move(reply));
-      else if (is_probe(asked) || (is_admin && asked.method == "GET" && asked.path == "/status"))
-        reply(or_internal_error([&] { return of.state_for(asked.path); }));
-      else if (is_admin)
-        of.admin_page_.answer(asked, std::move(reply));
-      else
-        reply(error_answer("no_such_route", "this port has only GET /livez, /readyz and /metrics"));
+  /// Keeps the status current for the surveys of other members, which pass no port.
+  static void watch_readiness(const std::weak_ptr<served_node>& weak) {
+    if (const auto self = weak.lock()) {
+      self->note_readiness();
+      self->context_.loop.after(std::chrono::milliseconds{200}, [weak] { watch_readiness(weak); });
     }
-  };
+  }
 
   /// Safe from any thread.
   void begin_to_drain() {
@@ -86,33 +93,61 @@ public:
   }
 
   const any_node node;
-  port at_admin{*this, true};
-  port at_probes{*this, false};
 
 private:
-  [[nodiscard]] http_answer state_for(const std::string& path) const {
+  static void show(const async_page& shown, const std::string& path, http_reply reply) {
+    shown.get(path, [shown, reply = std::move(reply)](page::response got) {
+      http_answer made{got.status, std::move(got.type), std::move(got.body),
+                       std::move(got.headers)};
+      if (made.is_event_stream()) {
+        made.more = [shown](part_taker take) { shown.next_event(std::move(take)); };
+        made.period = async_page::period;
+      }
+      reply(std::move(made));
+    });
+  }
+
+  /// Writes the state of the application to the node's status, from which all replies take it.
+  void note_readiness() const {
+    auto why = node.body().guests->obstacle();
+    const auto thrown = thrown_by([&] {
+      if (!draining_ && options_.is_ready && !options_.is_ready())
+        why = "the application is not ready";
+    });
+    node.body().note_service(draining_, thrown ? "is_ready has thrown: " + *thrown : why);
+  }
+
+  [[nodiscard]] http_answer state_for(const std::string& path) {
     auto now = node.status();
     if (path == "/livez")
       return live_answer(now);
-    if (path == "/readyz" && now.ready && !draining_ && options_.is_ready && !options_.is_ready())
-      return error_answer("not_ready", "the application is not ready");
-    if (path == "/readyz") {
-      const auto why = now.ready && !draining_ ? node.body().guests->obstacle() : std::string{};
-      return why.empty() ? ready_answer(now, draining_) : error_answer("not_ready", why);
-    }
+    if (path == "/readyz")
+      return ready_answer(now, draining_);
     if (path == "/status")
       return {.body = dump(status_as_json(now, draining_))};
-    now.ready = now.ready && !draining_;
     context_.add_port_dates(now.certificates);
-    auto added = options_.metrics ? options_.metrics() : std::vector<metric>{};
-    for (auto& one : process_metrics(measure_process(context_.counters.begun)))
-      added.push_back(std::move(one));
-    auto text = prometheus_text(now, added);
-    if (!text)
-      return error_answer("internal", text.error().detail);
-    return {.type = "text/plain; version=0.0.4", .body = std::move(*text)};
+    auto all = node_metrics(now, process_metrics(measure_process(context_.counters.begun)));
+    return {.type = "text/plain; version=0.0.4", .body = with_own_metrics(std::move(all))};
   }
 
+  /// Leaves out the application's invalid metrics, and logs them whenever their errors change.
+  [[nodiscard]] std::string with_own_metrics(std::vector<metric> all) {
+    auto errors = thrown_by([&] {
+                    if (options_.metrics)
+                      std::ranges::move(options_.metrics(), std::back_inserter(all));
+                  }).value_or("");
+    std::string text;
+    for (std::set<std::string> used; const auto& one : all)
+      if (const auto good = understudy::detail::metric_check::admit(one, used))
+        text += prometheus_lines({&one, 1});
+      else
+        errors += (errors.empty() ? "" : "; ") + good.error().detail;
+    if (std::exchange(metric_errors_, errors) != errors && !errors.empty())
+      options_.log.warn("metrics_dropped", errors);
+    return text;
+  }
+
+  std::string metric_errors_;
   route_context context_;
   const admin_options& options_;
   std::atomic<bool> draining_ = false;
@@ -120,9 +155,9 @@ private:
   cluster_id cluster_; ///< of `member_`
   node_admin admin_;
   admin_api admin_routes_{admin_};
-  with_page<admin_api> admin_page_;
+  async_page admin_page_ = page_of(node, context_.loop, page::access::admin);
+  async_page open_page_ = page_of(node, context_.loop, page::access::open);
   std::unique_ptr<own_routes> own_;
-  std::optional<with_page<own_routes>> own_page_;
 };
 
 } // namespace understudy::web

@@ -29,7 +29,7 @@ namespace understudy::web {
 
 class service_manager {
 public:
-  /// Reads the environment, so it must be created before the first thread.
+  /// Reads the environment.
   service_manager()
       : service_manager{variable("NOTIFY_SOCKET"), variable("WATCHDOG_USEC"),
                         variable("WATCHDOG_PID")} {}

@@ -2,13 +2,14 @@
 #pragma once
 
 /// \file
-/// The options of `run_service`, and their names in CAF's configuration.
+/// The options of `run_service`, and the functions that read them.
 
 #include <understudy/admin/event_log.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/options/program_option.hpp>
 #include <understudy/service/admin_options.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
@@ -47,6 +48,12 @@ struct service_options {
   /// The names of two options in messages, for a program with its own command line.
   std::string directory_option = "understudy.directory";
   std::string restore_option = "understudy.restore";
+
+  std::vector<program_option> own = {}; ///< the application's options, which win over equal names
+  std::string summary = {};             ///< the first line of `--help`
+  std::string examples = {};            ///< the text after the options in `--help`
+  std::string version = {};             ///< for `--version`; empty: the library's version
+  bool strict = false;                  ///< refuses the options about which a service only warns
 };
 
 /// Adds the options of `add_options` and those of a service. Call it before CAF parses them.
@@ -55,6 +62,12 @@ UNDERSTUDY_SEAM void add_service_options(caf::actor_system_config& config);
 /// Returns `defaults` with the values that the group `understudy` sets: see `node_options_from`.
 [[nodiscard]] UNDERSTUDY_SEAM expected<service_options>
 service_options_from(const caf::actor_system_config& config, service_options defaults = {});
+
+/// Reads the command line as `run_service` does, in place of `add_service_options` and CAF's
+/// `parse`. Fails with `stopped` after it has printed `--help` or `--version`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<service_options>
+service_options_from(caf::actor_system_config& config, int argc, const char* const* argv,
+                     service_options defaults = {});
 
 } // namespace understudy
 

@@ -2,105 +2,194 @@
 #pragma once
 
 /// \file
-/// Reads the options of a service from CAF's configuration.
+/// The options that a service adds to those of its node, and their checks.
 
-#include <understudy/core/seam.hpp>
 #include <understudy/http/port_checks.hpp>
 #include <understudy/service/service_options.hpp>
-#include <understudy/transport/config_options.hpp>
-#include <understudy/transport/option_group.hpp>
+#include <understudy/transport/node_option_table.hpp>
 
-#include <chrono>
-#include <string>
-#include <utility>
-#include <vector>
+#include <filesystem>
 
 namespace understudy {
 
 namespace detail {
 
-template <class Visit>
-void each_port_option(const std::string& port, web::port_options& o, Visit& option) {
-  option(port + "-certificate", o.certificate, "PEM file with the certificate of this port");
-  option(port + "-key", o.key, "PEM file with the key of that certificate");
-  option(port + "-token-file", o.token_file, "file with the tokens that this port accepts");
-}
+inline constexpr char service_footer[] = R"(
+SIGNALS
+  SIGTERM, SIGINT   Fail /readyz for the time --drain, complete open requests, and stop. With
+                    --data the node keeps its seat. Otherwise it leaves the cluster.
+  a second signal   Stop the node at once.
+  SIGHUP            Read all certificates with their keys, --authority and the token files again.
 
-template <class Visit>
-void each_service_option(service_options& o, std::string& level, Visit& option) {
-  option("admin", o.admin.listen, "HOST:PORT for nodectl, the live page, probes and metrics");
-  each_port_option("admin", o.admin.access, option);
-  option("admin-read-token-file", o.admin.access.read_token_file,
-         "file with tokens that only read");
-  option("admin-url", o.admin.access.url, "URL at which browsers reach the admin port");
-  option("admin-allow-origin", o.admin.access.allowed_origins, "web pages that may use that port");
-  option("probes", o.admin.probes, "HOST:PORT for only /livez, /readyz and /metrics");
-  each_port_option("probes", o.admin.probe_access, option);
-  option("restore", o.restore, "backup from which an empty directory founds a cluster");
-  option("recover", o.recover, "backup or remains from which this start founds a cluster");
-  option("verify", o.verify, "only check that this backup can be restored");
-  option("drain", o.drain, "time for which /readyz fails before the node stops");
-  option("stop-limit", o.stop_limit, "time for the application's actors and threads to end");
-  option("leave-on-stop", o.leave_on_stop, "leave at a signal, even with a directory");
-  option("leave-limit", o.leave_limit, "time to leave the cluster; 0s: never leave at a signal");
-  option("log-level", level, "debug, info, warning or error");
-}
+EXIT STATUS
+  0   The node stopped or left the cluster, or the program only printed text.
+  1   The node failed, stays evicted, or stopped with an unfinished step. The log has the reason.
+  2   The options are invalid. Nothing was started.
+  3   The node cannot start, because a port is in use, its directory is unusable or similar.
+)";
 
-inline void check_service_options(const service_options& o, std::vector<std::string>& found) {
-  for (const auto& [name, time] :
-       {std::pair{"drain", o.drain}, {"stop-limit", o.stop_limit}, {"leave-limit", o.leave_limit}})
-    if (time < interval{0} || time > std::chrono::hours{1})
-      found.push_back(option_name(name) + " must be from 0 to 1 hour");
-  if (o.restore.empty())
-    return;
-  if (o.node.found || !o.recover.empty())
-    found.emplace_back("understudy.restore founds a new cluster, so remove found and recover");
-  if (!o.node.seeds.empty() && o.node.expect == 0)
-    found.emplace_back(
-        "understudy.restore with seeds needs expect, so that only one node restores");
-  if (o.node.directory.empty())
-    found.emplace_back(
-        "understudy.restore needs a directory, or each restart would return to the backup");
-}
+class service_option_table : public node_option_table {
+public:
+  explicit service_option_table(service_options& o) : node_option_table{o.node, o.tcp}, o_{o} {
+    o.node.rejoin = o.rejoin;
+    summary = o.summary.empty() ? "Runs one node of a replicated service." : o.summary;
+    footer = o.examples + service_footer;
+    version = o.version.empty() ? version : o.version;
+    for (std::ptrdiff_t at = 0; const auto& one : o.own)
+      table.rows.insert(table.rows.begin() + at++, {one, "Application"});
+    table.add(
+        "Backups",
+        {{"restore", &o.restore, "found a cluster with this backup, if the directory is empty",
+          "FILE"},
+         {"recover", &o.recover, "found a cluster with a lost cluster's file or directory", "PATH"},
+         {"verify", &o.verify, "only check that this backup can be restored", "FILE"}});
+    add_port("http", o.admin.probes, o.admin.probe_access,
+             o.admin.routes ? "the HTTP API" : "probes and metrics");
+    table.add("HTTP", {{"http-connections", &o.admin.probe_limits.connections_max,
+                        "maximum number of connections; others receive 503"}});
+    add_port("admin", o.admin.listen, o.admin.access, "the admin API for nodectl");
+    table.add(
+        "Stopping",
+        {{"drain", &o.drain, "time for which /readyz fails before the node stops"},
+         {"stop-limit", &o.stop_limit, "time for the application's actors and threads to end"},
+         {"leave-on-stop", &o.leave_on_stop, "leave at a signal, even with a directory"},
+         {"leave-limit", &o.leave_limit, "maximum time to leave the cluster; 0: only stop"}});
+    table.add("The program", {{"log-level", &level_, "debug, info, warning or error", "LEVEL"}});
+  }
+
+  /// Without `checks_ports`, the application can still change the ports until they open.
+  [[nodiscard]] expected<service_options> finish(bool checks_ports) {
+    if (source_of("recover") > source::file
+        && !written.at(table.find("understudy.recover")).values->front().empty())
+      for (const std::string name : {"found", "expect", "seed"}) // the file is for the other starts
+        if (source_of(name) == source::file)
+          written.erase(table.find(our_prefix + name));
+    if (!set_values() || !o_.verify.empty())
+      return outcome(o_);
+    complete_node(false);
+    if (!o_.strict) // as in the node program, the store then reports it with status 3
+      check_directory();
+    o_.rejoin = o_.node.rejoin;
+    o_.admin.insecure = o_.admin.insecure || o_.tcp.insecure;
+    if (o_.admin.host == web::host_name())
+      o_.admin.host = web::host_in(o_.tcp.advertise.empty() ? o_.tcp.listen : o_.tcp.advertise);
+    if (source_of("leave-limit") != source::program && o_.leave_limit > interval{0})
+      o_.node.monitor.leave_limit = o_.leave_limit;
+    o_.log_level = web::level_named(level_).value_or(o_.log_level);
+    check_beginning();
+    check_values();
+    for (const auto& one :
+         checks_ports ? web::complaints_about_ports(o_.admin, "--", "http") : texts{})
+      refuse_if(true, one);
+    for (const auto& one : doubts)
+      if (o_.strict)
+        errors.push_back(one);
+      else
+        web::event_log{o_.log_level}.warn("option_doubtful", one);
+    return outcome(o_);
+  }
+
+private:
+  void add_port(const std::string& name, std::string& address, web::port_options& o,
+                const std::string& use) {
+    table.add(
+        "HTTP",
+        {{name, &address, "address of " + use, "HOST:PORT"},
+         {name + "-certificate", &o.certificate, "demand TLS, with this certificate (PEM)", "FILE"},
+         {name + "-key", &o.key, "private key of that certificate (PEM)", "FILE"},
+         {name + "-token-file", &o.token_file, "demand a bearer token from this file", "FILE"},
+         {name + "-read-token-file", &o.read_token_file, "tokens that only read", "FILE"},
+         {name + "-url", &o.url, "URL at which browsers reach the port", "URL"},
+         {name + "-allow-origin", &o.allowed_origins, "origin of web pages (CORS), or *", "URL"}});
+  }
+
+  void doubt_if(bool is_odd, const std::string& why) {
+    if (is_odd)
+      doubts.push_back(spelled(why));
+  }
+
+  /// Checks the options that found, enter or recover a cluster.
+  void check_beginning() {
+    const auto& node = o_.node;
+    const bool recovers = !o_.recover.empty(), restores = !o_.restore.empty();
+    const bool founds = node.found || node.expect != 0, has_seeds = !node.seeds.empty();
+    if (!node.found && node.expect != 1 && !has_seeds && !recovers && !restores && !node.recover)
+      (node.directory.empty() && !node.store ? errors : doubts)
+          .push_back(spelled(
+              "set --found for the first node of a cluster, or --seed for all other nodes"));
+    refuse_if(node.listener && (founds || recovers),
+              "--listener cannot found a cluster: use it with --seed only");
+    refuse_if(recovers && (founds || has_seeds),
+              "--recover founds a new cluster, so remove --found, --expect and --seed");
+    std::error_code unknown;
+    refuse_if(recovers && !std::filesystem::exists(o_.recover, unknown),
+              "--recover: the file or directory " + in_quotes(o_.recover) + " does not exist");
+    refuse_if(std::filesystem::equivalent(o_.recover, node.directory, unknown),
+              "--recover and --data are the same directory; set --data to an empty directory");
+    refuse_if(restores && (node.found || recovers),
+              "--restore founds a new cluster, so remove --found and --recover");
+    refuse_if(restores && has_seeds && node.expect == 0,
+              "--restore with --seed needs --expect, so that only one node restores");
+    refuse_if(restores && node.directory.empty(),
+              "--restore needs --data, or each restart would return to the backup");
+  }
+
+  void check_values() {
+    for (const auto& [row, given] : written) // an unset variable must not turn a protection off
+      refuse_if(row->is_ours() && row->value_name == "FILE" && row->group != "Backups"
+                    && row->text().empty(),
+                "--" + row->name + ": must not be empty");
+    for (const auto& [name, time, to] : {std::tuple{"--drain", o_.drain, &errors},
+                                         {"--stop-limit", o_.stop_limit, &errors},
+                                         {"--leave-limit", o_.leave_limit, &errors},
+                                         {"--lag-max", o_.node.monitor.lag_max, &doubts}})
+      if (time < interval{0} || time > std::chrono::hours{1})
+        to->push_back(
+            spelled(name + (" must be from 0 to 3600 seconds, but is " + time_as_option(time))));
+    refuse_if(!web::level_named(level_) && !level_.empty(),
+              "--log-level must be debug, info, warning or error, but is " + in_quotes(level_));
+    if (source_of("http-connections") != source::program)
+      check_count("--http-connections", o_.admin.probe_limits.connections_max, 1'000'000);
+    const auto& tcp = o_.tcp;
+    doubt_if(tcp.advertise.ends_with(":0"), "--advertise: the port should not be 0");
+    doubt_if(tcp.insecure && (tcp.certificates || tcp.key),
+             "--insecure should not be used with --certificate or --cluster-key");
+    doubt_if(!tcp.cluster_name.empty() && !tcp.certificates,
+             "--cluster-name needs --certificate, because it is a name in certificates");
+    doubt_if(o_.admin.listen.empty() && o_.admin.access != web::port_options{},
+             "the options of the admin port need --admin");
+    doubt_if(o_.admin.probes.empty()
+                 && (o_.admin.routes || o_.admin.probe_access != web::port_options{}),
+             "--http must not be empty");
+    doubt_if(o_.leave_on_stop && o_.leave_limit == interval{0},
+             "--leave-on-stop has no effect with --leave-limit 0, which turns leaving off");
+  }
+
+  service_options& o_;
+  std::string level_{web::level_names.at(static_cast<std::size_t>(o_.log_level))};
+};
 
 } // namespace detail
 
 UNDERSTUDY_SEAM void add_service_options(caf::actor_system_config& config) {
-  add_options(config);
-  detail::option_declarer declare{config};
   service_options all;
-  std::string level;
-  detail::each_service_option(all, level, declare);
+  declare_options(detail::service_option_table{all}.table, config);
 }
 
 UNDERSTUDY_SEAM expected<service_options>
 service_options_from(const caf::actor_system_config& config, service_options defaults) {
-  auto& o = defaults;
-  detail::option_reader reader{config};
-  std::string level;
-  detail::each_service_option(o, level, reader);
-  auto found = reader.complaints();
-  if (const auto named = web::level_named(level))
-    o.log_level = *named;
-  else if (!level.empty())
-    found.push_back("understudy.log-level must be debug, info, warning or error, and is "
-                    + web::in_quotes(level));
-  if (found.empty() && o.verify.empty()) {
-    if (!o.recover.empty() || !o.restore.empty())
-      o.node.recover.emplace(); // such a node needs no seed
-    o.node.rejoin = o.rejoin;
-    auto node = node_options_from(config, std::move(o.node), o.tcp);
-    if (!node)
-      return tl::unexpected{std::move(node.error())};
-    o.node = std::move(*node);
-    o.rejoin = o.node.rejoin;
-    o.node.recover.reset();
-    o.admin.insecure = o.admin.insecure || o.tcp.insecure;
-    if (o.admin.host == web::host_name())
-      o.admin.host = web::host_in(o.tcp.advertise.empty() ? o.tcp.listen : o.tcp.advertise);
-    detail::check_service_options(o, found);
-  }
-  return detail::one_failure(found).map([&] { return std::move(o); });
+  detail::service_option_table all{defaults};
+  all.read(config, true);
+  return all.finish(false);
+}
+
+UNDERSTUDY_SEAM expected<service_options> service_options_from(caf::actor_system_config& config,
+                                                               int argc, const char* const* argv,
+                                                               service_options defaults) {
+  detail::service_option_table all{defaults};
+  defaults.directory_option = "--data";
+  defaults.restore_option = "--restore";
+  return all.read(config, argc, argv).and_then([&] { return all.finish(true); });
 }
 
 } // namespace understudy

@@ -4,82 +4,104 @@
 /// \file
 /// Wakes the main thread on signals and on notifications from other threads.
 
-#include <understudy/core/assert.hpp>
-
-#include <poll.h>
-#include <pthread.h>
-#include <signal.h>
-#include <sys/eventfd.h>
-#include <sys/signalfd.h>
+#include <linux/futex.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
-#include <cerrno>
+#include <atomic>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
+#include <mutex>
+#include <utility>
 
 namespace understudy::web {
 
 /// The reason why a wait ended.
 enum class woken_by : std::uint8_t { time = 0, signal = 1, news = 2, reload = 3 };
 
-/// Receives SIGTERM, SIGINT and SIGHUP without a signal handler. It must be created before the
-/// first thread, because threads inherit the blocked signals.
+/// Receives SIGTERM, SIGINT and SIGHUP, and makes SIGPIPE harmless. It uses a handler, because
+/// children would inherit a mask, and earlier threads would lack it. Each object receives each
+/// signal, and the last object restores the previous handlers.
 class wake_up {
 public:
   using moment = std::chrono::steady_clock::time_point;
 
   wake_up() {
-    sigset_t caught;
-    ::sigemptyset(&caught);
-    ::sigaddset(&caught, SIGTERM);
-    ::sigaddset(&caught, SIGINT);
-    ::sigaddset(&caught, SIGHUP);
-    ::pthread_sigmask(SIG_BLOCK, &caught, nullptr);
-    signals_ = ::signalfd(-1, &caught, SFD_CLOEXEC | SFD_NONBLOCK);
-    news_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    UNDERSTUDY_ASSERT(signals_ >= 0 && news_ >= 0, "a process that begins has descriptors left");
+    const std::lock_guard lock{mutex_};
+    struct sigaction ours{};
+    ours.sa_handler = handle;
+    ours.sa_flags = SA_RESTART;
+    process_ = ::getpid();
+    for (const int number : taken) {
+      ::sigaddset(&ours.sa_mask, number);
+      seen_[number] = counts_[number];
+      if (users_ == 0)
+        ::sigaction(number, &ours, &previous_[number]);
+    }
+    ++users_;
+    ::pthread_sigmask(SIG_UNBLOCK, &ours.sa_mask, &mask_);
   }
-  wake_up(const wake_up&) = delete;
-  wake_up& operator=(const wake_up&) = delete;
   ~wake_up() {
-    ::close(signals_);
-    ::close(news_);
+    const std::lock_guard lock{mutex_};
+    ::pthread_sigmask(SIG_SETMASK, &mask_, nullptr);
+    if (--users_ == 0)
+      for (const int number : taken)
+        ::sigaction(number, &previous_[number], nullptr);
   }
 
   /// Ends the current wait, or the next wait if no thread waits. Safe from any thread.
-  void notify() const {
-    const std::uint64_t one = 1;
-    static_cast<void>(!::write(news_, &one, sizeof one));
+  void notify() {
+    has_news_ = true;
+    ring();
   }
 
   /// Waits for a signal or a notification, at most until `until`. Signals take precedence.
-  [[nodiscard]] woken_by wait(moment until = moment::max()) const {
+  [[nodiscard]] woken_by wait(moment until = moment::max()) {
     while (true) {
-      std::array<pollfd, 2> both{{{signals_, POLLIN, 0}, {news_, POLLIN, 0}}};
-      ::poll(both.data(), both.size(), left_ms(until));
-      signalfd_siginfo signal{};
-      if (::read(signals_, &signal, sizeof signal) == sizeof signal)
-        return signal.ssi_signo == SIGHUP ? woken_by::reload : woken_by::signal;
-      std::uint64_t count = 0;
-      if (::read(news_, &count, sizeof count) == sizeof count)
+      const std::uint32_t rung = bell_;
+      for (const int number : {SIGHUP, SIGINT, SIGTERM})
+        if (const unsigned count = counts_[number]; std::exchange(seen_[number], count) != count)
+          return number == SIGHUP ? woken_by::reload : woken_by::signal;
+      if (has_news_.exchange(false))
         return woken_by::news;
-      if (std::chrono::steady_clock::now() >= until)
+      const auto left = std::chrono::nanoseconds{until - moment::clock::now()}.count();
+      if (left <= 0)
         return woken_by::time;
+      const ::timespec limit{0, static_cast<long>(std::min<std::int64_t>(left, 999'999'999))};
+      ::syscall(SYS_futex, &bell_, FUTEX_WAIT_PRIVATE, rung, &limit);
     }
   }
 
 private:
-  static int left_ms(moment until) {
-    if (until == moment::max())
-      return -1;
-    const auto left
-        = std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
-    return static_cast<int>(left.count() < 0 ? 0 : left.count() > 60'000 ? 60'000 : left.count());
+  static constexpr std::array taken{SIGHUP, SIGINT, SIGTERM, SIGPIPE};
+
+  /// A futex is safe in a handler. Unlike a pipe, it cannot be closed while the handler runs.
+  static void ring() {
+    ++bell_;
+    ::syscall(SYS_futex, &bell_, FUTEX_WAKE_PRIVATE, INT32_MAX);
   }
 
-  int signals_ = -1;
-  int news_ = -1;
+  static void handle(int number) {
+    ++counts_[number];
+    ring();
+    if (::getpid() != process_) { // a child between fork and exec
+      ::sigaction(number, &previous_[number], nullptr);
+      ::raise(number);
+    }
+  }
+
+  static inline std::mutex mutex_; ///< protects `users_` and `previous_`
+  static inline int users_ = 0;
+  static inline struct sigaction previous_[NSIG];
+  static inline std::atomic<::pid_t> process_;
+  static inline std::atomic<std::uint32_t> bell_;
+  static inline std::atomic<unsigned> counts_[NSIG];
+  unsigned seen_[NSIG]{};
+  ::sigset_t mask_{};
+  std::atomic<bool> has_news_ = false;
 };
 
 } // namespace understudy::web

@@ -65,10 +65,10 @@ namespace understudy::detail {
 /// Returns all errors in the options of all components as one failure, or success.
 [[nodiscard]] inline expected<void> validate(const node_options& o, const member& self,
                                              const std::optional<own_record>& returning) {
-  std::string all;
+  std::vector<std::string> all;
   const auto add = [&](const char* part, const std::vector<std::string>& complaints) {
     for (const auto& complaint : complaints)
-      all += (all.empty() ? "" : "; ") + std::string{part} + complaint;
+      all.push_back(part + complaint);
   };
   add("core: ", complaints(o.core));
   add("", complaints(o.puller));
@@ -87,9 +87,7 @@ namespace understudy::detail {
     add("", {"a listener cannot found a cluster: use it without found, expect and recover"});
   if (!o.restore.empty() && o.expect == 0)
     add("", {"restore needs expect: a single founder uses recover"});
-  if (all.empty())
-    return {};
-  return fail(errc::invalid_option, std::move(all));
+  return one_failure(all);
 }
 
 /// The identity of a node, its store and its network.

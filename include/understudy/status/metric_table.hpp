@@ -18,6 +18,7 @@
 #include <understudy/core/error_counts.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/observe/metric.hpp>
+#include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 #include <understudy/version.hpp>
 
@@ -55,6 +56,15 @@ using seconds = std::chrono::duration<double>;
   for (const auto& m : s.members)
     if (m.lag)
       all.push_back({{m.name, std::to_string(m.id.value)}, *m.lag});
+  return all;
+}
+
+[[nodiscard]] inline samples unready(status s) {
+  using enum readiness;
+  const auto state = s.draining ? stopping : readiness_of(s);
+  samples all{{{"application"}, state == ready && !s.serves()}};
+  for (const auto one : {failed, stopping, no_leader, catching_up})
+    all.push_back({{understudy::to_string(one)}, one == state});
   return all;
 }
 
@@ -132,8 +142,11 @@ struct table {
   static constexpr metric_row rows[]{
       {"understudy_build_info{version}", gauge, "", "always 1; the label holds the release",
        [](status) -> samples { return {{{library_version()}, 1}}; }},
-      {"understudy_ready", gauge, "", "1 if the node is ready and not draining",
-       [](status s) -> samples { return s.ready; }},
+      {"understudy_ready", gauge, "",
+       "1 if the node and its application are ready, and not draining",
+       [](status s) -> samples { return s.serves(); }},
+      {"understudy_unready{reason}", gauge, "", "1 for the reason why the node is not ready",
+       unready},
       {"understudy_relayed", gauge, "", "1 if the node reaches the leader only through a voter",
        [](status s) -> samples { return static_cast<bool>(s.relay); }},
       {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped for good",

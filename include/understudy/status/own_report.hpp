@@ -20,6 +20,8 @@ namespace understudy {
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
   const auto state = readiness_of(now);
   const auto progress = progress_of(now);
+  if (now.ready && !now.serves())
+    return now.draining ? "stopping" : now.application_problem.substr(0, 500);
   if (now.disk_full && state != readiness::failed)
     return "its disk is full";
   if (state == readiness::ready && progress.empty())

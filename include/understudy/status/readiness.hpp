@@ -8,6 +8,7 @@
 #include <understudy/status/status.hpp>
 
 #include <cstdint>
+#include <string>
 
 namespace understudy {
 
@@ -35,6 +36,26 @@ enum class readiness : std::uint8_t {
   if (now.catch_up.loading > 0 || (!now.cluster && now.catch_up.is_active()))
     return readiness::catching_up;
   return now.leader && !now.cut_off ? readiness::catching_up : readiness::no_leader;
+}
+
+/// Returns the reason why `now.serves()` is false, or an empty text.
+[[nodiscard]] inline std::string why_not_ready(const node_status& now, bool draining = false) {
+  using enum readiness;
+  const auto state = readiness_of(now);
+  if (draining || now.draining)
+    return "the node is about to stop";
+  if (state == ready)
+    return now.application_problem;
+  if (state == failed)
+    return std::string{to_string(now.trouble.code)} + ": " + now.trouble.detail;
+  const std::string why = state == stopping ? "the node is stopping"
+                          : state == catching_up && (now.cluster || now.catch_up.is_active())
+                              ? "the node is still catching up"
+                          : !now.cluster ? now.why_not_voter
+                          : !now.leader  ? "this node knows no leader"
+                                         : "this node cannot reach the leader";
+  const auto progress = progress_of(now);
+  return progress.empty() ? why : why + "; " + progress;
 }
 
 } // namespace understudy

@@ -155,6 +155,11 @@ struct node_status {
   std::vector<std::string> unmet_wishes = {}; ///< the pins and the `leader_zone` without an effect
   std::vector<std::string> update_steps = {}; ///< the steps that remain of an update, in order
   bool disk_full = false;                     ///< this node's log waits for space
+  bool draining = false;                      ///< the service is about to stop
+  std::string application_problem = {}; ///< the reason why the service's application is not ready
+
+  /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
+  [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
 
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)

@@ -82,6 +82,8 @@ struct status_notes {
   bool trails = false;            ///< as in `membership_status`
   bool heeds_predecessor = false; ///< as in `membership_status`
   bool disk_full = false;
+  bool draining = false;
+  std::string application_problem = {};
 };
 
 namespace detail {
@@ -181,6 +183,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.divergences = notes.divergences;
   s.relay = notes.relay;
   s.disk_full = notes.disk_full;
+  s.draining = notes.draining;
+  s.application_problem = notes.application_problem;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;

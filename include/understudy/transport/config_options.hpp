@@ -38,6 +38,12 @@ struct remote_options {
 [[nodiscard]] UNDERSTUDY_SEAM expected<remote_options>
 remote_options_from(const caf::actor_system_config& config, remote_options defaults = {});
 
+/// Reads the command line in place of `add_options` and CAF's `parse`. Fails with `stopped` after
+/// it has printed `--help` or `--version`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<remote_options>
+remote_options_from(caf::actor_system_config& config, int argc, const char* const* argv,
+                    remote_options defaults = {});
+
 /// Returns only the network's options, for a program that changes them or renews certificates.
 [[nodiscard]] UNDERSTUDY_SEAM expected<tcp_options>
 tcp_options_from(const caf::actor_system_config& config, tcp_options defaults = {});

@@ -63,6 +63,7 @@ struct exchange_parts {
   interval stall_max{0};      ///< see `connection_options`
   interval poll_limit{0};     ///< see `tcp_options`
   bool knows_by_seed = false; ///< identifies nodes by their `seed_name`, as clients do
+  bool logs_name = true;      ///< see `network_wish`
   log_sink log = {};
   std::function<void(const bytes&)> store_records = {}; ///< see `network_wish`, also for `voters`
   std::vector<member_place> voters = {};
@@ -309,7 +310,8 @@ private:
     for (const auto& text : out.complaints) {
       const auto own = shared_->board.read();
       post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
-               log_prefix(name_among(own.members, own.id, own.name)) + text);
+               parts_.logs_name ? log_prefix(name_among(own.members, own.id, own.name)) + text
+                                : text);
     }
     if (out.disowned && table_)
       post(origin_of(*self_), table_->supervisor, supervisor_control{node_disowned{*out.disowned}});

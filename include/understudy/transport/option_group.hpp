@@ -2,25 +2,16 @@
 #pragma once
 
 /// \file
-/// Declares and reads the options of the group `understudy`, on either version of CAF.
+/// Connects a table of options with CAF's configuration, on either version of CAF.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/options/config_parser.hpp>
+#include <understudy/options/option_table.hpp>
 
-#include <caf/string_algorithms.hpp>
-
-#include <concepts>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
+#include <cstdlib>
+#include <filesystem>
 
 namespace understudy::detail {
-
-inline constexpr char option_group[] = "understudy";
-
-[[nodiscard]] inline std::string option_name(std::string_view name) {
-  return std::string{option_group}.append(".").append(name);
-}
 
 struct open_config : caf::actor_system_config {
   using caf::actor_system_config::custom_options_;
@@ -31,108 +22,118 @@ template <class Config> [[nodiscard]] auto& declared_in(Config& config) {
   return config.*&open_config::custom_options_;
 }
 
-/// Adds each option that it is called with to a configuration.
-class option_declarer {
-public:
-  explicit option_declarer(caf::actor_system_config& config) : all_{declared_in(config)} {}
-
+/// Returns a type that takes any value. CAF would drop a wrong value, or fail without a cause.
+template <class T> [[nodiscard]] const caf::config_option::meta_state* lenient_type() {
+  static const auto lenient = [] {
 #if UNDERSTUDY_CAF_1
-  /// CAF 1.x reads `a:1,b:2` as a dictionary. So the option keeps any value as it is, and
-  /// `option_reader` converts it.
-  template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
-    static const auto lenient = [] {
-      auto meta = *caf::detail::option_meta_state_instance<T>();
-      meta.sync = [](void*, caf::config_value&) { return caf::error{}; };
-      return meta;
-    }();
-    all_.add(caf::config_option{option_group, name, help, &lenient});
-  }
+    auto meta = *caf::detail::option_meta_state_instance<T>();
+    meta.sync = [](void*, caf::config_value&) { return caf::error{}; };
 #else
-  /// CAF 0.17 drops a value of the wrong type from a file without an error. So the option takes any
-  /// value, and `option_reader` checks it. `--help` shows only options with a `?`, hence the
-  /// second.
-  template <class T> void operator()(const std::string& name, const T&, const std::string& help) {
-    static const auto lenient = [] {
-      auto meta = *caf::detail::option_meta_state_instance<T>();
-      meta.check = [](const caf::config_value&) { return caf::error{}; };
-      return meta;
-    }();
-    all_.add(caf::config_option{option_group, name, help, &lenient});
-    all_.add(
-        caf::config_option{std::string{'?'} + option_group, option_name(name), help, &lenient});
-  }
+    // With clang, an `option_meta_state_instance` would replace that of a CAF from g++ with zeros.
+    caf::config_option::meta_state meta{};
+    meta.type_name = caf::select_config_value_access_t<T>::type_name();
+    meta.check = [](const caf::config_value&) { return caf::error{}; };
+    meta.parse = [](void*, caf::string_view text) {
+      const auto typed = caf::detail::parse_impl_delegate<T>(nullptr, text);
+      return typed ? typed : caf::config_value{std::string{text.begin(), text.end()}};
+    };
 #endif
+    return meta;
+  }();
+  return &lenient;
+}
 
-private:
-  caf::config_option_set& all_;
-};
+inline void declare_options(const option_table& table, caf::actor_system_config& config) {
+  const std::array types{lenient_type<bool>(), lenient_type<std::string>(), lenient_type<texts>(),
+                         lenient_type<interval>(), lenient_type<std::size_t>()};
+  for (auto& all = declared_in(config); const auto& row : table.rows)
+    if (row.is_ours() && !all.qualified_name_lookup(row.key)) {
+      const auto* type = types.at(static_cast<std::size_t>(row.kind));
+      all.add({"understudy", row.key.substr(row.key.find('.') + 1), row.help, type});
+      if (!UNDERSTUDY_CAF_1) // its --help shows only options with a `?`
+        all.add({"?understudy", row.key, row.help, type});
+    }
+}
 
-/// Overwrites each value that it is called with, if the configuration sets its option.
-class option_reader {
-public:
-  explicit option_reader(const caf::actor_system_config& config) : declared_{declared_in(config)} {
-    if (const auto found = config.content.find(option_group); found != config.content.end())
-      if (const auto* group = caf::get_if<caf::settings>(&found->second))
-        unread_ = *group;
+[[nodiscard]] inline std::string key_of(const caf::config_option& option) {
+  const auto key
+      = option.category().compare("global") == 0 ? option.long_name() : option.full_name();
+  return {key.begin(), key.end()};
+}
+
+/// Puts the other options of `config` first, so that the application's flags win.
+inline void add_declared(const caf::actor_system_config& config, option_table& to) {
+  const auto text = [](auto view) { return std::string{view.begin(), view.end()}; };
+  for (const auto& one : declared_in(config)) {
+    const auto name = text(one.long_name()), key = key_of(one);
+    if (key == "help" || key == "config-file" || name.starts_with(our_prefix)
+        || (key.starts_with(our_prefix) && to.find(key)))
+      continue;
+    const bool is_shown = one.has_flat_cli_name() && key != "long-help" && key != "dump-config";
+    to.rows.insert(to.rows.begin(),
+                   {{one.has_flat_cli_name() ? name : key, {}, text(one.description())},
+                    is_shown ? "Application" : "",
+                    key,
+                    one.is_flag() ? option_kind::flag : option_kind::text});
   }
+}
 
-  template <class T> void operator()(const std::string& name, T& value, const char*) {
-    const auto found = unread_.find(name);
-    if (found == unread_.end())
-      return;
+[[nodiscard]] inline caf::config_value caf_value_of(const std::string& text) {
+  const auto parsed = caf::config_value::parse(text);
+  return parsed ? *parsed : caf::config_value{text};
+}
+
+/// Sets a key, and the variable of its option. Returns false if the value has a wrong type.
+inline bool set_in_caf(caf::actor_system_config& config, const std::string& key,
+                       caf::config_value value) {
+  if (const auto* option = declared_in(config).cli_long_name_lookup(key)) {
 #if UNDERSTUDY_CAF_1
-    if constexpr (std::same_as<T, std::vector<std::string>>)
-      split_at_commas(found->second);
-    const auto typed = caf::get_as<T>(found->second);
+    if (option->sync(value) != caf::error{})
+      return false;
 #else
-    const auto typed = caf::get_if<T>(&std::as_const(found->second));
+    if (const auto* text = caf::get_if<std::string>(&value); text && option->check(value))
+      if (const auto parsed = option->parse(*text))
+        value = *parsed;
+    if (option->check(value))
+      return false;
+    option->store(value);
 #endif
-    if (typed)
-      value = *typed;
-    else
-      wrong_.push_back(option_name(name) + " must be " + kind_of<T>() + ", and is "
-                       + caf::to_string(found->second));
-    unread_.container().erase(found);
   }
+  caf::put(config.content, key, std::move(value));
+  return true;
+}
 
-  /// Returns the errors, once all options are read. A declared option may be for another reader.
-  [[nodiscard]] std::vector<std::string> complaints() const {
-    auto found = wrong_;
-    for (const auto& [name, value] : unread_)
-      if (!declared_.qualified_name_lookup(option_name(name)))
-        found.push_back(option_name(name) + " is not an option");
-    return found;
-  }
+/// Returns the content of the group `understudy`.
+[[nodiscard]] inline std::vector<config_setting>
+settings_in(const caf::actor_system_config& config) {
+  const auto as_text = [](const caf::config_value& value) {
+    const auto time = caf::get_if<interval>(&value);
+    const auto text = caf::get_if<std::string>(&value);
+    return time ? time_as_option(*time) : text ? *text : caf::to_string(value);
+  };
+  std::vector<config_setting> all;
+  if (const auto group = caf::get_if<caf::settings>(&config.content, "understudy"))
+    for (const auto& [name, value] : *group) {
+      auto& values = *all.emplace_back(config_setting{our_prefix + name, texts{}}).values;
+      const auto* list = caf::get_if<caf::config_value::list>(&value);
+      for (const auto& item : list ? *list : caf::config_value::list(1, value))
+        values.push_back(as_text(item));
+    }
+  return all;
+}
 
-private:
+/// Returns the file that CAF reads without `--config-file`; empty if there is none.
+[[nodiscard]] inline std::string
+usual_file_of([[maybe_unused]] const caf::actor_system_config& config) {
 #if UNDERSTUDY_CAF_1
-  /// Makes a list of a text from the command line, unless it has CAF's syntax `["a", "b"]`.
-  static void split_at_commas(caf::config_value& value) {
-    const auto* text = caf::get_if<std::string>(&value);
-    if (!text || text->starts_with("[\""))
-      return;
-    std::vector<std::string> items;
-    caf::split(items, *text, ',', false);
-    value = items;
-  }
+  if (const char* named = std::getenv("CONFIG_FILE"))
+    return named;
+  const std::string path = "caf-application.conf";
+#else
+  const auto& path = config.config_file_path;
 #endif
-
-  template <class T> [[nodiscard]] static const char* kind_of() {
-    if constexpr (std::same_as<T, bool>)
-      return "true or false";
-    else if constexpr (std::integral<T>)
-      return "a whole number from 0 on";
-    else if constexpr (std::same_as<T, caf::timespan>)
-      return "a time such as 50ms";
-    else if constexpr (std::same_as<T, std::string>)
-      return "a text";
-    else
-      return "a list of texts";
-  }
-
-  const caf::config_option_set& declared_;
-  caf::settings unread_;
-  std::vector<std::string> wrong_;
-};
+  std::error_code unknown;
+  return std::filesystem::exists(path, unknown) ? path : "";
+}
 
 } // namespace understudy::detail

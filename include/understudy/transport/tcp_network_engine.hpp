@@ -80,6 +80,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                      .stall_max = stall_max,
                      .poll_limit = o.poll_limit,
                      .knows_by_seed = wish.is_client,
+                     .logs_name = wish.logs_name,
                      .log = wish.log,
                      .store_records = std::move(wish.store_records),
                      .voters = std::move(wish.voters),

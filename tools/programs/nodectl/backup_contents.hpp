@@ -89,7 +89,7 @@ namespace detail {
   if (!done)
     return detail::contents_table(*data,
                                   {{"service", printable(data->service)}, {"version", version}})
-           + "nodectl did not rebuild the state; run the service with --understudy.verify=FILE\n";
+           + "nodectl did not rebuild the state; run the service with --verify FILE\n";
   const auto& all = understudy::machine_in<store_machine>(state.machine());
   const auto size = all.member<node_program::table_member>().query(node_program::key_value::size{});
   return detail::contents_table(*data, {{"table version", version},

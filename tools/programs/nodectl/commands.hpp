@@ -270,7 +270,7 @@ private:
     out_ << "To restore the cluster:\n"
          << "1. Stop all nodes of the old cluster.\n"
          << "2. Run node --recover " << told_.paths[best->from]
-         << " --data DIR with an empty directory.\n"
+         << " --data DIR with an empty directory, or your service in place of node.\n"
          << "3. Start the other nodes with empty directories and that node as --seed.\n";
     return exit_code::done;
   }

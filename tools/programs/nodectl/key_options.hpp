@@ -5,10 +5,10 @@
 /// The arguments of the commands of nodectl that read and write keys.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/http/port_checks.hpp>
 
 #include <CLI/CLI.hpp>
 
-#include "../node/process/program_options.hpp"
 #include "key_text.hpp"
 
 #include <algorithm>

@@ -12,8 +12,6 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "../node/process/command_line.hpp"
-#include "../node/process/program_options.hpp"
 #include "admin_address.hpp"
 #include "exit_code.hpp"
 #include "key_options.hpp"
@@ -190,10 +188,11 @@ inline void check_address(const std::string& text, const options& o,
   const auto rest = app.remaining(true);
   for (const auto& extra : rest)
     if (extra.starts_with('-')) {
-      auto known = node_program::detail::names_of(app);
-      for (const auto* sub : taken)
-        for (auto& name : node_program::detail::names_of(*sub))
-          known.push_back(std::move(name));
+      std::vector<std::string> known;
+      for (const auto* part : {&app, taken.empty() ? &app : taken.front()})
+        for (const auto* option : part->get_options())
+          for (const auto& one : option->get_lnames())
+            known.push_back("--" + one);
       const auto name = extra.substr(0, extra.find('='));
       return "unknown option " + in_quotes(name) + understudy::hint_at(name, known);
     }
@@ -290,13 +289,12 @@ inline void add_file_commands(CLI::App& app, options& o) {
     add_file(*command, "a file from backup or save", o);
   restore
       ->add_option("--program", o.program,
-                   "the node program; default: the one in nodectl's directory")
+                   "your service; default: the node program in nodectl's directory")
       ->type_name("FILE");
-  restore->add_option("NODE_OPTION", o.node_options,
-                      "options of the node program, such as --data DIR");
+  restore->add_option("NODE_OPTION", o.node_options, "options of the program, such as --data DIR");
   restore->positionals_at_end()->footer(
-      "Runs node --recover FILE with all arguments after FILE, in place of nodectl.\n"
-      "Leave out --found, --expect and --seed. Stop the old cluster first.");
+      "Runs the program with --recover FILE and all arguments after FILE, in place of nodectl.\n"
+      "Only a --config file may have found, expect and seed. Stop the old cluster first.");
   app.add_subcommand("recover", "find the newest copy of the data and the possible losses, when a\n"
                                 "majority of the voters is lost for good; changes nothing")
       ->add_option("PATH", o.paths, "files from save, or directories of nodes")

@@ -56,7 +56,8 @@ namespace nodectl {
   ::execv(arguments.front(), arguments.data());
   const auto why = std::generic_category().message(errno);
   return {understudy::errc::invalid_option,
-          "cannot run '" + words.front() + "': " + why + "; set --program to the node program"};
+          "cannot run '" + words.front() + "': " + why
+              + "; set --program to the node program or your service"};
 }
 
 } // namespace nodectl

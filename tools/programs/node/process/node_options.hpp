@@ -2,127 +2,49 @@
 #pragma once
 
 /// \file
-/// Converts the program's options to those of a service.
+/// The node program's defaults, and its part of `--help`.
 
-#include <understudy/api/node_options.hpp>
-#include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/security/cluster_key.hpp>
-#include <understudy/security/credentials.hpp>
-#include <understudy/service.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/service/service_options.hpp>
 
 #include "../store/key_value.hpp"
+#include "../store/metrics.hpp"
 #include "../store/service.hpp"
-#include "command_line.hpp"
-
-#include <algorithm>
-#include <chrono>
-#include <cstdint>
-#include <optional>
-#include <utility>
 
 namespace node_program {
 
-[[nodiscard]] inline understudy::interval seconds(double s) {
-  return std::chrono::duration_cast<understudy::interval>(std::chrono::duration<double>{s});
-}
+inline constexpr char examples[] = R"(
+EXAMPLES
+  A single node that keeps its data, and has the name of its host:
+    mkdir -p /var/tmp/a
+    node --found --data /var/tmp/a --admin 127.0.0.1:9080
+    curl -X PUT --data hello http://127.0.0.1:8080/kv/greeting
+    nodectl --admin 127.0.0.1:9080 status
 
-/// The certificates and the cluster key that authenticate nodes to each other.
-struct trust {
-  std::optional<understudy::security::credentials> certificates = {};
-  std::optional<understudy::security::cluster_key> key = {};
-};
+  Another node, which enters the cluster through a running node:
+    node --name b --seed 10.0.0.1:7000 --listen 10.0.0.2:7000 --cluster-key /etc/cluster.key
 
-/// Reads the certificate and key files. A failure names the invalid file.
-[[nodiscard]] inline understudy::expected<trust> read_trust(const program_options& from) {
-  trust made;
-  if (!from.certificate.empty()) {
-    auto read = understudy::security::credentials::load(
-        {.certificate = from.certificate, .key = from.key, .authority = from.authority});
-    if (!read)
-      return tl::unexpected<understudy::failure>{std::move(read.error())};
-    made.certificates = std::move(*read);
-  }
-  if (!from.cluster_key.empty()) {
-    auto read = understudy::security::cluster_key::load(from.cluster_key);
-    if (!read)
-      return tl::unexpected<understudy::failure>{std::move(read.error())};
-    made.key = std::move(*read);
-  }
+  Three hosts with the same file, for all starts. The command line overrides the file:
+    node --config node.toml
+      expect = 3
+      seed   = ["a.example:7000", "b.example:7000", "c.example:7000"]
+
+  docs/operating.md is the complete manual.
+)";
+
+[[nodiscard]] inline understudy::service_options default_options() {
+  understudy::service_options made;
+  made.node.name = host_name();
+  made.node.rules.command_bytes_max = key_value::command_bytes_max;
+  made.node.forwarder.wait_for_window = true; // callers without a session share the node's window
+  made.node.watch_reserve_bytes = watch_backlog_bytes;
+  made.tcp.listen.clear();
+  made.admin.probes = "127.0.0.1:8080";
+  made.admin.probe_limits = {};
+  made.own = {{"metrics-help", metrics_as_markdown, "print a table of all metrics"}};
+  made.summary = "Runs one node of a replicated key-value store with an HTTP API.";
+  made.examples = examples;
+  made.strict = true;
   return made;
-}
-
-[[nodiscard]] inline understudy::tcp_options make_tcp_options(const program_options& from,
-                                                              const trust& trusted) {
-  understudy::tcp_options made{.listen = from.listen,
-                               .advertise = from.advertise,
-                               .certificates = trusted.certificates,
-                               .cluster_name = from.cluster_name,
-                               .key = trusted.key,
-                               .insecure = from.insecure};
-  if (from.no_polling)
-    made.poll_limit = {};
-  made.limits.refused_means_ended = !from.tolerate_refusals;
-  return made;
-}
-
-/// Returns the node's options. `from` must be valid, as checked by `complaints`.
-[[nodiscard]] inline understudy::expected<understudy::node_options>
-make_node_options(const program_options& from, const trust& trusted) {
-  understudy::node_options made{.name = from.name,
-                                .found = from.found,
-                                .expect = static_cast<std::uint32_t>(from.expect),
-                                .directory = from.data,
-                                .rejoin = true};
-  made.zone = from.zone;
-  made.listener = from.listener;
-  made.monitor.lag_max = seconds(from.lag_max);
-  made.timing = understudy::timing_named(from.timing).value_or(made.timing);
-  made.rules.max_voters = static_cast<std::uint32_t>(from.max_voters);
-  made.rules.min_voters = std::min(made.rules.min_voters, made.rules.max_voters);
-  made.rules.command_bytes_max = key_value::command_bytes_max;
-  made.forwarder.wait_for_window = true; // all callers without a session share the node's window
-  made.watch_reserve_bytes = watch_backlog_bytes;
-  if (from.leave_limit > 0)
-    made.monitor.leave_limit = seconds(from.leave_limit);
-  if (from.listen.empty())
-    return made;
-  for (const auto& place : from.seeds) {
-    auto seed = understudy::tcp_seed(place);
-    if (!seed)
-      return tl::unexpected<understudy::failure>{std::move(seed.error())};
-    made.seeds.push_back(std::move(*seed));
-  }
-  made.network = understudy::over_tcp(make_tcp_options(from, trusted));
-  return made;
-}
-
-/// Reads the certificates of the node. `from` must be valid.
-[[nodiscard]] inline understudy::expected<understudy::service_options>
-make_service_options(const program_options& from) {
-  const auto trusted = read_trust(from);
-  auto node = trusted.and_then([&](const trust& read) { return make_node_options(from, read); });
-  if (!node)
-    return tl::unexpected{std::move(node.error())};
-  const http_limits limits{.connections_max = static_cast<std::size_t>(from.http_connections)};
-  return understudy::service_options{.node = std::move(*node),
-                                     .tcp = make_tcp_options(from, *trusted),
-                                     .admin = {.listen = from.admin,
-                                               .access = from.admin_port,
-                                               .insecure = from.insecure,
-                                               .probes = from.http,
-                                               .probe_access = from.http_port,
-                                               .probe_limits = limits,
-                                               .host = advertised_host(from)},
-                                     .restore = from.restore,
-                                     .recover = from.recover,
-                                     .drain = seconds(from.drain),
-                                     .leave_on_stop = from.leave_on_stop,
-                                     .leave_limit = seconds(from.leave_limit),
-                                     .log_level = level_named(from.log_level).value_or(level::info),
-                                     .directory_option = "--data",
-                                     .restore_option = "--restore"};
 }
 
 } // namespace node_program

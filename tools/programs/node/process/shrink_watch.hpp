@@ -31,6 +31,8 @@ namespace node_program {
     shrink_rule rule;
     while (!pause.wait_for(lock, stop, std::chrono::seconds{1},
                            [&] { return stop.stop_requested(); })) {
+      if (!node.status().serves())
+        continue;
       const auto size
           = node.query(understudy::to_member<table_member>(key_value::size{}), local).get();
       if (size && rule.has_shrunk(size->bytes))

@@ -73,7 +73,7 @@ struct metrics_view {
 
 /// Returns the body of /metrics.
 [[nodiscard]] inline std::string metrics_as_text(metrics_view v) {
-  v.status.ready = v.status.ready && !v.draining;
+  v.status.draining = v.draining;
   return understudy::prometheus_text(v.status, program_metrics(v)).value();
 }
 

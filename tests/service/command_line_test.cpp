@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/service/service_options.hpp>
+#include <understudy/transport/tcp_network.hpp>
+
 #include <doctest/doctest.h>
 
-#include <node/process/command_line.hpp>
 #include <support/scratch.hpp>
 
 #include <fstream>
 #include <initializer_list>
-#include <ios>
+#include <iostream>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,23 +17,44 @@
 
 namespace command_line_test {
 
-using node_program::command_line;
-using node_program::exit_code;
-using namespace std::string_literals;
+using namespace understudy;
+using namespace std::literals;
 
 namespace {
 
-command_line read(std::initializer_list<const char*> arguments) {
-  std::vector<const char*> argv{"node"};
-  argv.insert(argv.end(), arguments);
-  return node_program::read_command_line(static_cast<int>(argv.size()), argv.data());
+struct command_line {
+  service_options options;
+  bool over = false;
+  std::string text; ///< the printed text, or the error
+};
+
+/// The defaults are strict and have no network, as those of the node program.
+command_line read(std::vector<const char*> argv,
+                  service_options defaults
+                  = {.node = {.name = "host"}, .tcp = {.listen = ""}, .strict = true}) {
+  networked_config config;
+  argv.insert(argv.begin(), "node");
+  const std::ostringstream printed;
+  auto* const usual = std::cout.rdbuf(printed.rdbuf());
+  const auto got = service_options_from(config, static_cast<int>(argv.size()), argv.data(),
+                                        std::move(defaults));
+  std::cout.rdbuf(usual);
+  if (got)
+    return {*got, false, printed.str()};
+  return {{}, true, got.error().code == errc::stopped ? printed.str() : got.error().detail};
+}
+
+std::string seeds_in(const command_line& got) {
+  std::string all;
+  for (const auto& seed : got.options.node.seeds)
+    all += seed.address + ' ';
+  return all;
 }
 
 /// Returns the error text for a rejected command line.
 std::string refused(std::initializer_list<const char*> arguments) {
   const auto got = read(arguments);
   CHECK(got.over);
-  CHECK(got.status == exit_code::bad_options);
   return got.text;
 }
 
@@ -51,10 +75,10 @@ bool says(const std::string& text, std::string_view part) {
 TEST_CASE("a founder needs no more than to be told so") {
   const auto got = read({"--found"});
   CHECK_FALSE(got.over);
-  CHECK(got.options.found);
-  CHECK_FALSE(got.options.name.empty());
-  CHECK(got.options.http == "127.0.0.1:8080");
-  CHECK(got.options.max_voters == 5);
+  CHECK(got.options.node.found);
+  CHECK(read({"--found", "--name="}).options.node.name == "host");
+  CHECK_FALSE(got.options.node.network);
+  CHECK(got.options.node.rules.max_voters == 5);
 }
 
 TEST_CASE("options come from the command line first, and then from the file") {
@@ -65,10 +89,10 @@ TEST_CASE("options come from the command line first, and then from the file") {
   const auto got = read({"--config", path.c_str(), "--name", "b"});
   CAPTURE(got.text);
   REQUIRE_FALSE(got.over);
-  CHECK(got.options.name == "b");
-  CHECK(got.options.drain == 2.5);
-  CHECK(got.options.http == "[::1]:9");
-  CHECK(got.options.seeds == std::vector<std::string>{"b:1", "c:2"});
+  CHECK(got.options.node.name == "b");
+  CHECK(got.options.drain == 2500ms);
+  CHECK(got.options.admin.probes == "[::1]:9");
+  CHECK(seeds_in(got) == "tcp:b:1 tcp:c:2 ");
 }
 
 TEST_CASE("a configuration file is read as Windows saves it") {
@@ -81,8 +105,8 @@ TEST_CASE("a configuration file is read as Windows saves it") {
     std::ofstream{path, std::ios::binary} << content;
     const auto got = read({"--config", path.c_str()});
     CAPTURE(got.text);
-    CHECK(got.options.name == "k\u00e4se#1");
-    CHECK(got.options.found);
+    CHECK(got.options.node.name == "k\u00e4se#1");
+    CHECK(got.options.node.found);
   }
 }
 
@@ -90,7 +114,7 @@ TEST_CASE("seeds on several lines are all read") {
   const test_support::scratch place;
   const auto path = place.path("node.ini");
   std::ofstream{path} << "seed = a:1\nlisten = 127.0.0.1:2\nseed = b:1\n";
-  CHECK(read({"--config", path.c_str()}).options.seeds == std::vector<std::string>{"a:1", "b:1"});
+  CHECK(seeds_in(read({"--config", path.c_str()})) == "tcp:a:1 tcp:b:1 ");
 }
 
 TEST_CASE("a wrong name is answered with the nearest right one") {
@@ -110,14 +134,14 @@ TEST_CASE("a wrong key of the file is answered likewise") {
              path + ":2: unknown key 'nmae'; did you mean name?"));
   CHECK(says(refused_file(place, "leave_limit = 3\n"), "did you mean leave-limit?"));
   CHECK(says(refused_file(place, "NAME = a\n"), "did you mean name?"));
-  CHECK(says(refused_file(place, "[http]\nport = 3\n"), "section 'http'"));
+  CHECK(says(refused_file(place, "[http]\nport = 3\n"), ":2: unknown key 'http.port'"));
   CHECK_FALSE(says(refused_file(place, "nope = 3\n"), "did you mean"));
   CHECK(says(refused_file(place, "help = true\n"), ":1: unknown key 'help'"));
-  CHECK(says(refused_file(place, "\ndrain = \"soon\"\n"), ":2: Could not convert: --drain = soon"));
+  CHECK(says(refused_file(place, "\ndrain = \"soon\"\n"), ":2: drain must be a time such as"));
   CHECK(says(refused_file(place, "drain = 2,5\n"), ":1: 'drain' needs one value, but has 2"));
   CHECK(says(refused_file(place, "name\n"), ":1: 'name' has no value"));
   CHECK(says(refused_file(place, "name = a\ndrain = 1\nname = b\n"),
-             ":3: 'name' is already set in line 1"));
+             ":3: 'name' is already set at " + path + ":1"));
   CHECK(says(refused_file(place, "name = \"k\xe4se\"\n"), ":1: the byte 0xe4 is not valid UTF-8"));
   CHECK(says(refused({"--found", "--config", "/no/such/file"}), "/no/such/file"));
 }
@@ -126,15 +150,16 @@ TEST_CASE("each complaint names the option and its value") {
   CHECK(says(refused({}), "set --found"));
   CHECK(says(refused({"--found", "--max-voters", "64"}), "--max-voters must be from 1 to 63, but "
                                                          "is 64"));
-  CHECK(says(refused({"--found", "--max-voters", "-1"}), "but is -1"));
+  CHECK(says(refused({"--found", "--max-voters", "-1"}), "but is '-1'"));
   CHECK(says(refused({"--found", "--http-connections", "0"}), "--http-connections"));
   CHECK(says(refused({"--found", "--drain", "-1"}), "--drain must be from 0 to 3600 seconds"));
   CHECK(says(refused({"--found", "--drain", "nan"}), "--drain must be"));
   CHECK(says(refused({"--found", "--leave-limit", "1e9"}), "--leave-limit must be"));
-  CHECK(says(refused({"--found", "--leave-limit", "long"}), "--leave-limit = long"));
+  CHECK(says(refused({"--found", "--leave-limit", "long"}), "but is 'long'"));
   CHECK(says(refused({"--found", "--log-level", "loud"}), "but is 'loud'"));
   const std::string name(256, 'n');
-  CHECK(says(refused({"--found", "--name", name.c_str()}), "--name has 256 bytes"));
+  CHECK(says(refused({"--found", "--name", name.c_str()}),
+             "--name must have at most 255 bytes, and has 256"));
 }
 
 TEST_CASE("--recover founds a new cluster, and excludes --found and --seed") {
@@ -166,22 +191,21 @@ TEST_CASE("addresses are read as people write them") {
 }
 
 TEST_CASE("the timing is the name of a profile") {
-  CHECK(read({"--found", "--timing", "fast"}).options.timing == "fast");
+  CHECK(read({"--found", "--timing", "fast"}).options.node.timing == timing::fast);
   CHECK(says(refused({"--found", "--timing", "quick"}), "--timing must be fast, standard or slow"));
 }
 
 TEST_CASE("a zone is a short name or empty, as Kubernetes passes it without the label") {
-  CHECK(read({"--found", "--zone", "eu-west-1a"}).options.zone == "eu-west-1a");
+  CHECK(read({"--found", "--zone", "eu-west-1a"}).options.node.zone == "eu-west-1a");
   CHECK_FALSE(read({"--zone", "", "--found"}).over);
   CHECK(says(refused({"--found", "--zone", "a b"}), "--zone must consist of visible ASCII"));
 }
 
 TEST_CASE("incomplete network and security flags are refused") {
   CHECK(says(refused({"--seed", "a:1"}), "--seed needs --listen"));
-  CHECK(says(refused({"--found", "--listen", "a:1"}), "--insecure admits all peers"));
+  CHECK(says(refused({"--found", "--listen", "a:1"}), "--cluster-key, or --insecure"));
   CHECK(says(refused({"--found", "--listen", "a:1", "--key", "/no/key"}), "must be set together"));
-  CHECK(says(refused({"--found", "--listen", "a:1", "--cluster-key", "/no/key"}),
-             "--cluster-key: the file '/no/key' does not exist"));
+  CHECK(says(refused({"--found", "--listen", "a:1", "--cluster-key", "/no/key"}), "/no/key"));
   CHECK(says(refused({"--found", "--listen", "0.0.0.0:1", "--insecure"}), "--advertise"));
   CHECK(says(refused({"--found", "--advertise", "a:1"}), "--advertise needs --listen"));
   CHECK(
@@ -193,7 +217,7 @@ TEST_CASE("incomplete network and security flags are refused") {
 }
 
 TEST_CASE("an admin address beyond localhost is refused by default, and allowed with --insecure") {
-  CHECK(read({"--found"}).options.admin.empty());
+  CHECK(read({"--found"}).options.admin.listen.empty());
   for (const auto* own : {"127.0.0.1:1", "[::1]:1", "localhost:0"})
     CHECK_FALSE_MESSAGE(read({"--found", "--admin", own}).over, own);
   for (const auto* wide : {"10.0.0.1:1", "0.0.0.0:1", "[::]:1", "example.org:1"}) {
@@ -213,28 +237,28 @@ TEST_CASE("a complaint stays on its line, and within reason") {
 }
 
 TEST_CASE("refusals are tolerated only with a flag") {
-  CHECK_FALSE(read({"--found"}).options.tolerate_refusals);
-  CHECK(read({"--found", "--tolerate-refusals"}).options.tolerate_refusals);
+  CHECK(read({"--found"}).options.tcp.limits.refused_means_ended);
+  CHECK_FALSE(read({"--found", "--tolerate-refusals"}).options.tcp.limits.refused_means_ended);
 }
 
 TEST_CASE("polling is on unless a flag turns it off") {
-  CHECK_FALSE(read({"--found"}).options.no_polling);
-  CHECK(read({"--found", "--no-polling"}).options.no_polling);
+  CHECK(read({"--found"}).options.tcp.poll_limit > 0s);
+  CHECK(read({"--found", "--no-polling"}).options.tcp.poll_limit == 0s);
 }
 
-TEST_CASE("the help names every option, and teaches with examples") {
+TEST_CASE("the help names every option in its group") {
   const auto got = read({"--help"});
   CHECK(got.over);
-  CHECK(got.status == exit_code::left);
-  for (const auto* part : {"--name",        "--listen",      "--advertise",    "--seed",
-                           "--found",       "--data",        "--http",         "--max-voters",
-                           "--certificate", "--key",         "--authority",    "--cluster-key",
-                           "--insecure",    "--leave-limit", "--drain",        "--http-connections",
-                           "--log-level",   "--config",      "--metrics-help", "--version",
-                           "--admin",       "EXAMPLES",      "SIGNALS",        "EXIT STATUS"})
+  for (const auto* part :
+       {"--name",        "--listen",      "--advertise",     "--seed",
+        "--found",       "--data",        "--http",          "--max-voters",
+        "--certificate", "--key",         "--authority",     "--cluster-key",
+        "--insecure",    "--leave-limit", "--drain",         "--http-connections",
+        "--log-level",   "--config",      "--drain TIME=5s", "--version",
+        "--admin",       "Cluster:",      "SIGNALS",         "EXIT STATUS"})
     CHECK(says(got.text, part));
-  CHECK(read({"--version"}).over);
-  CHECK(read({"--metrics-help"}).metrics_help);
+  CHECK(read({"-h"}).text == got.text);
+  CHECK(read({"--version"}, {.version = "7.1"}).text == "7.1\n");
 }
 
 TEST_CASE("the admin port listens beyond localhost with both TLS and a token") {
@@ -272,6 +296,64 @@ TEST_CASE("a restore needs a directory, and excludes other ways to found a clust
   CHECK(says(refused({"--restore=f", "--data=d", "--seed=a:1"}), "--seed needs --expect"));
   CHECK_FALSE(
       read({"--restore=f", "--data=d", "--seed=a:1", "--expect=3", "--listen=127.0.0.1:1"}).over);
+}
+
+TEST_CASE("a time has a unit, or is in seconds") {
+  for (const auto* time : {"90", "90.0", "90s", "1.5min", "90000ms", "0.025h"})
+    CHECK(read({"--found", "--drain", time}).options.drain == 90s);
+}
+
+TEST_CASE("the released spellings of both programs work") {
+  const auto got = read(
+      {"--understudy.seeds=[::1]:7,b:8", "--understudy.zone=", "--understudy.name=\"a b\"",
+       "--understudy.rejoin=false", "--understudy.probes", "c:9", "--understudy.directory=/"},
+      {.node = {.zone = "east"}});
+  CHECK(seeds_in(got) == "tcp:[::1]:7 tcp:b:8 ");
+  CHECK(got.options.node.zone.empty());
+  CHECK(got.options.node.name == "a b");
+  CHECK(got.options.node.directory == "/");
+  CHECK(got.options.admin.probes == "c:9");
+  CHECK_FALSE(got.options.rejoin);
+  CHECK(seeds_in(read({R"(--understudy.seeds=["a:1", "b:2"])"}, {})) == "tcp:a:1 tcp:b:2 ");
+  CHECK(seeds_in(read({"--seed", "a:1", "b:2", "--found=No"}, {})) == "tcp:a:1 tcp:b:2 ");
+}
+
+TEST_CASE("an unset variable in a script costs no directory, file or flag") {
+  for (const auto* word : {"--data=", "--config-file=", "--cluster-key=", "--zone"})
+    CHECK(says(read({word, "--found"}, {}).text, "has no value"));
+}
+
+TEST_CASE("--recover overrides the ways in which the file starts a cluster") {
+  const test_support::scratch place;
+  const auto path = place.path("service.conf");
+  std::ofstream{path} << "expect = 3\nseed = a:1\n";
+  const auto got = read({"--config", path.c_str(), "--recover", "/"}, {});
+  CHECK(got.options.recover == "/");
+  CHECK(got.options.node.expect == 0);
+  CHECK(got.options.node.seeds.empty());
+  std::ofstream{path, std::ios::app} << "recover = /\n";
+  CHECK(says(read({"--config", path.c_str()}, {}).text, ":3: --recover founds a new cluster"));
+}
+
+TEST_CASE("an application's own options are read like the others, and win over them") {
+  std::string name;
+  std::uint16_t tills = 1;
+  auto pause = 1s;
+  const service_options own{
+      .own = {{"name", &name, "of the shop"}, {"tills", &tills}, {"pause", &pause}}};
+  const test_support::scratch place;
+  const auto path = place.path("service.conf");
+  std::ofstream{path} << "found\ntills = 4\n";
+  const auto got
+      = read({"--config", path.c_str(), "--name=shop", "--understudy.name=a", "--pause=2min"}, own);
+  CHECK(got.options.node.name == "a");
+  CHECK(name == "shop");
+  CHECK(tills == 4);
+  CHECK(pause == 120s);
+  CHECK(says(read({"--tills=65536"}, own).text, "--tills must be a whole number from 0 to 65535"));
+  CHECK(says(read({"--pause=5ms"}, own).text, "--pause must be a multiple of 1s"));
+  CHECK(says(read({"--tils=1"}, own).text, "did you mean --tills?"));
+  CHECK(says(read({"--help"}, own).text, "of the shop"));
 }
 
 } // namespace command_line_test

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <doctest/doctest.h>
+#include <understudy/options/config_parser.hpp>
 
-#include <node/process/config_parser.hpp>
+#include <doctest/doctest.h>
 
 #include <cstddef>
 #include <string>
@@ -10,25 +10,23 @@
 
 namespace config_parser_test {
 
-using namespace node_program;
+using understudy::detail::config_parser;
 
 namespace {
 
 /// Returns the settings as text, such as `1 name[a] 2 found`, or the error text.
-std::string parsed(std::string_view text) {
+std::string parsed(const std::string& text, bool is_for_caf = false) {
+  const auto settings = config_parser::parse(text, "", is_for_caf);
+  if (!settings)
+    return settings.error().detail;
   std::string all;
-  try {
-    config_parser parser{text};
-    while (const auto setting = parser.next()) {
-      all += (all.empty() ? "" : " ") + std::to_string(setting->line) + " " + setting->key;
-      if (!setting->values)
-        continue;
-      for (std::size_t i = 0; i < setting->values->size(); ++i)
-        all += (i == 0 ? "[" : "|") + setting->values->at(i);
-      all += setting->values->empty() ? "[]" : "]";
-    }
-  } catch (const bad_config& e) {
-    return e.what();
+  for (const auto& one : *settings) {
+    all += (all.empty() ? "" : " ") + one.place.substr(1) + " " + one.key;
+    if (!one.values)
+      continue;
+    for (std::size_t i = 0; i < one.values->size(); ++i)
+      all += (i == 0 ? "[" : "|") + one.values->at(i);
+    all += one.values->empty() ? "[]" : "]";
   }
   return all;
 }
@@ -74,13 +72,33 @@ TEST_CASE("a special character outside quotes is rejected, because it may be par
 TEST_CASE("a line that is not a setting is rejected with its number") {
   CHECK(says(parsed("found\nname: a"), "2: unexpected text 'a'; write KEY = VALUE"));
   CHECK(says(parsed("http = [::1]:8"), "1: unexpected text ':8'"));
-  CHECK(says(parsed("[http]\nport = 3"), "1: unknown section 'http'; remove"));
+  CHECK(says(parsed("[http\nport = 3"), "1: the ']' of this section is missing"));
   CHECK(says(parsed("name ="), "1: a value is missing"));
   CHECK(says(parsed("name = \"a\nfound"), "1: the quotes of 'a' are not closed"));
   CHECK(says(parsed("name = \"a\"b"), "1: unexpected text after the quotes of 'a'"));
   CHECK(says(parsed("name = \"a\\tb\""), "1: a backslash is only valid before"));
   CHECK(says(parsed("name = \"a\\"), "1: a backslash is only valid before"));
   CHECK(says(parsed("seed = [a:1,\n"), "1: the ']' of this list is missing"));
+}
+
+TEST_CASE("sections and braces name the groups of a key") {
+  for (const bool is_for_caf : {false, true}) {
+    CHECK(parsed("a {\n b = { c = 1, d = 2 }\n}\ne = 3\n[f.g]\nh = 4", is_for_caf)
+          == "2 a.b.c[1] 2 a.b.d[2] 4 e[3] 6 f.g.h[4]");
+    CHECK(says(parsed("\na {\nb = 1\n", is_for_caf), "2: the '}' of this group is missing"));
+    CHECK(says(parsed("a = 1\n}", is_for_caf), "2: unexpected text '}'"));
+    CHECK(says(parsed(std::string(40, '{'), is_for_caf), "too many groups"));
+  }
+}
+
+TEST_CASE("a file for CAF may use the syntax of both of its versions") {
+  CHECK(parsed(R"({"a": {"b": "x\ty"}, c: <tcp://h#f>, d=3;comment)"
+               "\n}",
+               true)
+        == "1 a.b[x\ty] 1 c[tcp://h#f] 1 d[3]");
+  CHECK(config_parser::parse("a = [[1], #x\n{b = 2}]", "", true)->at(0).raw
+        == "[[1],   \n{b = 2}]");
+  CHECK(says(parsed("a = " + std::string(40, '['), true), "1: unexpected text '[["));
 }
 
 } // namespace config_parser_test

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Parses the text of a configuration file.
+///
+/// Each line sets an option, such as `name = "a"` in TOML or `name = a` in INI. A list may have
+/// brackets and several lines. `#` and `;` begin a comment. `[group]` and `group { }` name groups.
+
+#include <understudy/core/text_file.hpp>
+
+#include <optional>
+#include <vector>
+
+namespace understudy::detail {
+
+struct config_setting {
+  std::string key = {}; ///< with its groups, such as `understudy.name`
+  std::optional<std::vector<std::string>> values = {}; ///< null: the key has no `=`
+  std::string place = {};                              ///< FILE:LINE
+  std::string raw = {}; ///< the value as it is written, without comments
+  bool operator==(const config_setting&) const = default;
+};
+
+class config_parser {
+public:
+  /// `is_for_caf` selects the syntax of both versions of CAF: several settings in a line, `:` for
+  /// `=`, nested lists, `<URI>`, and `\n`, `\r` and `\t`. An error begins with FILE:LINE.
+  [[nodiscard]] static expected<std::vector<config_setting>>
+  parse(std::string text, std::string path, bool is_for_caf) {
+    try {
+      return config_parser{std::move(text), std::move(path), is_for_caf}.settings();
+    } catch (const failure& why) {
+      return tl::unexpected{why};
+    }
+  }
+
+private:
+  static constexpr std::string_view no_break_space = "\u00a0"; // in text from web pages
+  static constexpr std::size_t depth_max = 32, key_bytes_max = 255;
+
+  config_parser(std::string text, std::string path, bool is_for_caf)
+      : text_{std::move(text)}, path_{std::move(path)}, is_for_caf_{is_for_caf} {}
+
+  [[nodiscard]] std::string place() const { return path_ + ':' + std::to_string(line_); }
+
+  [[noreturn]] void reject(const std::string& why, const std::string& at = {}) const {
+    throw failure{errc::invalid_option, (at.empty() ? place() : at) + ": " + why};
+  }
+
+  [[noreturn]] void reject_rest() const {
+    reject("unexpected text " + in_quotes(left_.substr(0, left_.find('\n')))
+           + "; write KEY = VALUE, with quotes around a value that is not a simple word");
+  }
+
+  [[nodiscard]] bool next_is(std::string_view characters) const {
+    return !left_.empty() && characters.find(left_.front()) != std::string_view::npos;
+  }
+
+  bool take(std::string_view characters) {
+    if (!next_is(characters))
+      return false;
+    line_ += left_.front() == '\n' ? 1 : 0;
+    left_.remove_prefix(1);
+    return true;
+  }
+
+  /// Skips space, comments and the characters of `more`. Returns false at the end of the text.
+  bool skip(std::string_view more = {}) {
+    do {
+      const auto blanks = next_is("#;") ? std::min(left_.find('\n'), left_.size())
+                          : left_.starts_with(no_break_space) ? no_break_space.size()
+                                                              : 0;
+      std::fill_n(text_.data() + (text_.size() - left_.size()), blanks, ' ');
+    } while (take(" \t") || take(more));
+    return !left_.empty();
+  }
+
+  [[nodiscard]] std::vector<config_setting> settings() {
+    std::vector<config_setting> all, groups(1); // the section, and then the open braces
+    while (skip(",\n")) {
+      if (groups.size() > 1 && take("}")) {
+        groups.pop_back();
+      } else if (groups.size() == 1 && take("[")) {
+        groups[0].key = skip() ? word("]") + '.' : "";
+        if (!skip() || !take("]"))
+          reject("the ']' of this section is missing");
+      } else {
+        const auto name = next_is("{") ? "" : word(is_for_caf_ ? "={}:" : "={}");
+        config_setting next{groups.back().key + name, {}, place()};
+        if (next.key.size() > key_bytes_max || groups.size() > depth_max)
+          reject("the key " + in_quotes(next.key) + " is too long, or has too many groups");
+        const bool has_value = skip() && take(is_for_caf_ ? "=:" : "=");
+        if (skip(has_value ? "" : ",") && take("{")) {
+          groups.push_back({next.key + (name.empty() ? "" : "."), {}, next.place});
+          continue;
+        }
+        if (has_value)
+          add_values(next, is_for_caf_ || groups.size() > 1);
+        if (skip() && !next_is(",\n}"))
+          reject_rest();
+        all.push_back(std::move(next));
+      }
+    }
+    if (groups.size() > 1)
+      reject("the '}' of this group is missing", groups.back().place);
+    return all;
+  }
+
+  /// With `is_single`, only brackets make a list.
+  void add_values(config_setting& to, bool is_single) {
+    const auto* first = left_.data();
+    auto& values = to.values.emplace();
+    if (left_.empty() || next_is("\n,}"))
+      reject("a value is missing after '='");
+    if (take("[")) {
+      for (std::size_t depth = 1; depth > 0;)
+        if (!skip(depth > 1 ? ",\n=:" : ",\n"))
+          reject("the ']' of this list is missing", to.place);
+        else if (take(depth > 1 ? "]}" : "]"))
+          --depth;
+        else if (is_for_caf_ && depth < depth_max && take("[{"))
+          ++depth;
+        else
+          values.push_back(word(depth > 1 ? "[]{}=:" : is_for_caf_ ? "[]{}" : "]"));
+    } else {
+      do
+        values.push_back(word(is_single ? "]}" : "]"));
+      while (!is_single && skip(",") && !next_is("\n"));
+    }
+    to.raw = {first, left_.data()};
+  }
+
+  /// Takes a word, which may be in quotes. It ends at space or one of `ends`.
+  [[nodiscard]] std::string word(std::string_view ends) {
+    const auto is_over = [&] {
+      return left_.empty() || next_is(is_for_caf_ ? " \t\n,#;" : " \t\n,") || next_is(ends)
+             || left_.starts_with(no_break_space);
+    };
+    if (is_over())
+      reject_rest();
+    if (next_is(is_for_caf_ ? "\"'<" : "\"'")) {
+      auto text = quoted(next_is("<") ? '>' : left_.front());
+      if (!is_over() && !next_is("#;"))
+        reject("unexpected text after the quotes of " + in_quotes(text));
+      return text;
+    }
+    std::string text;
+    for (; !is_over(); left_.remove_prefix(1))
+      text += left_.front();
+    // Each of these characters may be part of the value, or a mistake.
+    for (const auto* special :
+         {"#", ";", "\"", "'", "\u2018", "\u2019", "\u201c", "\u201d", "\u201e"})
+      if (text.find(special) != std::string::npos)
+        reject(in_quotes(text) + " has the special character " + in_quotes(special)
+               + "; write the value between \" and \"");
+    return text;
+  }
+
+  [[nodiscard]] std::string quoted(char end) {
+    std::string text;
+    for (left_.remove_prefix(1); !take({&end, 1}); left_.remove_prefix(1)) {
+      const bool is_escaped = end == '"' && take("\\");
+      if (is_escaped && !next_is(is_for_caf_ ? "\"\\nrt" : "\"\\"))
+        reject(R"(a backslash is only valid before " or \; write the text between ' and ')");
+      if (left_.empty() || next_is("\n"))
+        reject("the quotes of " + in_quotes(text) + " are not closed");
+      text += is_escaped ? "\"\\\n\r\t"[std::string_view{"\"\\nrt"}.find(left_[0])] : left_[0];
+    }
+    return text;
+  }
+
+  std::string text_, path_;
+  bool is_for_caf_;
+  std::string_view left_ = text_;
+  std::size_t line_ = 1;
+};
+
+} // namespace understudy::detail
