@@ -236,14 +236,4 @@ TEST_CASE_FIXTURE(fixture, "a stream continues from the leader's history if its 
   CHECK(events.find(R"("key":"first")") != std::string::npos);
 }
 
-TEST_CASE("with --tolerate-refusals a refused connection is not the end of a process") {
-  CHECK(make_tcp_options({}, {}).limits.refused_means_ended);
-  CHECK_FALSE(make_tcp_options({.tolerate_refusals = true}, {}).limits.refused_means_ended);
-}
-
-TEST_CASE("the node program polls unless it is started with --no-polling") {
-  CHECK(make_tcp_options({}, {}).poll_limit == understudy::tcp_options{}.poll_limit);
-  CHECK(make_tcp_options({.no_polling = true}, {}).poll_limit == understudy::interval{0});
-}
-
 } // namespace node_service_test

@@ -117,7 +117,8 @@ private:
     if (failed == error::body_limit)
       refuse("too_large",
              "the body has more than " + std::to_string(limits_.body_bytes_max) + " bytes");
-    else if (failed == error::bad_content_length || failed == error::bad_transfer_encoding)
+    else if (failed == error::bad_transfer_encoding // the codes for the length depend on Boost
+             || (failed && failed.message().ends_with("Content-Length")))
       refuse("undecodable", std::string{"the length of the body is invalid; "} + ambiguous_length);
     else if (failed && (failed != error::need_more || !has_head()))
       refuse("undecodable", "the request is not valid HTTP: " + failed.message());
