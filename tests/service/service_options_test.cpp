@@ -56,10 +56,10 @@ TEST_CASE("a client takes its seeds and its deadline from the configuration") {
 
 /// An application with options of its own in CAF's configuration, and a file for --config-file.
 struct shop : networked_config {
-  explicit shop(const std::string& content) {
+  explicit shop(const std::string& text) {
     opt_group{custom_options_, "global"}.add(zone, "zone,z", "of delivery");
     opt_group{custom_options_, "shop"}.add(tills, "tills", "").add(prices, "prices", "");
-    std::ofstream{path} << content;
+    std::ofstream{path} << text;
   }
 
   expected<service_options> read(std::vector<const char*> words = {}) {
