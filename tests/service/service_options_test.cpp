@@ -85,6 +85,7 @@ TEST_CASE("a line counts after the group, in a second group, and as people save 
   for (const auto* content :
        {"understudy {\n name = \"a\"\n}\ndirectory = \"/\"\n",
         "understudy {\n name = \"a\"\n}\nunderstudy {\n directory = \"/\"\n}\n",
+        "; caf\xe9\n[understudy]\nname = \"a\"\ndirectory = \"/\"\n",
         "\xef\xbb\xbf# one\r\n[understudy] ; two\r\nname = \"a\"\r\ndata = \"/\"\r\n"})
     for (const auto& got : {shop{content}.read(), shop{content}.read_after_caf()}) {
       CHECK(got.value().node.name == "a");
@@ -111,6 +112,21 @@ TEST_CASE("a line that would be lost stops the start with its place and the caus
     REQUIRE_FALSE(got);
     CHECK(got.error().detail.starts_with(mounted.path + ": cannot read the file"));
   }
+}
+
+TEST_CASE("a missing file, an unset variable or a wrong item of a map stops the start") {
+  const auto names = [](const expected<service_options>& got, const char* cause) {
+    return !got && got.error().detail.find(cause) != std::string::npos;
+  };
+  shop misspelled{""};
+  misspelled.path += "f";
+  CHECK(names(misspelled.read_after_caf(), "shop.conff: cannot read the file"));
+  CHECK(names(shop{"data = \"/\""}.read({"--data", ""}), ":1: 'data' is set here"));
+  CHECK(names(shop{"shop { prices { tea = \"x\" } }"}.read(), ":1: shop.prices.tea has a value"));
+}
+
+TEST_CASE("a name keeps its spelling although CAF reads it as a number") {
+  CHECK(shop{"understudy {\n name = 01\n}\n"}.read_after_caf().value().node.name == "01");
 }
 
 TEST_CASE("the options of CAF and of the application reach CAF's configuration") {

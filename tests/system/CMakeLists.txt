@@ -59,7 +59,7 @@ set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free proces
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)
-target_link_libraries(node_1 PRIVATE understudy::compiled_service CLI11::CLI11)
+target_link_libraries(node_1 PRIVATE understudy::compiled_service)
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
 understudy_system_test(example.node.update 120
   "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})

@@ -40,7 +40,9 @@ if(TARGET node)
   understudy_system_test(docs.tutorial 900 "${CMAKE_COMMAND}" -E env "CXX=${CMAKE_CXX_COMPILER}"
     "${tests}/docs/tutorial" "${stage}" $<TARGET_FILE_DIR:node>)
   set_tests_properties(install.starter docs.tutorial
-    PROPERTIES FIXTURES_REQUIRED stage PROCESSORS 2)
+    PROPERTIES PROCESSORS 2 ENVIRONMENT "STARTER_PROGRAMS=${CMAKE_CURRENT_BINARY_DIR}/starter")
+  set_tests_properties(docs.tutorial PROPERTIES FIXTURES_REQUIRED stage FIXTURES_SETUP starter)
+  set_tests_properties(install.starter PROPERTIES FIXTURES_REQUIRED "stage;starter")
 endif()
 
 if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF

@@ -34,8 +34,7 @@ public:
     add_declared(config, table);
     const auto path
         = caf::get_or(config, "config-file", UNDERSTUDY_CAF_1 ? "" : usual_file_of(config));
-    if (std::error_code why;
-        std::filesystem::exists(path, why) && !std::filesystem::is_other(path, why))
+    if (std::error_code why; !path.empty() && !std::filesystem::is_other(path, why))
       read_file(path, true, owns_file);
     if (errors.empty())
       read_group(config, {});
@@ -148,10 +147,20 @@ private:
       earlier.values->insert(earlier.values->end(), values.begin(), values.end());
     else if (is_repeated && from == source::file)
       refuse(what, in_quotes(what.key) + " is already set at " + earlier.place);
+    else if (row.value_name == "DIR" && earlier.values == texts{""} && from == source::file
+             && earlier.from > from && !values[0].empty())
+      refuse(what, in_quotes(what.key) + " is set here, but " + earlier.key + " is empty");
     else if (from >= earlier.from && values != earlier.values)
       earlier = {what, from};
     if (is_repeated && from == source::command_line && !is_list && row.kind != option_kind::flag)
       doubts.push_back(what.key + " is set twice");
+  }
+
+  /// Returns true if CAF has taken a text of the file for another type, as in `name = 01`.
+  [[nodiscard]] bool is_misread(const caf::actor_system_config& config,
+                                const option_row& row) const {
+    return row.kind == option_kind::text && written.contains(&row)
+           && !caf::get_if<std::string>(&config.content, row.key);
   }
 
   void read_group(const caf::actor_system_config& config,
@@ -159,7 +168,7 @@ private:
     for (const auto& one : settings_in(config))
       if (const auto* row = table.find(one.key); !row)
         refuse(one, one.key + " is not an option" + table.hint(one.key));
-      else if (row->is_ours())
+      else if (row->is_ours() && !is_misread(config, *row))
         record(*row, one, std::ranges::count(preset, one) ? source::program : source::caf);
   }
 
@@ -210,9 +219,14 @@ private:
   }
 
   void read_file(const std::string& path, bool is_for_caf, bool owns_file) {
-    auto all = read_text_file(path, file_bytes_max).and_then([&](std::string text) {
-      return config_parser::parse(std::move(text), path, is_for_caf);
-    });
+    auto content = read_text_file(path, file_bytes_max);
+    if (!content && is_for_caf) // CAF takes any encoding of single bytes, such as Latin-1
+      if (auto raw = read_whole_file(path, file_bytes_max); raw && raw->find('\0') == raw->npos) {
+        unify_lines(*raw);
+        content = std::move(raw);
+      }
+    auto all = content.and_then(
+        [&](std::string text) { return config_parser::parse(std::move(text), path, is_for_caf); });
     if (!all)
       return refuse({}, all.error().detail);
     for (auto& one : *all) {
@@ -238,8 +252,9 @@ private:
     const bool is_ours = !group.empty() && table.find(our_prefix + name);
     const bool is_common = is_for_caf && (name == "name" || name == "key"); // many groups have them
     if (const auto* map = table.find(group); map && map->is_of_caf()) {
-      if (config_ && set_in_caf(*config_, map->key + '.' + name, caf_value_of(one.raw)))
-        set_in_caf(*config_, map->key, *caf::get_if(&config_->content, map->key));
+      if (config_ && set_in_caf(*config_, map->key + '.' + name, caf_value_of(one.raw))
+          && !set_in_caf(*config_, map->key, *caf::get_if(&config_->content, map->key)))
+        refuse(one, one.key + " has a value of the wrong type; --long-help shows the type");
     } else if (is_ours && (!is_common || edit_distance(group, "understudy") < 4)) {
       refuse(one, in_quotes(name) + " has no effect in the group " + in_quotes(group)
                       + "; move it to the top of the file");
