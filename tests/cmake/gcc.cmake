@@ -36,6 +36,8 @@ target_compile_options(one_file PUBLIC -O0 PRIVATE "-include${understudy_every_h
 function(understudy_one_file_copy program)
   add_executable(one_file_${program} $<TARGET_PROPERTY:${program},SOURCES>)
   understudy_program(one_file_${program} one_file)
+  set_target_properties(one_file_${program} PROPERTIES # nodectl looks for node beside itself
+    RUNTIME_OUTPUT_DIRECTORY without_archives OUTPUT_NAME ${program})
   add_dependencies(gcc_tests one_file_${program})
 endfunction()
 

@@ -24,7 +24,7 @@ namespace nodectl_test {
 
 using namespace nodectl;
 using nlohmann::json;
-using query = std::vector<node_program::name_value>;
+using query = std::vector<understudy::web::name_value>;
 
 namespace {
 
@@ -233,11 +233,11 @@ TEST_CASE("the help has every command and what the exit status means") {
 }
 
 TEST_CASE_FIXTURE(fixture, "each admin request has a command that calls its route") {
-  using node_program::reply_view;
+  using understudy::web::reply_view;
   const test_support::scratch disk;
   const auto file = disk.path("file");
   nodes.answer("a:1 GET /admin/status", status_of("11", "ann", "leader"));
-  for (const auto& row : node_program::admin_table()) {
+  for (const auto& row : understudy::web::admin_table()) {
     const auto name = row.command_name();
     CAPTURE(name);
     std::vector<const char*> words{name.c_str()};
