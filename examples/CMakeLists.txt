@@ -66,9 +66,9 @@ if(TARGET node)
   include(../tools/programs/node/process/allocator.cmake)
 endif()
 
-# Each program in service/ shows one feature, and checks its own results.
+# Each program in features/ shows one feature, and checks its own results.
 if(UNDERSTUDY_CAF)
-  understudy_glob(features . service/*.cpp)
+  understudy_glob(features . features/*.cpp)
   foreach(feature IN LISTS features)
     cmake_path(GET feature STEM name)
     add_executable(${name} ${feature})

@@ -1,6 +1,6 @@
 # Compiles the code of applications: examples of single features, mistakes, and that of the manual.
 
-understudy_glob(features "${PROJECT_SOURCE_DIR}/examples" service/*.cpp)
+understudy_glob(features "${PROJECT_SOURCE_DIR}/examples" features/*.cpp)
 foreach(feature IN LISTS features)
   cmake_path(GET feature STEM name)
   if(TARGET ${name})

@@ -27,7 +27,7 @@ function(understudy_released target source library)
 endfunction()
 
 # A file that equals a current example is built only once.
-understudy_glob(current "${PROJECT_SOURCE_DIR}" examples/*.cpp examples/service/*.cpp)
+understudy_glob(current "${PROJECT_SOURCE_DIR}" examples/*.cpp examples/features/*.cpp)
 understudy_glob(released "${PROJECT_SOURCE_DIR}"
   tests/compatibility/*_release/*.cpp tests/compatibility/*_release/starter/*.cpp)
 foreach(file IN LISTS current released)
