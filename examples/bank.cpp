@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // Accounts that send each other money, as named actors. Stop or kill any one process:
-//   bank --understudy.name=a --understudy.listen=127.0.0.1:7001 --understudy.found
-//   bank --understudy.name=b --understudy.seeds=127.0.0.1:7001
+//   bank --name a --listen 127.0.0.1:7001 --found
+//   bank --name b --seed 127.0.0.1:7001
 // Each process hosts some of the accounts, and orders transfers between all of them.
 
 #include <understudy/named.hpp>
@@ -12,8 +12,8 @@
 #include <syncstream>
 
 using namespace std::chrono_literals;
-using namespace understudy;
-using namespace understudy::structures;
+namespace us = understudy;
+namespace st = understudy::structures;
 
 struct account {
   static constexpr std::string_view kind_name = "account";
@@ -29,7 +29,7 @@ struct account {
     int cents = 0;
     template <class Archive> void serialize(Archive& archive) { archive(id, cents); }
   };
-  using messages = commands<transfer, deposit>;
+  using messages = us::commands<transfer, deposit>;
 
   int balance = 1'000;
   std::vector<std::int64_t> statement; ///< the newest transfers. Those that it sent are negative
@@ -44,13 +44,13 @@ struct account {
 };
 
 struct tick {};
-UNDERSTUDY_MESSAGES_OF(bank_messages, mailboxes, account, tick)
+UNDERSTUDY_MESSAGES_OF(bank_messages, st::mailboxes, account, tick)
 
 /// The new balance and the deposit commit together, so a failure cannot separate them.
-caf::behavior serve(caf::event_based_actor*, const named<account>& me) {
+caf::behavior serve(caf::event_based_actor*, const st::named<account>& me) {
   const auto on_transfer = [me](const account::transfer& what) {
     if (what.cents <= 0 || what.cents > me.state().balance)
-      refuse("the balance does not cover this amount");
+      us::refuse("the balance does not cover this amount");
     const auto id = static_cast<std::int64_t>(me.message_id().value);
     me.state().book(-id, -what.cents);
     me.send<account>(what.to, account::deposit{id, what.cents});
@@ -60,23 +60,25 @@ caf::behavior serve(caf::event_based_actor*, const named<account>& me) {
                      [me](const account::deposit& what) { me.state().book(what.id, what.cents); });
 }
 
-caf::behavior customer(caf::event_based_actor* self, const named_client& names) {
+caf::behavior customer(caf::event_based_actor* self, const st::named_client& names) {
   self->send(self, tick{});
   return {[=, dice = std::mt19937{std::random_device{}()}](tick) mutable {
     const auto any_account = [&] { return std::to_string(dice() % 50); };
     const account::transfer order{any_account(), static_cast<int>(1 + dice() % 100)};
     self->request(names.actor<account>(any_account()), 1min, order)
-        .then(
-            [](std::int64_t id) { std::osyncstream{std::cerr} << "transfer " << id << '\n'; },
-            [](const caf::error& why) { std::osyncstream{std::cerr} << as_failure(why) << '\n'; });
+        .then([](std::int64_t id) { std::osyncstream{std::cerr} << "transfer " << id << '\n'; },
+              [](const caf::error& why) {
+                std::osyncstream{std::cerr} << us::as_failure(why) << '\n';
+              });
     self->delayed_send(self, 20ms, tick{});
   }};
 }
 
 int main(int argc, char** argv) {
-  return run_service<mailboxes>(argc, argv, [](service<mailboxes>& here) {
+  return us::run_service<st::mailboxes>(argc, argv, [](us::service<st::mailboxes>& here) {
     auto& system = here.system();
-    here.keep(spawn_host(system, here.node(), {kind<account>(serve)}, {.lease = 3s}).value());
-    here.spawn(customer, named_client{system, here.node()});
+    const auto accounts = st::kind<account>(serve);
+    here.keep(st::spawn_host(system, here.node(), {accounts}, {.lease = 3s}).value());
+    here.spawn(customer, st::named_client{system, here.node()});
   });
 }

@@ -32,7 +32,7 @@ struct visits {
   int total = 0;
   template <class Archive> void serialize(Archive& archive) { archive(total); }
 };
-UNDERSTUDY_MESSAGES(visits_messages, visits::visit, visits::count)
+UNDERSTUDY_MESSAGES_OF(visits_messages, visits)
 
 int main(int argc, char** argv) {
   using namespace std::chrono_literals;

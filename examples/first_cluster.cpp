@@ -22,7 +22,7 @@ struct inventory {
   std::map<std::string, int> stock;
   template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
-UNDERSTUDY_MESSAGES(inventory_messages, inventory::restock)
+UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 
 int main() {
   understudy::config config; // of CAF

@@ -16,45 +16,45 @@
 #include <syncstream>
 
 using namespace std::chrono_literals;
-using namespace understudy;
-using namespace understudy::structures;
+namespace us = understudy;
+namespace st = understudy::structures;
 
-using session_map = map<std::string, std::string>; // from a cookie to its user
-using job_queue = queue<std::string>;
+using session_map = st::map<std::string, std::string>; // from a cookie to its user
+using job_queue = st::queue<std::string>;
 
-struct sessions : as_member<1, session_map, 2> {};
-struct limits : as_member<2, limiter<>, 2> {};
-struct jobs : as_member<3, job_queue, 2> {};
-struct leases : as_member<4, locks<>, 2> {};
+struct sessions : us::as_member<1, session_map, 2> {};
+struct limits : us::as_member<2, st::limiter<>, 2> {};
+struct jobs : us::as_member<3, job_queue, 2> {};
+struct leases : us::as_member<4, st::locks<>, 2> {};
 
-struct shop : combined<shop, sessions, limits, jobs, leases> {
+struct shop : us::combined<shop, sessions, limits, jobs, leases> {
   static constexpr std::uint32_t machine_version = 2;
-  using versions = version_table<raises_member<2, jobs, 3>>;
+  using versions = us::version_table<us::raises_member<2, jobs, 3>>;
 
   struct order {
-    using reply = job_id; ///< 0: the user has exceeded the rate
+    using reply = st::job_id; ///< 0: the user has exceeded the rate
     std::string cookie;
     template <class Archive> void serialize(Archive& archive) { archive(cookie); }
   };
   struct plan_report {
-    using reply = job_id;
-    fencing_token token;
+    using reply = st::job_id;
+    st::fencing_token token;
     template <class Archive> void serialize(Archive& archive) { archive(token); }
   };
-  using commands = understudy::commands<order, plan_report>;
+  using commands = us::commands<order, plan_report>;
 
-  static job_id apply(const order& what, transaction& all) {
+  static st::job_id apply(const order& what, transaction& all) {
     const auto user = all.query<sessions>(session_map::get{what.cookie});
     if (!user)
-      refuse("the session has ended");
-    if (!all.apply<limits>(limiter<>::take{user->value, {.permits = 40}}).granted)
+      us::refuse("the session has ended");
+    if (!all.apply<limits>(st::limiter<>::take{user->value, {.permits = 40}}).granted)
       return {};
     return all.apply_last<jobs>(job_queue::push{"work", "parcel for " + user->value}).id;
   }
 
-  static job_id apply(const plan_report& what, transaction& all) {
+  static st::job_id apply(const plan_report& what, transaction& all) {
     if (!all.member<leases>().holds("scheduler", what.token, all.at().stamp))
-      refuse("the scheduler has lost its lease");
+      us::refuse("the scheduler has lost its lease");
     return all.apply_last<jobs>(job_queue::push{"work", "report"}).id;
   }
 };
@@ -67,20 +67,21 @@ void say(const auto&... parts) {
 }
 
 void complain(const caf::error& why) {
-  say("failed: ", as_failure(why));
+  say("failed: ", us::as_failure(why));
 }
 
 /// Stands in for a web tier. It looks up the session in memory, so only an order sends a message.
-caf::behavior visitor(caf::event_based_actor* self, const node<shop>& node,
-                      const data_reader<shop>& reader) {
+caf::behavior visitor(caf::event_based_actor* self, const us::node<shop>& node,
+                      const us::data_reader<shop>& reader) {
   const auto next = [self](const auto&... outcome) {
     say(outcome...);
     self->delayed_send(self, 50ms, tick{});
   };
-  const auto logged_in = [=](const written&) { next("logs in"); };
-  const auto ordered
-      = [=](job_id id) { id.value == 0 ? next("orders too fast") : next("orders job ", id.value); };
-  const auto failed = [=](const caf::error& why) { next("failed: ", as_failure(why)); };
+  const auto logged_in = [=](const st::written&) { next("logs in"); };
+  const auto ordered = [=](st::job_id id) {
+    id.value == 0 ? next("orders too fast") : next("orders job ", id.value);
+  };
+  const auto failed = [=](const caf::error& why) { next("failed: ", us::as_failure(why)); };
   self->send(self, tick{});
   return {[=, logins = node.member<sessions>().actor()](tick) {
     if (reader.view().member<sessions>()->find("cookie"))
@@ -92,23 +93,23 @@ caf::behavior visitor(caf::event_based_actor* self, const node<shop>& node,
 }
 
 /// Waits for a job without polling. If this process dies, another worker gets its job.
-void worker(caf::event_based_actor* self, const queue_client<>::gateway_type& claims) {
-  const auto run = [=](const held_job<>& job) {
+void worker(caf::event_based_actor* self, const st::queue_client<>::gateway_type& claims) {
+  const auto run = [=](const st::held_job<>& job) {
     say("runs job ", job.id().value, ": ", job.payload());
     job.acknowledge();
     worker(self, claims);
   };
-  const work_request<> next{.keys = {"work"}, .lease = 3s};
+  const st::work_request<> next{.keys = {"work"}, .lease = 3s};
   self->request(claims, caf::infinite, next).then(run, complain);
 }
 
 /// Runs in one process. The token guards its command, and `is_held` guards its outside effect.
-caf::behavior scheduler(caf::event_based_actor* self, const machine_actor<shop>& data,
-                        const singleton_lease& lease) {
+caf::behavior scheduler(caf::event_based_actor* self, const us::machine_actor<shop>& data,
+                        const st::singleton_lease& lease) {
   self->send(self, tick{});
   return {[=](tick) {
     self->delayed_send(self, 500ms, tick{});
-    const auto announce = [=](job_id id) {
+    const auto announce = [=](st::job_id id) {
       if (lease.is_held())
         say("plans job ", id.value, " with token ", lease.token().value);
     };
@@ -116,18 +117,19 @@ caf::behavior scheduler(caf::event_based_actor* self, const machine_actor<shop>&
   }};
 }
 
-void start(service<shop>& here) {
+void start(us::service<shop>& here) {
   const auto own = here.node();
-  say("serves at ", static_cast<contact>(own).address);
-  const auto plan = [&system = here.system(), data = own.actor()](const singleton_lease& lease) {
+  say("serves at ", static_cast<us::contact>(own).address);
+  auto& system = here.system();
+  const auto plan = [&system, data = own.actor()](const st::singleton_lease& lease) {
     return system.spawn(scheduler, data, lease);
   };
-  const singleton_options<> one{.key = "scheduler", .lease = 3s};
-  here.keep(spawn_singleton<leases>(here.system(), own, one, plan).value());
-  here.spawn(worker, queue_client{here.system(), own.member<jobs>()}.spawn_actor());
+  const st::singleton_options<> one{.key = "scheduler", .lease = 3s};
+  here.keep(st::spawn_singleton<leases>(system, own, one, plan).value());
+  here.spawn(worker, st::queue_client{system, own.member<jobs>()}.spawn_actor());
   here.spawn(visitor, own, own.reader().value());
 }
 
 int main(int argc, char** argv) {
-  return run_service<shop>(argc, argv, start);
+  return us::run_service<shop>(argc, argv, start);
 }

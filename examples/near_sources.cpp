@@ -23,7 +23,7 @@ struct tally {   // the business data
   std::map<std::string, int> counts;
   template <class Archive> void serialize(Archive& archive) { archive(counts); }
 };
-UNDERSTUDY_MESSAGES(tally_messages, tally::count)
+UNDERSTUDY_MESSAGES_OF(tally_messages, tally)
 
 using node = understudy::node<tally>;
 

@@ -35,7 +35,7 @@ struct running_low {
   std::string sku;
 };
 struct count_articles {};
-UNDERSTUDY_MESSAGES(stock_messages, inventory::move, tell_me, running_low, count_articles)
+UNDERSTUDY_MESSAGES_OF(stock_messages, inventory, tell_me, running_low, count_articles)
 
 class stock_keeper final : public understudy::basic_machine_keeper<stock_keeper, inventory> {
 public:

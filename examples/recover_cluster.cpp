@@ -28,7 +28,7 @@ struct guestbook { // the business data
   std::vector<std::string> names;
   template <class Archive> void serialize(Archive& archive) { archive(names); }
 };
-UNDERSTUDY_MESSAGES(guestbook_messages, guestbook::sign)
+UNDERSTUDY_MESSAGES_OF(guestbook_messages, guestbook)
 
 using node = understudy::node<guestbook>;
 

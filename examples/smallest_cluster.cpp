@@ -30,7 +30,7 @@ struct inventory { // the business data
   std::map<std::string, int> stock;
   template <class Archive> void serialize(Archive& archive) { archive(stock); } // snapshots
 };
-UNDERSTUDY_MESSAGES(inventory_messages, inventory::restock, inventory::in_stock)
+UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 
 int main() {
   using namespace std::chrono_literals;

@@ -289,7 +289,7 @@ struct notes {
   int count = 0;
   template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
-UNDERSTUDY_MESSAGES(notes_messages, notes::add)
+UNDERSTUDY_MESSAGES_OF(notes_messages, notes)
 
 understudy::store_opener sqlite_in(const fs::path& path) {
   return [path](const understudy::store_wish& wish) {

@@ -55,9 +55,7 @@ struct load_beat {};
 
 } // namespace demo
 
-UNDERSTUDY_MESSAGES(demo_messages, demo::load_beat, demo::web_tier::hit, demo::web_tier::verdict,
-                    demo::web_tier::lookup, demo::web_tier::usage, demo::web_tier::summarize,
-                    demo::web_tier::summary)
+UNDERSTUDY_MESSAGES_OF(demo_messages, demo::web_tier, demo::load_beat)
 
 namespace demo {
 

@@ -26,7 +26,7 @@ struct visits {
   int count = 0;
   template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
-UNDERSTUDY_MESSAGES(visits_messages, visits::add)
+UNDERSTUDY_MESSAGES_OF(visits_messages, visits)
 
 /// Refuses the evictions that the monitor decides by itself. The person agrees by evicting.
 struct ask_first : understudy::basic_part {

@@ -2,12 +2,13 @@
 //
 // A shop holds an article for a customer, and releases it when the time is up.
 
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <chrono>
 #include <iostream>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <utility>
 
@@ -41,16 +42,20 @@ struct shop {
   std::set<std::pair<understudy::log_time, std::string>> held;
   template <class Archive> void serialize(Archive& archive) { archive(held); }
 };
-UNDERSTUDY_MESSAGES(shop_messages, shop::hold, shop::overdue)
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 
-int main() {
-  understudy::config config;
-  caf::actor_system system{config};
-  const auto node = understudy::spawn_node<shop>(system, {.found = true}).value();
-
+void start(understudy::service<shop>& here) {
+  const auto node = here.node();
   const auto held = node.submit_with_receipt(shop::hold{"lamp"}).get().value();
   const auto changes = node.watch(held.receipt.index.next()).next().get().value();
   const auto released = std::get<understudy::expired<shop>>(changes.at(0).what).results.at(0);
   std::cout << "the " << released << " is for sale again\n";
-  return released == "lamp" && !node.query(shop::overdue{}).get().value() ? 0 : 1;
+
+  if (released != "lamp" || node.query(shop::overdue{}).get().value())
+    throw std::runtime_error{"the shop still holds the lamp"};
+  here.stopper()(); // a real service runs until it gets a signal
+}
+
+int main(int argc, char** argv) {
+  return understudy::run_service<shop>(argc, argv, start, {.node = {.found = true}});
 }

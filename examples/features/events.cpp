@@ -20,7 +20,7 @@ struct tally {
   int total = 0;
   template <class Archive> void serialize(Archive& archive) { archive(total); }
 };
-UNDERSTUDY_MESSAGES(tally_messages, tally::count)
+UNDERSTUDY_MESSAGES_OF(tally_messages, tally)
 
 int main() {
   using namespace std::chrono_literals;

@@ -68,7 +68,7 @@ struct inventory {
   std::map<std::string, item> stock;
   template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
-UNDERSTUDY_MESSAGES(inventory_messages, first::restock, first::item, restock, item)
+UNDERSTUDY_MESSAGES_OF(inventory_messages, first::inventory, inventory)
 
 /// The test of each release. A real project keeps the directory under version control.
 bool releases_are_compatible() {

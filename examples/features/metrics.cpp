@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Prints the metrics of an embedded node for Prometheus, with metrics of the application.
+// A service adds its own metrics to those of its node, and prints them in the format of Prometheus.
 
+#include <understudy/service.hpp>
 #include <understudy/status/metric_table.hpp>
-#include <understudy/understudy.hpp>
 
-#include <chrono>
+#include <atomic>
 #include <iostream>
+#include <stdexcept>
 #include <string>
 #include <variant>
 #include <vector>
@@ -24,33 +25,39 @@ struct shop {
   int sold = 0;
   template <class Archive> void serialize(Archive& archive) { archive(sold); }
 };
-UNDERSTUDY_MESSAGES(shop_messages, shop::sell)
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 
-int main() {
-  understudy::config config;
-  caf::actor_system system{config};
-  const auto node = understudy::spawn_node<shop>(system, {.name = "a", .found = true}).value();
-  if (!node.wait_until([](const auto& now) { return now.ready; }, std::chrono::seconds{30}))
-    return 1;
-  const int sold = node.submit(shop::sell{"apple"}).get().value();
+std::atomic<int> sold = 0;
 
-  const std::string text = understudy::prometheus_text(node);
-
+std::vector<understudy::metric> own_metrics() {
   using enum understudy::metric_kind;
-  const std::vector<understudy::metric> own{
-      {"shop_sales_total", counter, "items", "items sold", sold},
+  return {
+      {"shop_sales_total", counter, "items", "items sold", sold.load()},
       {"shop_queue{till}", gauge, "people", "waiting customers", {{{"east"}, 3}, {{"west"}, 0}}},
   };
-  const understudy::expected<std::string> both = understudy::prometheus_text(node, own);
-  if (!both)
-    return std::cerr << both.error() << '\n', 1;
-  std::cout << *both;
+}
+
+void start(understudy::service<shop>& here) {
+  const auto node = here.node();
+  sold = node.submit(shop::sell{"apple"}).get().value();
+
+  // The service's ports serve /metrics. Only your own HTTP server needs this call.
+  const std::string text = understudy::prometheus_text(node, own_metrics()).value();
+  std::cout << text;
 
   const auto samples = understudy::node_metric("understudy_voters").read(node.status());
   const double voters = std::get<double>(samples.front().value);
 
   const bool is_right = voters == 1 && text.find("\nunderstudy_leads 1\n") != text.npos
-                        && both->find("\nshop_sales_total 1\n") != text.npos
-                        && both->find("\nshop_queue{till=\"east\"} 3\n") != text.npos;
-  return is_right ? 0 : 1;
+                        && text.find("\nshop_sales_total 1\n") != text.npos
+                        && text.find("\nshop_queue{till=\"east\"} 3\n") != text.npos;
+  if (!is_right)
+    throw std::runtime_error{"a metric is missing or wrong"};
+  here.stopper()(); // a real service runs until it gets a signal
+}
+
+int main(int argc, char** argv) {
+  understudy::service_options options{.node = {.found = true}};
+  options.admin.metrics = own_metrics;
+  return understudy::run_service<shop>(argc, argv, start, options);
 }

@@ -25,7 +25,7 @@ struct visits {
   int count = 0;
   template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
-UNDERSTUDY_MESSAGES(visits_messages, visits::add)
+UNDERSTUDY_MESSAGES_OF(visits_messages, visits)
 
 std::atomic<bool> is_night{false}; // a real program reads the wall clock
 

@@ -31,7 +31,7 @@ struct calendar {
   int taken = 0;
   template <class Archive> void serialize(Archive& archive) { archive(taken); }
 };
-UNDERSTUDY_MESSAGES(calendar_messages, calendar::claim)
+UNDERSTUDY_MESSAGES_OF(calendar_messages, calendar)
 
 /// Elects the newest member, which is the least likely to vote. Runs the job at most once a night.
 struct nightly_worker : understudy::basic_part {

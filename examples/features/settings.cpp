@@ -3,10 +3,11 @@
 // Reads the cluster's settings, changes one setting, and lists all of them.
 
 #include <understudy/core/setting_table.hpp>
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <chrono>
 #include <iostream>
+#include <stdexcept>
 #include <string>
 
 struct shop {
@@ -22,26 +23,25 @@ struct shop {
   int sold = 0;
   template <class Archive> void serialize(Archive& archive) { archive(sold); }
 };
-UNDERSTUDY_MESSAGES(shop_messages, shop::sell)
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 
-int main() {
-  understudy::config config;
-  caf::actor_system system{config};
-  const auto node = understudy::spawn_node<shop>(system, {.name = "a", .found = true}).value();
-  if (!node.wait_until([](const auto& now) { return now.ready; }, std::chrono::seconds{30}))
-    return 1;
-
+void start(understudy::service<shop>& here) {
+  const auto node = here.node();
   const auto changed = node.amend_settings({{"max_voters", 7}}).get();
-  if (!changed)
-    return std::cerr << changed.error() << '\n', 1;
 
   // A node that does not lead can receive the reply before the change.
-  const auto has_change = [&](const auto& now) { return now.commit >= *changed; };
-  if (!node.wait_until(has_change, std::chrono::seconds{30}))
-    return 1;
+  const auto has_change = [at = changed.value()](const auto& now) { return now.commit >= at; };
+  node.wait_until(has_change, std::chrono::seconds{30}).value();
 
   const auto current = node.settings().value();
   for (const auto& row : understudy::setting_table)
     std::cout << row.name << " = " << row.value_in(current) << " (" << row.help << ")\n";
-  return current.max_voters == 7 ? 0 : 1;
+
+  if (current.max_voters != 7)
+    throw std::runtime_error{"the setting has not changed"};
+  here.stopper()(); // a real service runs until it gets a signal
+}
+
+int main(int argc, char** argv) {
+  return understudy::run_service<shop>(argc, argv, start, {.node = {.found = true}});
 }

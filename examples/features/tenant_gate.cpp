@@ -3,11 +3,12 @@
 // A part in front of the request forwarder checks each tenant's token and limits its rate.
 
 #include <understudy/parts.hpp>
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <chrono>
 #include <iostream>
 #include <map>
+#include <stdexcept>
 #include <string>
 
 using namespace std::chrono_literals;
@@ -26,7 +27,7 @@ struct shop {
   std::map<std::string, int> purchases;
   template <class Archive> void serialize(Archive& archive) { archive(purchases); }
 };
-UNDERSTUDY_MESSAGES(shop_messages, shop::buy)
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 
 /// Allows each tenant two purchases an hour at this node.
 struct tenant_check {
@@ -48,26 +49,25 @@ struct tenant_check {
   understudy::instant hour_ends;
 };
 
-int main() {
-  understudy::config prepared;
-  caf::actor_system system{prepared};
-
-  understudy::node_options options{.name = "shop", .found = true};
-  options.parts = {understudy::in_front_of<understudy::forwarder>(
-      "tenant gate", understudy::call_gate<shop, tenant_check>{})};
-  const auto server = understudy::spawn_node<shop>(system, options).value();
-  server.wait_until([](const auto& now) { return now.ready; }, 10s).value();
-  const auto customer = understudy::spawn_client<shop>(system, {server}).value();
-
-  const auto buy = [](const auto& at, const shop::buy& what) {
-    const auto result = at.submit(what).get();
+void start(understudy::service<shop>& here) {
+  const auto buy = [&](const shop::buy& what) {
+    const auto result = here.node().submit(what).get();
     std::cout << (result ? "sold to " + what.tenant : result.error().detail) << '\n';
     return result ? understudy::errc::none : result.error().code;
   };
-  const bool correct = buy(customer, {"ann", "guess"}) == understudy::errc::rejected
-                       && buy(server, {"ann", "sesame"}) == understudy::errc::none
-                       && buy(server, {"ann", "sesame"}) == understudy::errc::none
-                       && buy(server, {"ann", "sesame"}) == understudy::errc::overloaded
-                       && buy(customer, {"bob", "tulip"}) == understudy::errc::none;
-  return correct ? 0 : 1;
+  const bool correct = buy({"ann", "guess"}) == understudy::errc::rejected
+                       && buy({"ann", "sesame"}) == understudy::errc::none
+                       && buy({"ann", "sesame"}) == understudy::errc::none
+                       && buy({"ann", "sesame"}) == understudy::errc::overloaded
+                       && buy({"bob", "tulip"}) == understudy::errc::none;
+  if (!correct)
+    throw std::runtime_error{"the gate has made a wrong decision"};
+  here.stopper()(); // a real service runs until it gets a signal
+}
+
+int main(int argc, char** argv) {
+  understudy::service_options options{.node = {.found = true}};
+  options.node.parts = {understudy::in_front_of<understudy::forwarder>(
+      "tenant gate", understudy::call_gate<shop, tenant_check>{})};
+  return understudy::run_service<shop>(argc, argv, start, options);
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A client keeps a copy of the stock up to date, without polling.
+// A watcher keeps a copy of the stock up to date, without polling.
 
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <iostream>
 #include <map>
+#include <stdexcept>
 #include <string>
 
 struct inventory {
@@ -29,22 +30,14 @@ struct inventory {
   stock_list stock;
   template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
-UNDERSTUDY_MESSAGES(inventory_messages, inventory::restock, inventory::everything,
-                    inventory::stock_list)
+UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 
-int main() {
-  understudy::config config;
-  caf::actor_system system{config};
-
-  understudy::node_options options{.found = true};
-  options.on_applied = understudy::on_change<inventory>(
-      [](const auto& change) { std::cout << "applied entry " << change.index << '\n'; });
-  const auto node = understudy::spawn_node<inventory>(system, options).value();
-  const auto client = understudy::spawn_client<inventory>(system, {node}).value();
+void start(understudy::service<inventory>& here) {
+  const auto node = here.node();
   node.submit(inventory::restock{"apple", 3}).wait();
 
-  auto [copy, receipt] = client.query_with_receipt(inventory::everything{}).get().value();
-  auto watcher = client.watch(receipt.index.next());
+  auto [copy, receipt] = node.query_with_receipt(inventory::everything{}).get().value();
+  auto watcher = node.watch(receipt.index.next());
 
   node.submit(inventory::restock{"pear", 2}).wait();
 
@@ -53,5 +46,14 @@ int main() {
     if (const auto* restocked = change.as<inventory::restock>())
       copy[restocked->command.article] = restocked->reply;
 
-  return copy == inventory::stock_list{{"apple", 3}, {"pear", 2}} ? 0 : 1;
+  if (copy != inventory::stock_list{{"apple", 3}, {"pear", 2}})
+    throw std::runtime_error{"the copy differs from the stock"};
+  here.stopper()(); // a real service runs until it gets a signal
+}
+
+int main(int argc, char** argv) {
+  understudy::service_options options{.node = {.found = true}};
+  options.node.on_applied = understudy::on_change<inventory>(
+      [](const auto& change) { std::cout << "applied entry " << change.index << '\n'; });
+  return understudy::run_service<inventory>(argc, argv, start, options);
 }

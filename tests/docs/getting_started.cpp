@@ -2,7 +2,7 @@
 //
 // The code on the pages docs/getting-started.md and docs/caf.md. It is compiled, and not run.
 
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <chrono>
 #include <functional>
@@ -43,8 +43,31 @@ struct thread_pool {
   void post(const std::function<void()>& task) { task(); }
 };
 
+namespace as_service {
+
+thread_pool pool;
+
+void start(understudy::service<inventory>& here) {
+  const auto node = here.node();
+  const auto left = node.query(inventory::in_stock{"apple"}).get();
+  const auto roughly
+      = node.query(inventory::in_stock{"apple"}, {.consistency = understudy::consistency::local})
+            .get();
+
+  const auto calls = node.async([&](auto task) { pool.post(std::move(task)); });
+  calls.submit(inventory::restock{"apple", 3}, [](const understudy::expected<int>& now) {
+    std::cout << now.value_or(0) << " apples\n";
+  });
+  std::cout << left.value_or(0) << ' ' << roughly.value_or(0) << '\n';
+}
+
+int main(int argc, char** argv) {
+  return understudy::run_service<inventory>(argc, argv, start);
+}
+
+} // namespace as_service
+
 int main() {
-  thread_pool pool;
   const auto ours = understudy::security::credentials::load(
       {.certificate = "shop-b.crt", .key = "shop-b.key", .authority = "ca.crt"});
   const auto seed = understudy::tcp_seed("10.0.0.7:7000");
@@ -66,19 +89,9 @@ int main() {
   if (!ready)
     return std::cerr << ready.error() << '\n', 1;
 
-  const auto left = node->query(inventory::in_stock{"apple"}).get();
-  const auto roughly
-      = node->query(inventory::in_stock{"apple"}, {.consistency = understudy::consistency::local})
-            .get();
-
-  const auto calls = node->async([&](auto task) { pool.post(std::move(task)); });
-  calls.submit(inventory::restock{"apple", 3}, [](const understudy::expected<int>& now) {
-    std::cout << now.value_or(0) << " apples\n";
-  });
-
   const auto client = understudy::connect_client<inventory>(
       system, {.seeds = {"a.example:7000"}, .tcp = {.certificates = *ours}});
-  if (!left || !roughly || !client)
+  if (!client)
     return 1;
 
   const auto gone = node->leave().get();

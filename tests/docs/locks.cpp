@@ -11,29 +11,29 @@
 namespace locks_page {
 
 using namespace std::chrono_literals;
-using namespace understudy::structures;
+namespace st = understudy::structures;
 
-bool write_page(fencing_token token);
+bool write_page(st::fencing_token token);
 bool send_mail(const std::string& text);
 
-void report(caf::actor_system& system, const understudy::caller<locks<>>& node) {
-  const lock_client doors{system, node};
+void report(caf::actor_system& system, const understudy::caller<st::locks<>>& node) {
+  const st::lock_client doors{system, node};
   const auto held = doors.acquire({.key = "report", .lease = 10s, .wait = 1min}).get();
   while (held && held->is_held() && write_page(held->token())) {
   }
 }
 
-void produce(const understudy::caller<queue<>>& node) {
-  node.submit(queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {10s}}).wait();
+void produce(const understudy::caller<st::queue<>>& node) {
+  node.submit(st::queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {10s}}).wait();
 }
 
-void synchronize(const understudy::caller<queue<>>& node) {
-  const queue<>::enqueue sync{.key = "sync", .payload = "7", .unique_id = "customer-7"};
-  node.submit(queue<>::enqueue_unique{sync, unique_until::claimed}).wait();
+void synchronize(const understudy::caller<st::queue<>>& node) {
+  const st::queue<>::enqueue sync{.key = "sync", .payload = "7", .unique_id = "customer-7"};
+  node.submit(st::queue<>::enqueue_unique{sync, st::unique_until::claimed}).wait();
 }
 
-void work(caf::actor_system& system, const understudy::caller<queue<>>& node) {
-  const queue_client worker{system, node};
+void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node) {
+  const st::queue_client worker{system, node};
   while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}).get()) {
     if (send_mail(job->payload()))
       job->acknowledge();
