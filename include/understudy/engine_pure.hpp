@@ -24,4 +24,5 @@
 #include <understudy/structures/compiled/locks_engine.hpp>
 #include <understudy/structures/compiled/mailboxes_engine.hpp>
 #include <understudy/structures/compiled/queue_engine.hpp>
+#include <understudy/wire/description_engine.hpp>
 #include <understudy/wire/versioned_engine.hpp>

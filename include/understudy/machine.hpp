@@ -61,6 +61,7 @@
 #include <understudy/core/type_list.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
 

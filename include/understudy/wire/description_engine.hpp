@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Implements `description_builder`, and reads the names that the compiler has spelled.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/wire/description.hpp>
+
+#include <cxxabi.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace understudy::wire::detail {
+
+/// Returns 1 for an opening bracket of any kind, and -1 for a closing bracket.
+[[nodiscard]] inline int nesting_of(char c) {
+  const auto at = std::string_view{"<({[>)}]"}.find(c);
+  return at == std::string_view::npos ? 0 : at < 4 ? 1 : -1;
+}
+
+/// Returns the last word of `text`, or an empty text if that word is a number.
+[[nodiscard]] inline std::string last_name(std::string_view text) {
+  constexpr std::string_view marks = " <>(){}[].,:&*-'\\";
+  if (text.ends_with('\''))
+    return {};
+  text = text.substr(0, text.find_last_not_of(marks) + 1);
+  text.remove_prefix(text.find_last_of(marks) + 1);
+  return std::string{text.empty() || (text[0] >= '0' && text[0] <= '9') ? "" : text};
+}
+
+/// Returns the name of each argument in a result of `spelled`.
+[[nodiscard]] inline std::vector<std::string> names_in(std::string_view spelling) {
+  spelling.remove_prefix(spelling.find(" = ") + 4); // the arguments begin after a bracket
+  std::vector<std::string> names;
+  std::size_t begin = 0;
+  int depth = 0;
+  for (std::size_t at = 0; at < spelling.size() && depth >= 0; ++at) {
+    if (spelling[at] == '\'') // a character, which may be a bracket
+      at = std::min(spelling.find('\'', at + (spelling[at + 1] == '\\' ? 3 : 2)),
+                    spelling.size() - 1);
+    depth += nesting_of(spelling[at]);
+    if (depth < 0 || (depth == 0 && spelling[at] == ',')) {
+      names.push_back(last_name(spelling.substr(begin, at - begin)));
+      begin = at;
+    }
+  }
+  return names;
+}
+
+UNDERSTUDY_SEAM std::string plain_name(const std::type_info& type) {
+  const std::unique_ptr<char, void (*)(void*)> text{
+      abi::__cxa_demangle(type.name(), nullptr, nullptr, nullptr), std::free};
+  std::string outermost;
+  int depth = 0;
+  for (const char c : std::string_view{text ? text.get() : type.name()}) {
+    depth += nesting_of(c);
+    if (depth == 0)
+      outermost += c;
+  }
+  return last_name(outermost);
+}
+
+/// Returns a huge number for an address below `object`.
+[[nodiscard]] inline std::size_t offset_in(const void* object, const void* address) {
+  return reinterpret_cast<std::uintptr_t>(address) - reinterpret_cast<std::uintptr_t>(object);
+}
+
+/// Gives each part that lacks a name, or repeats an earlier name, its position.
+inline void name_by_position(description& whole) {
+  std::size_t position = 0;
+  for (auto& part : whole.parts) {
+    if (part.name.empty()
+        || &*std::ranges::find(whole.parts, part.name, &description::name) != &part)
+      part.name = std::to_string(position);
+    ++position;
+  }
+}
+
+/// Replaces each base class with its fields.
+inline void flatten_bases(description& record) {
+  for (auto at = record.parts.begin(); at != record.parts.end();) {
+    if (!at->is_base || at->form != form::record || at->class_version || at->recurs
+        || at->since > 1) {
+      ++at;
+      continue;
+    }
+    for (auto& field : at->parts)
+      if (last_name(field.name).empty()) // its position changes
+        field.name.clear();
+    record.omitted.insert(record.omitted.end(), at->omitted.begin(), at->omitted.end());
+    record.parts.splice(at, at->parts);
+    at = record.parts.erase(at);
+  }
+}
+
+UNDERSTUDY_SEAM description_builder::description_builder(field_versions versions)
+    : versions_{versions}, root_{std::make_shared<description>()}, open_{level{root_.get()}} {}
+
+UNDERSTUDY_SEAM description_builder::~description_builder() = default;
+
+UNDERSTUDY_SEAM shared_description description_builder::result() const {
+  return root_;
+}
+
+UNDERSTUDY_SEAM description& description_builder::set(form how, std::size_t size) {
+  auto& own = *open_.back().of;
+  own.form = how;
+  own.size = size;
+  return own;
+}
+
+UNDERSTUDY_SEAM void description_builder::set_unit(time_unit unit) {
+  open_.back().of->unit = unit;
+}
+
+UNDERSTUDY_SEAM void description_builder::name_values(const char* spelling) {
+  auto& values = open_.back().of->values = names_in(spelling);
+  while (!values.empty() && values.back().empty())
+    values.pop_back();
+}
+
+UNDERSTUDY_SEAM void description_builder::name_alternatives() {
+  auto& own = *open_.back().of;
+  for (auto& part : own.parts)
+    if (own.form == form::result)
+      part.name = &part == &own.parts.front() ? "value" : "error";
+    else if (part.type
+             && (part.form == form::record || part.form == form::opaque || part.enclosing))
+      part.name = plain_name(*part.type);
+  name_by_position(own);
+}
+
+UNDERSTUDY_SEAM void description_builder::open_part() {
+  open_.push_back({&open_.back().of->parts.emplace_back()});
+}
+
+UNDERSTUDY_SEAM void description_builder::open_field(const void* address, std::size_t extent) {
+  const auto offset = offset_in(open_.back().address, address);
+  const bool is_inside = offset < open_.back().extent;
+  open_part();
+  open_.back().of->extent = extent;
+  if (is_inside)
+    open_.back().of->offset = offset;
+}
+
+UNDERSTUDY_SEAM void description_builder::close_part() {
+  open_.pop_back();
+}
+
+UNDERSTUDY_SEAM description& description_builder::last_part() {
+  return open_.back().of->parts.back();
+}
+
+UNDERSTUDY_SEAM void description_builder::set_initial(value_writer value) {
+  output_archive to;
+  to.select(versions_);
+  value(to);
+  last_part().initial = to.take();
+}
+
+UNDERSTUDY_SEAM bool description_builder::begin_object(const std::type_info& type,
+                                                       const void* address, std::size_t extent) {
+  const auto same = std::ranges::find_if(
+      open_, [&](const level& one) { return one.of->type && *one.of->type == type; });
+  auto& own = open_.back();
+  own.of->type = &type;
+  own.address = address;
+  own.extent = extent;
+  if (same == open_.end())
+    return true;
+  same->of->recurs = true;
+  set(form::recursive).enclosing = same->of;
+  return false;
+}
+
+UNDERSTUDY_SEAM void description_builder::excuse(std::span<const void* const> unstored) {
+  for (const void* address : unstored)
+    open_.back().unstored.push_back(offset_in(open_.back().address, address));
+}
+
+UNDERSTUDY_SEAM void description_builder::name_fields(const declared_fields& declared) {
+  const auto& own = open_.back();
+  const auto names = names_in(declared.spelling);
+  for (std::size_t i = 0; i < std::min(names.size(), declared.places.size()); ++i) {
+    const auto size = declared.places[i].size;
+    const auto offset = offset_in(declared.object, declared.places[i].address);
+    bool is_covered = size == 0 || std::ranges::count(own.unstored, offset) > 0;
+    for (auto& part : own.of->parts) {
+      is_covered = is_covered || !part.offset || *part.offset - offset < size;
+      if (part.name.empty() && part.offset == offset && part.extent == size)
+        part.name = names[i];
+    }
+    if (!is_covered)
+      own.of->omitted.push_back(names[i]);
+  }
+}
+
+UNDERSTUDY_SEAM void description_builder::finish_record(const declared_fields& declared) {
+  auto& own = *open_.back().of;
+  // A temporary is typically a count, or a flag that decides about further fields.
+  const auto is_obscure = [](const description& part) {
+    return (!part.offset && part.name.empty()) || (part.form == form::opaque && !part.copy);
+  };
+  if (std::ranges::any_of(own.parts, is_obscure)) {
+    own.form = form::opaque;
+    return;
+  }
+  if (declared.spelling)
+    name_fields(declared);
+  for (auto& part : own.parts)
+    part.is_base = part.name.empty() && (part.is_base || (declared.has_base && part.offset == 0U));
+  flatten_bases(own);
+  name_by_position(own);
+}
+
+} // namespace understudy::wire::detail

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Finds the names of an aggregate's fields and of an enum's values, without a macro at the type.
+///
+/// The compiler spells the arguments of a function template in that function's name. The arguments
+/// here are the values of an enum, or the addresses of the fields of a static object.
+
+#include <array>
+#include <concepts>
+#include <cstddef>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+namespace understudy::wire::detail {
+
+/// An aggregate with more fields has no names.
+inline constexpr std::size_t named_fields_max = 32;
+/// The values of an enum from 0 up to this number, without it, have names.
+inline constexpr std::size_t named_values_end = 128;
+
+template <auto... Arguments> consteval const char* spelled() {
+  return __PRETTY_FUNCTION__;
+}
+
+template <class Enum, std::size_t... I>
+consteval const char* spelled_values(std::index_sequence<I...>) {
+  return spelled<static_cast<Enum>(I)...>();
+}
+
+// -- counting the fields --------------------------------------------------------------------------
+
+/// Never constructed. Unlike an `extern` declaration, it also works in an unnamed namespace.
+template <class T> union unborn {
+  constexpr unborn() {}
+  constexpr ~unborn() {}
+  T value;
+};
+template <class T> inline unborn<T> specimen;
+
+/// Initializes any field. `position` only allows the expansion of a pack.
+struct any_field {
+  std::size_t position;
+  template <class T> operator T() const&& { __builtin_unreachable(); }
+};
+
+template <class Whole> struct any_base {
+  template <class T>
+    requires(std::is_base_of_v<T, Whole> && !std::same_as<T, Whole>)
+  operator T() const&&;
+  template <class T> operator T() const&& = delete;
+};
+
+template <class T>
+concept derived_aggregate = std::is_aggregate_v<T> && requires { T{any_base<T>{}}; };
+
+/// Returns true if `T` takes `{}` between two runs of other initializers.
+template <class T, std::size_t... Before, std::size_t... After>
+consteval bool takes_braces(std::index_sequence<Before...>, std::index_sequence<After...>) {
+  return requires { T{any_field{Before}..., {}, any_field{After}...}; };
+}
+
+/// Returns the number of fields, or 0 if it is uncertain. A built-in array takes one initializer
+/// for each element, but only one pair of braces.
+template <class T, std::size_t... I> consteval std::size_t count_fields() {
+  constexpr auto count = sizeof...(I);
+  using std::make_index_sequence;
+  if constexpr (count > named_fields_max)
+    return 0;
+  else if constexpr (requires { T{any_field{I}..., any_field{count}}; })
+    return count_fields<T, I..., count>();
+  else if constexpr (takes_braces<T>(make_index_sequence<count>{}, make_index_sequence<0>{}))
+    return 0;
+  else
+    return (takes_braces<T>(make_index_sequence<I>{}, make_index_sequence<count - I - 1>{}) && ...)
+               ? count
+               : 0;
+}
+
+// -- reaching the fields --------------------------------------------------------------------------
+
+struct field_place {
+  std::size_t size = 0; ///< 0 for an empty type
+  const void* address = nullptr;
+};
+
+template <class... Fields> constexpr auto places(const Fields&... fields) {
+  return std::array{
+      field_place{std::is_empty_v<Fields> ? 0 : sizeof(Fields), __builtin_addressof(fields)}...};
+}
+
+template <std::size_t Count> struct binder;
+
+#define UNDERSTUDY_BINDER(count, ...)                                                              \
+  template <> struct binder<count> {                                                               \
+    template <class T> static constexpr auto places_in() {                                         \
+      const auto& [__VA_ARGS__] = specimen<T>.value;                                               \
+      return places(__VA_ARGS__);                                                                  \
+    }                                                                                              \
+  };
+// clang-format off
+UNDERSTUDY_BINDER(1, a)
+UNDERSTUDY_BINDER(2, a,b)
+UNDERSTUDY_BINDER(3, a,b,c)
+UNDERSTUDY_BINDER(4, a,b,c,d)
+UNDERSTUDY_BINDER(5, a,b,c,d,e)
+UNDERSTUDY_BINDER(6, a,b,c,d,e,f)
+UNDERSTUDY_BINDER(7, a,b,c,d,e,f,g)
+UNDERSTUDY_BINDER(8, a,b,c,d,e,f,g,h)
+UNDERSTUDY_BINDER(9, a,b,c,d,e,f,g,h,i)
+UNDERSTUDY_BINDER(10, a,b,c,d,e,f,g,h,i,j)
+UNDERSTUDY_BINDER(11, a,b,c,d,e,f,g,h,i,j,k)
+UNDERSTUDY_BINDER(12, a,b,c,d,e,f,g,h,i,j,k,l)
+UNDERSTUDY_BINDER(13, a,b,c,d,e,f,g,h,i,j,k,l,m)
+UNDERSTUDY_BINDER(14, a,b,c,d,e,f,g,h,i,j,k,l,m,n)
+UNDERSTUDY_BINDER(15, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o)
+UNDERSTUDY_BINDER(16, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p)
+UNDERSTUDY_BINDER(17, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q)
+UNDERSTUDY_BINDER(18, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r)
+UNDERSTUDY_BINDER(19, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s)
+UNDERSTUDY_BINDER(20, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t)
+UNDERSTUDY_BINDER(21, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u)
+UNDERSTUDY_BINDER(22, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v)
+UNDERSTUDY_BINDER(23, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w)
+UNDERSTUDY_BINDER(24, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x)
+UNDERSTUDY_BINDER(25, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y)
+UNDERSTUDY_BINDER(26, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z)
+UNDERSTUDY_BINDER(27, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A)
+UNDERSTUDY_BINDER(28, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A,B)
+UNDERSTUDY_BINDER(29, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A,B,C)
+UNDERSTUDY_BINDER(30, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A,B,C,D)
+UNDERSTUDY_BINDER(31, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A,B,C,D,E)
+UNDERSTUDY_BINDER(32, a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,A,B,C,D,E,F)
+// clang-format on
+#undef UNDERSTUDY_BINDER
+
+template <auto> struct constant;
+
+/// A structured binding reaches all fields of `T`, and each field has a constant address.
+template <class T>
+concept names_fields
+    = std::is_class_v<T> && std::is_aggregate_v<T> && !derived_aggregate<T>
+      && !requires { std::tuple_size<T>::value; } && count_fields<T>() > 0
+      && requires { typename constant<binder<count_fields<T>()>::template places_in<T>()>; };
+
+/// The places of the fields of `specimen<T>`.
+template <names_fields T>
+inline constexpr auto field_places = binder<count_fields<T>()>::template places_in<T>();
+
+template <class T, std::size_t... I>
+consteval const char* spelled_fields(std::index_sequence<I...>) {
+  return spelled<field_places<T>[I]...>();
+}
+
+} // namespace understudy::wire::detail
