@@ -11,6 +11,9 @@
 #include <understudy/admin/admin_table_engine.hpp>
 #include <understudy/http/http_server_engine.hpp>
 #include <understudy/http/io_loop_engine.hpp>
+#include <understudy/json/catalog_engine.hpp>
+#include <understudy/json/converter_engine.hpp>
+#include <understudy/json/structure_requests_engine.hpp>
 #include <understudy/service/admin_port_engine.hpp>
 #include <understudy/service/application_engine.hpp>
 #include <understudy/service/service_options_engine.hpp>

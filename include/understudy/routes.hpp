@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Provides the parts from which an application builds its own HTTP routes, as the node program
-/// does: see `admin_options::routes`. They need nlohmann/json, but not CAF.
+/// Provides the parts from which the node program builds its HTTP routes. They need nlohmann/json,
+/// but not CAF. An application needs only `admin_options::offers` and `service::route`.
 
 // Helpers for options, tokens and metrics.
 #include <understudy/core/digest.hpp>
@@ -33,3 +33,4 @@
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/http/openapi.hpp>
 #include <understudy/http/port_checks.hpp>
+#include <understudy/http/session_routes.hpp>

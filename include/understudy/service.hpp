@@ -77,6 +77,12 @@ public:
     return *kept;
   }
 
+  /// Adds a route to the second port: see `admin_port::route`. The handler may refer to kept
+  /// objects.
+  void route(std::string method, std::string path, web::route_handler handler) {
+    run_->port->route(std::move(method), std::move(path), std::move(handler));
+  }
+
   /// Returns a function that stops the service as SIGTERM does. Any thread may call it until
   /// `run_service` returns.
   [[nodiscard]] std::function<void()> stopper() const { return run_->stop; }
@@ -107,7 +113,7 @@ namespace detail {
 template <class M>
 [[nodiscard]] application application_of(const M& first, const service_starter<M>& start) {
   const auto metrics = std::make_shared<kept_metrics>();
-  application made{.metrics = metrics};
+  application made{.metrics = metrics, .outline = outline_of<M>()};
   made.machine = [&first] {
     return hosted_machine{make_port(first), machine_handlers<M>, spawn_keeper<machine_keeper<M>>};
   };

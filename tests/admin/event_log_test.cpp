@@ -35,6 +35,7 @@ TEST_CASE("no value can end its line, forge a field, or fill the disk") {
   CHECK(log_value("a=b") == "\"a=b\"");
   CHECK(log_value("a\" level=\"error") == "\"a\\\" level=\\\"error\"");
   CHECK(log_value("a\nb\x1b\x7f") == "\"a\\nb??\"");
+  CHECK(log_value("ü\u009b\xff") == "\"ü??\"");
   CHECK(log_value(std::string(5'000, 'x')).size() < 1'010);
 }
 

@@ -63,4 +63,11 @@ if(UNDERSTUDY_CAF)
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.light_service PROPERTIES
     FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/")
+
+  # The names of unused structures would collide with a program's own names.
+  add_test(NAME headers.service_without_structures COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20
+    -x c++ -MM ${caf_flags} "-I${PROJECT_SOURCE_DIR}/include"
+    "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
+  set_tests_properties(headers.service_without_structures PROPERTIES
+    FAIL_REGULAR_EXPRESSION "understudy/structures/")
 endif()

@@ -194,12 +194,12 @@ struct fixture {
   /// Sends a request for the lock `job`, with the session's number as the value.
   open_call& lock_as(std::uint64_t session, const char* method,
                      std::vector<name_value> query = {}) {
-    return begin(
-        {method,
-         "/locks/job",
-         std::move(query),
-         {{"Understudy-Session", session_token({5}, {session})}, {"Understudy-Number", "1"}},
-         std::to_string(session)});
+    return begin({method,
+                  "/locks/job",
+                  std::move(query),
+                  {{"Understudy-Session", http_sessions::session_token({5}, {session})},
+                   {"Understudy-Number", "1"}},
+                  std::to_string(session)});
   }
 };
 
@@ -389,7 +389,7 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
   const auto put = [&](std::vector<name_value> headers) {
     return error_of(ask("PUT", "/kv/a", "1", {}, std::move(headers)));
   };
-  const auto token = session_token({5}, {17});
+  const auto token = http_sessions::session_token({5}, {17});
   const std::string bad = "400 invalid_option not_applied";
   const std::string unknown = "404 session_unknown unknown";
   CHECK(put({{"Understudy-Session", token}}) == bad);
@@ -402,7 +402,8 @@ TEST_CASE_FIXTURE(fixture, "a name that is half, wrong or of another cluster is 
              {"Understudy-Answered-Below", "2"}})
         == bad);
   CHECK(put({{"Understudy-Session", "17"}, {"Understudy-Number", "1"}}) == unknown);
-  CHECK(put({{"Understudy-Session", session_token({6}, {17})}, {"Understudy-Number", "1"}})
+  CHECK(put({{"Understudy-Session", http_sessions::session_token({6}, {17})},
+             {"Understudy-Number", "1"}})
         == unknown);
   CHECK(error_of(ask("DELETE", "/sessions/0-0")) == "404 session_unknown not_applied");
 }
@@ -423,7 +424,7 @@ TEST_CASE_FIXTURE(fixture, "a write is refused if the node would ignore a header
   }
   CHECK(ask("POST", "/add", R"({"key": "a", "by": 1})", {}, {{"If-Match", "*"}}).status == 400);
   const auto twice = ask("PUT", "/kv/a", "2", {},
-                         {{"Understudy-Session", session_token({5}, {17})},
+                         {{"Understudy-Session", http_sessions::session_token({5}, {17})},
                           {"Understudy-Number", "1"},
                           {"understudy-number", "2"}});
   CHECK(says(detail_of(twice), "Understudy-Number is given twice"));
@@ -431,7 +432,7 @@ TEST_CASE_FIXTURE(fixture, "a write is refused if the node would ignore a header
 }
 
 TEST_CASE_FIXTURE(fixture, "a node that knows no cluster neither judges nor makes a session") {
-  const auto token = session_token({5}, {17});
+  const auto token = http_sessions::session_token({5}, {17});
   store.now.cluster = {};
   const auto retry
       = ask("PUT", "/kv/a", "1", {}, {{"Understudy-Session", token}, {"Understudy-Number", "1"}});
@@ -444,9 +445,9 @@ TEST_CASE_FIXTURE(fixture, "a node that knows no cluster neither judges nor make
 TEST_CASE_FIXTURE(fixture, "a write in a session is not_applied only if no attempt was applied") {
   const auto put = [&](errc code) {
     store.wanted = {code, ""};
-    const auto answer
-        = ask("PUT", "/kv/a", "1", {},
-              {{"Understudy-Session", session_token({5}, {17})}, {"Understudy-Number", "1"}});
+    const auto answer = ask("PUT", "/kv/a", "1", {},
+                            {{"Understudy-Session", http_sessions::session_token({5}, {17})},
+                             {"Understudy-Number", "1"}});
     return json_of(answer).at("certainty").get<std::string>();
   };
   for (const auto code : {errc::session_unknown, errc::no_leader, errc::overloaded, errc::stopped,
@@ -579,7 +580,8 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "a lock needs a session, and has one holder") {
   const auto as = [&](std::uint64_t session, const char* method) {
     return ask(method, "/locks/job", "", {},
-               {{"Understudy-Session", session_token({5}, {session})}, {"Understudy-Number", "1"}});
+               {{"Understudy-Session", http_sessions::session_token({5}, {session})},
+                {"Understudy-Number", "1"}});
   };
   CHECK(says(detail_of(ask("PUT", "/locks/job")), "Understudy-Session"));
   CHECK(json_of(as(1, "PUT")).at("token") == "11");

@@ -526,7 +526,7 @@ TEST_CASE_FIXTURE(hosting, "new messages and fields wait until all hosts know th
   CHECK(fails_with(write("a", ""), errc::outcome_unknown, "the state needs version 2"));
   CHECK(eventually([&] {
     return first.status().update_steps
-           == std::vector<std::string>{"raise_version 2 of the kinds in named_test::entities"};
+           == std::vector<std::string>{"raise-kinds 2 --member entities"};
   }));
 
   REQUIRE(got(boxes.submit(mailboxes::raise_version{2})));

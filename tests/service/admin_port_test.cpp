@@ -75,6 +75,58 @@ TEST_CASE_FIXTURE(cluster, "a node is not ready while a helper beside it cannot 
   CHECK(answer_of(port, {"GET", "/readyz"}).status == 200);
 }
 
+TEST_CASE_FIXTURE(cluster,
+                  "a command through the application's server needs insecure, and is logged") {
+  const web::http_request add{
+      .method = "POST", .path = "/admin/data/call/add", .body = R"({"key":7,"by":2})"};
+  for (const bool insecure : {false, true}) {
+    std::string log;
+    auto port
+        = admin_port::open({.insecure = insecure,
+                            .log = web::event_log{web::level::warning,
+                                                  [&](std::string_view line) { log += line; }},
+                            .api = describe<numbers>()})
+              .value();
+    port.serve(first);
+    CHECK(answer_of(port, add).status == (insecure ? 200 : 403));
+    CHECK((log.find("request=add") != std::string::npos) == insecure);
+  }
+  CHECK(got(first.query(numbers::get{7})) == 2);
+}
+
+TEST_CASE_FIXTURE(cluster,
+                  "a port does not serve a node of another state machine than it describes") {
+  auto port = admin_port::open({.api = describe<structures::counters<>>()}).value();
+  port.serve(first);
+  CHECK(answer_of(port, {"GET", "/readyz"}).status == 503);
+  CHECK_FALSE(admin_port::check({.offers = {"add"}}));
+}
+
+TEST_CASE_FIXTURE(cluster, "a port that closes never denies a command that it has passed on") {
+  std::promise<web::http_answer> result;
+  {
+    auto port = admin_port::open({.insecure = true, .api = describe<numbers>()}).value();
+    port.serve(first);
+    port.answer({"POST", "/admin/data/call/add"},
+                [&](web::http_answer one) { result.set_value(std::move(one)); });
+  }
+  CHECK(got(result.get_future()).body.find("not_applied") == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(cluster, "a reply that a handler holds ends with that handler") {
+  auto port = admin_port::open({.probes = "127.0.0.1:0"}).value();
+  port.serve(first);
+  std::promise<void> arrived;
+  port.route("GET", "/poll", [&, held = web::http_reply{}](const auto&, auto reply) mutable {
+    held = std::move(reply);
+    arrived.set_value();
+  });
+  auto status = std::async(std::launch::async, status_at, port.probe_address(), "/poll");
+  arrived.get_future().wait();
+  port.detach();
+  CHECK(status.get() == 500);
+}
+
 bool shows(const admin_port& port, const char* path, const char* text) {
   return answer_of(port, {"GET", path}).body.find(text) != std::string::npos;
 }

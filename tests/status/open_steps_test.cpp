@@ -33,7 +33,7 @@ TEST_CASE("a version of the kinds that all hosts know is a step of an update") {
                            {"tabs", "mailboxes", "kinds_version", 3},
                            {"tabs", "mailboxes", "kinds_version_of_hosts", 3}},
                           steps);
-  CHECK(steps == texts{"raise_version 2 of the kinds in carts"});
+  CHECK(steps == texts{"raise-kinds 2 --member carts"});
 }
 
 TEST_CASE("a zone without a voter, and the pin of a voter, are unmet wishes") {

@@ -102,6 +102,11 @@ struct with_array {
   template <class Archive> void serialize(Archive& archive) { archive(whole); }
 };
 
+struct tagged : std::monostate {
+  couple<int, int> from;
+  template <class Archive> void serialize(Archive& archive) { archive(from); }
+};
+
 class hidden {
 public:
   template <class Archive> void serialize(Archive& archive) { archive(first_, second_); }
@@ -116,6 +121,7 @@ TEST_CASE("fields that no binding reaches go by position") {
   CHECK(fields_of<couple<derived, int>>() == "left right");
   CHECK(fields_of<with_array>() == "0");
   CHECK(fields_of<derived>() == "left right 2 most");
+  CHECK(fields_of<tagged>() == "0");
   CHECK(fields_of<with_bits>() == "0");
   CHECK(fields_of<hidden>() == "0 1");
 }
@@ -135,7 +141,18 @@ struct declared_opaque : couple<int, int> {
   static constexpr bool is_opaque = true;
 };
 
+struct booking {
+  bool is_refund = false;
+  int credit = 0;
+  int charge = 0;
+  template <class Archive> void serialize(Archive& archive) {
+    archive(is_refund);
+    archive(is_refund ? credit : charge);
+  }
+};
+
 TEST_CASE("a type whose fields may depend on its value is opaque") {
+  CHECK(fields_of<booking>() == "opaque");
   CHECK(fields_of<counted>() == "opaque");
   CHECK(fields_of<declared_opaque>() == "opaque");
 }

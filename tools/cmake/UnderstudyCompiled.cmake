@@ -6,8 +6,8 @@
 #   understudy::compiled_testing  the simulator, for tests of state machines
 #
 # The *_engine.hpp headers of a library form one source file, because common headers take much of
-# the compile time. Only transport/, coordination/, named/, admin/ and each header in a folder
-# compiled/ are separate, so that programs link only what they use.
+# the compile time. Only transport/, coordination/, named/, json/, admin/ and each header in a
+# folder compiled/ are separate, so that programs link only what they use.
 
 function(understudy_compile target name headers library)
   set(units "")
@@ -16,7 +16,7 @@ function(understudy_compile target name headers library)
       set(unit ${name})
       if(header MATCHES "/compiled/(.*)_engine")
         set(unit ${CMAKE_MATCH_1})
-      elseif(header MATCHES "^understudy/(transport|coordination|named|admin)/")
+      elseif(header MATCHES "^understudy/(transport|coordination|named|json|admin)/")
         set(unit ${CMAKE_MATCH_1})
       endif()
       list(APPEND units ${unit})

@@ -27,7 +27,11 @@ namespace understudy::web {
 /// Handles the requests of operators. It runs in the thread of its service, and never blocks.
 class admin_api {
 public:
-  explicit admin_api(admin_service& of) : service_{of} {}
+  using route = http_route<std::function<void(admin_api&, const http_request&, const http_reply&)>>;
+
+  /// It also serves and lists the routes in `more`.
+  explicit admin_api(admin_service& of, const std::vector<route>& more = {})
+      : service_{of}, routes_{make_routes(more)} {}
 
   /// Executes any request. `port_guard` checks its token and origin first. This object must exist
   /// until it has called `reply`.
@@ -37,16 +41,16 @@ public:
   }
 
   /// Returns the routes as the table in docs/operating.md.
-  [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes()); }
+  [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes({})); }
 
 private:
-  using route = http_route<std::function<void(admin_api&, const http_request&, const http_reply&)>>;
   template <class T> using or_refusal = tl::expected<T, http_answer>;
 
-  [[nodiscard]] static std::vector<route> make_routes() {
+  [[nodiscard]] static std::vector<route> make_routes(const std::vector<route>& more) {
     std::vector<route> all;
     for (const auto& row : admin_table())
       all.push_back(route_of(row));
+    all.insert(all.end(), more.begin(), more.end());
     all.push_back({"GET", "/openapi.json", false, "", &admin_api::describe_routes, "",
                    "returns these routes as an OpenAPI document"});
     all.push_back({"GET",
@@ -179,7 +183,7 @@ private:
   }
 
   admin_service& service_;
-  const std::vector<route> routes_ = make_routes();
+  const std::vector<route> routes_;
 };
 
 } // namespace understudy::web

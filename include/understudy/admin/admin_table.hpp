@@ -28,6 +28,9 @@ inline constexpr const char* protocol_header = "Understudy-Protocol";
 /// The header with the approximate size of such a response, in bytes.
 inline constexpr const char* estimated_length_header = "Estimated-Length";
 
+/// Begins the paths that show or change the data of a service.
+inline constexpr std::string_view admin_data_path = "/admin/data/";
+
 enum class parameter_kind : std::uint8_t {
   member,    ///< the name or the id of a member
   successor, ///< an optional member; without it, the response names the new leader
@@ -94,12 +97,12 @@ struct admin_request {
 [[nodiscard]] UNDERSTUDY_SEAM std::span<const admin_request> admin_table();
 
 /// Returns true if a token that only reads may get this path of the admin port. Paths outside the
-/// table are the page and the lists of routes.
+/// table are the data of the service, the page and the lists of routes.
 [[nodiscard]] inline bool is_open_to_readers(std::string_view path) {
   for (const auto& row : admin_table())
     if (row.method == std::string_view{"GET"} && row.path() == path)
       return row.for_readers;
-  return true;
+  return !path.starts_with(admin_data_path);
 }
 
 /// Returns the request that a command of nodectl sends, or null. Two requests can share a command

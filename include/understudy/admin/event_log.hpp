@@ -10,6 +10,7 @@
 /// \endcode
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/text_file.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/observe/stderr_lines.hpp>
 
@@ -39,7 +40,7 @@ inline constexpr std::array<std::string_view, 4> level_names{"debug", "info", "w
 }
 
 /// Returns a value for a log line, in quotes if it has special characters. The result is always a
-/// single line, and is cut after 1,000 bytes.
+/// single line of UTF-8, and is cut after 1,000 bytes.
 [[nodiscard]] inline std::string log_value(std::string_view value) {
   constexpr std::size_t length_max = 1'000;
   const bool cut = value.size() > length_max;
@@ -52,16 +53,14 @@ inline constexpr std::array<std::string_view, 4> level_names{"debug", "info", "w
   if (bare)
     return std::string{value};
   std::string quoted{"\""};
-  for (const char c : value) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\')
+  while (!value.empty()) {
+    const auto length = utf8_length(value);
+    const auto letter = value.substr(0, length > 0 ? length : 1);
+    const bool is_control = letter < " " || (letter > "~" && letter < "\u00a0");
+    if (letter == "\"" || letter == "\\" || letter == "\n")
       quoted += '\\';
-    if (c == '\n')
-      quoted += "\\n";
-    else if (byte < 0x20 || byte == 0x7f)
-      quoted += '?';
-    else
-      quoted += c;
+    quoted += letter == "\n" ? "n" : length == 0 || is_control ? "?" : letter;
+    value.remove_prefix(letter.size());
   }
   return quoted + (cut ? "...\"" : "\"");
 }

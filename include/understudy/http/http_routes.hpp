@@ -40,6 +40,16 @@ template <class Handler> struct http_route {
   route_shape shape = {};
 };
 
+namespace detail {
+
+[[nodiscard]] inline http_answer wrong_method(const std::string& allowed) {
+  auto refused = error_answer("method_not_allowed", "this path only supports " + allowed);
+  refused.headers.emplace_back("Allow", allowed);
+  return refused;
+}
+
+} // namespace detail
+
 /// Returns the route of a request, or the response that refuses it.
 template <class Routes>
 [[nodiscard]] tl::expected<const typename Routes::value_type*, http_answer>
@@ -62,9 +72,7 @@ find_route(const Routes& routes, const http_request& asked) {
     return tl::unexpected{
         error_answer("no_such_route", "the path '" + asked.path.substr(0, 80)
                                           + "' does not exist; GET / lists all paths")};
-  auto refused = error_answer("method_not_allowed", "this path only supports " + allowed);
-  refused.headers.emplace_back("Allow", allowed);
-  return tl::unexpected{std::move(refused)};
+  return tl::unexpected{detail::wrong_method(allowed)};
 }
 
 /// Returns the routes as a table for the manual.

@@ -80,7 +80,13 @@ inline void check_admin(const std::string& prefix, const std::string& address,
   complaint_list found;
   check_admin(prefix, o.listen, o.access, o.insecure, found);
   check_port(prefix + second, o.probe_access, found);
-  static_cast<void>(address_of(prefix + second, o.probes, found));
+  const auto at = address_of(prefix + second, o.probes, found);
+  if (at && !o.offers.empty() && !protocol::is_loopback(at->host)
+      && o.probe_access.token_file.empty() && !o.insecure)
+    found.push_back(prefix + second + ' ' + in_quotes(o.probes)
+                    + " offers requests to other hosts; set " + prefix + second
+                    + "-token-file, or use an address such as 127.0.0.1:8080 (" + prefix
+                    + "insecure admits all peers)");
   return found;
 }
 

@@ -10,6 +10,7 @@
 #include <understudy/http/port_options.hpp>
 #include <understudy/http/port_secrets.hpp>
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,9 @@ class port_guard {
 public:
   explicit port_guard(const port_secrets& secrets, std::optional<admin_rules> admin = {})
       : secrets_{secrets}, origins_{origins_of(secrets.options())}, admin_{std::move(admin)} {}
+
+  /// Returns true if a request only reads, although its method is POST. May be empty.
+  std::function<bool(const http_request&)> is_query;
 
   [[nodiscard]] const cors_rules& origins() const { return origins_; }
 
@@ -94,6 +98,8 @@ private:
   }
 
   [[nodiscard]] access_right right_for(const http_request& asked) const {
+    if (is_query && is_query(asked))
+      return access_right::read;
     return is_read(asked) && (!admin_ || admin_->is_open_to_readers(asked.path))
                ? access_right::read
                : access_right::full;

@@ -7,6 +7,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/lease_calls.hpp>
+#include <understudy/core/letter_port.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
@@ -21,6 +22,15 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+
+namespace understudy::detail {
+
+[[nodiscard]] UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of,
+                                                           std::uint16_t member);
+
+template <class M> inline constexpr letter_port_opener letter_port_for<M, true> = open_letter_port;
+
+} // namespace understudy::detail
 
 namespace understudy::structures {
 

@@ -195,3 +195,18 @@ UNDERSTUDY_SEAM any_actor spawn_name_front(std::shared_ptr<shared_sender> by, st
 }
 
 } // namespace understudy::structures::detail
+
+namespace understudy::detail {
+
+UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of,
+                                             std::uint16_t member) {
+  const auto by
+      = structures::detail::sender_for(of->system, caller<structures::mailboxes>{of, member});
+  return [by](encoded_letter one, result_taker<bytes> then) {
+    structures::mail::letter what{std::move(one.to), {one.body, one.version}, one.delay};
+    structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
+                                    std::move(then));
+  };
+}
+
+} // namespace understudy::detail

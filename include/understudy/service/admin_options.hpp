@@ -9,6 +9,7 @@
 #include <understudy/http/http_limits.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/http/port_options.hpp>
+#include <understudy/json/service_description.hpp>
 #include <understudy/observe/metric.hpp>
 
 #include <functional>
@@ -22,7 +23,11 @@ namespace web {
 
 class io_loop;
 
-/// The HTTP routes of an application, for one node.
+/// Handles a request in the thread of the ports, so it must not block. Any thread may call the
+/// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
+using route_handler = std::function<void(const http_request&, http_reply)>;
+
+/// Replaces all routes of the second port, for one node.
 class own_routes {
 public:
   virtual ~own_routes() = default;
@@ -48,7 +53,7 @@ struct admin_options {
   web::port_options access = {}; ///< beyond localhost it needs a certificate and tokens
   bool insecure = false;         ///< listens beyond localhost without them
 
-  /// HOST:PORT of a second port, with only `/livez`, `/readyz` and `/metrics`. Empty: none.
+  /// HOST:PORT of a second port, for `/livez`, `/readyz`, `/metrics` and callers. Empty: none.
   std::string probes = {};
   web::port_options probe_access = {};
   web::http_limits probe_limits = {.connections_max = 256, .extra_max = 64};
@@ -66,6 +71,12 @@ struct admin_options {
   std::function<void()> on_leave = {};
   std::function<void()> on_failure = {}; ///< a port no longer accepts connections
   web::event_log log{web::level::warning};
+
+  /// The result of `describe`. Without it, the ports know only the ready-made structures.
+  service_description api = {};
+  /// The requests that the second port takes as JSON, such as `place`, `stock.get` or
+  /// `order/cancel`.
+  std::vector<std::string> offers = {};
 };
 
 } // namespace understudy

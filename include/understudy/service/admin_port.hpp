@@ -24,6 +24,13 @@
 
 namespace understudy {
 
+namespace web {
+
+/// Returns the response for an error, with its status and its certainty, for a `route_handler`.
+[[nodiscard]] UNDERSTUDY_SEAM http_answer failure_response(const failure& why);
+
+} // namespace web
+
 /// Has one thread for both ports. It is a handle of its node, so destroy it before the actor
 /// system. Its destructor waits for the open requests. Call its functions from one thread.
 class admin_port {
@@ -41,10 +48,16 @@ public:
   void prepare(node_options& of) const;
 
   template <state_machine M> void serve(const node<M>& of) {
-    serve_body(of.body().shared_from_this());
+    serve_body(of.body().shared_from_this(), detail::outline_of<M>());
   }
   /// Releases the node, for a process that starts another node.
-  void detach() { serve_body(nullptr); }
+  void detach() { serve_body(nullptr, {}); }
+
+  /// Adds a route to the second port, until the next `serve` or `detach`. A `path` that ends with
+  /// `*` is a prefix. The probes and the offered requests go first, and then the earliest route.
+  void route(std::string method, std::string path, web::route_handler handler);
+  /// Destroys the handlers of all routes.
+  void drop_routes();
 
   /// Handles a request that the application's own server has received, with the tokens of `access`.
   /// Any thread may call it, and the `more` of a response. The callbacks must not block. Destroy
@@ -71,7 +84,7 @@ private:
   struct parts;
 
   explicit admin_port(std::unique_ptr<parts> all);
-  void serve_body(std::shared_ptr<const node_body> of);
+  void serve_body(std::shared_ptr<const node_body> of, const service_description& outline);
 
   std::unique_ptr<parts> parts_;
 };

@@ -31,21 +31,34 @@ struct admin_port::parts {
     web::load_state loading;
   };
 
-  explicit parts(admin_options from) : options{std::move(from)} {}
+  parts(admin_options from, std::vector<web::detail::catalog_entry> offers)
+      : options{std::move(from)}, offered{std::move(offers)} {
+    probes.is_query = [this](const web::http_request& asked) { return offered.is_query(asked); };
+  }
   parts(const parts&) = delete;
   parts& operator=(const parts&) = delete;
 
   ~parts() {
+    loop.call([this] { drop_routes(); });
     wish.answer(fail(errc::stopped, "the node is stopping without leaving the cluster"));
     probes.server.reset();
     admin.server.reset();
     loop.finish();
   }
 
+  [[nodiscard]] static auto offers_of(const admin_options& from) {
+    return web::detail::catalog::of(from.api).and_then(
+        [&](const auto& all) { return all.offer(from.offers); });
+  }
+
   [[nodiscard]] expected<void> bind() {
-    constexpr web::http_limits admin_limits{.connections_max = 256, .extra_max = 64};
+    constexpr std::size_t actor_path_max = 2'048; // an address alone has up to 1,024 bytes
+    constexpr web::http_limits admin_limits{
+        .connections_max = 256, .extra_max = 64, .path_bytes_max = actor_path_max};
     const detail::file_budget budget;
     auto limits = options.probe_limits.for_descriptors(budget.files);
+    if (!offered.empty())
+      limits.path_bytes_max = std::max(limits.path_bytes_max, actor_path_max);
     limits.descriptor_end = std::min(limits.descriptor_end, budget.end_for_callers());
     if (limits.connections_max < options.probe_limits.connections_max)
       options.log.line(
@@ -78,6 +91,12 @@ struct admin_port::parts {
 
   [[nodiscard]] cluster_id cluster() const { return served ? served->cluster() : cluster_id{}; }
 
+  /// A handler can hold a reply, which keeps its node and its connection.
+  void drop_routes() const {
+    if (served)
+      served->handlers.clear();
+  }
+
   void leave() {
     if (options.on_leave)
       return options.on_leave();
@@ -92,6 +111,7 @@ struct admin_port::parts {
   }
 
   const admin_options options;
+  const web::detail::offered_routes offered;
   const std::shared_ptr<reports> news = std::make_shared<reports>();
   web::io_loop loop;
   web::leave_wish wish{[this] { leave(); }};
@@ -107,12 +127,16 @@ UNDERSTUDY_SEAM admin_port::~admin_port() = default;
 UNDERSTUDY_SEAM expected<void> admin_port::check(const admin_options& options) {
   return detail::one_failure(web::complaints_about_ports(options, "understudy.", "probes"))
       .and_then([&] { return web::port_secrets{options.probe_access}.load(); })
-      .and_then([&] { return web::port_secrets{options.access}.load(); });
+      .and_then([&] { return web::port_secrets{options.access}.load(); })
+      .and_then([&] { return parts::offers_of(options).map([](const auto&) {}); });
 }
 
 UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
-  auto all = std::make_unique<parts>(std::move(options));
-  if (auto done = check(all->options).and_then([&] { return all->bind(); }); !done)
+  auto offers = check(options).and_then([&] { return parts::offers_of(options); });
+  if (!offers)
+    return tl::unexpected{std::move(offers.error())};
+  auto all = std::make_unique<parts>(std::move(options), std::move(*offers));
+  if (auto done = all->bind(); !done)
     return tl::unexpected{std::move(done.error())};
   all->start(all->probes, {});
   all->start(all->admin, {{all->admin.url, web::is_open_to_readers}});
@@ -135,8 +159,14 @@ UNDERSTUDY_SEAM void admin_port::prepare(node_options& of) const {
   };
 }
 
-UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of) {
+UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
+                                            const service_description& outline) {
   auto& all = *parts_;
+  const auto& api = all.options.api.machine ? all.options.api : outline;
+  if (const auto good = web::detail::check_description(api, outline); !good) {
+    all.options.log.line(web::level::error, "can_not_start", {{"detail", good.error().detail}});
+    of = nullptr; // its requests would be encoded as those of another state machine
+  }
   const auto add_dates = [&all](std::vector<certificate_dates>& to) {
     all.probes.secrets.add_dates("http", to);
     all.admin.secrets.add_dates("admin", to);
@@ -144,11 +174,30 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of)
   const web::route_context in{std::move(of), all.loop, all.probes.counters, add_dates};
   all.loop.call([&] { // only the loop knows that none of its tasks is using the previous node
     all.wish.reset();
-    all.served
-        = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish, all.news->events)
-                  : nullptr;
+    all.drop_routes();
+    all.served = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish,
+                                                              all.news->events, api, all.offered)
+                         : nullptr;
     web::served_node::watch_readiness(all.served);
   });
+}
+
+UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
+                                       web::route_handler handler) {
+  parts_->loop.call([&] {
+    if (parts_->served)
+      parts_->served->handlers.add(std::move(method), std::move(path), std::move(handler));
+    else
+      parts_->options.log.warn("route_ignored", "the route " + path + " was added before serve");
+  });
+}
+
+UNDERSTUDY_SEAM void admin_port::drop_routes() {
+  parts_->loop.call([&] { parts_->drop_routes(); });
+}
+
+UNDERSTUDY_SEAM web::http_answer web::failure_response(const failure& why) {
+  return error_answer(why);
 }
 
 UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply reply) const {
@@ -168,8 +217,11 @@ UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply
       };
     return got;
   };
+  // The node can execute a request whose reply the loop drops.
+  const bool changes_data = asked.method != "GET" && asked.method != "HEAD";
+  const failure lost{changes_data ? errc::outcome_unknown : errc::stopped, closed.detail};
   const auto slot
-      = std::make_shared<result_slot<http_answer>>(closed, [=, reply = std::move(reply)](auto got) {
+      = std::make_shared<result_slot<http_answer>>(lost, [=, reply = std::move(reply)](auto got) {
           reply(got ? from_any_thread(std::move(*got)) : error_answer(got.error()));
         });
   parts_->loop.post(

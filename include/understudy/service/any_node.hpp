@@ -4,6 +4,7 @@
 /// \file
 /// A handle for the calls of a node that do not depend on its state machine.
 
+#include <understudy/json/service_description.hpp>
 #include <understudy/node.hpp>
 
 namespace understudy::web {
@@ -18,5 +19,20 @@ struct unknown_machine {
 };
 
 using any_node = node<unknown_machine>;
+
+namespace detail {
+
+/// Fails if `api` describes another state machine than `outline`.
+[[nodiscard]] inline expected<void> check_description(const service_description& api,
+                                                      const service_description& outline) {
+  if (!outline.machine || *outline.machine == typeid(unknown_machine)
+      || *outline.machine == *api.machine)
+    return {};
+  using understudy::detail::readable_name;
+  return fail(errc::invalid_option, "admin.api describes " + readable_name(*api.machine)
+                                        + ", but the node runs " + readable_name(*outline.machine));
+}
+
+} // namespace detail
 
 } // namespace understudy::web

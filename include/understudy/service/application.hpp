@@ -7,6 +7,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/start.hpp>
+#include <understudy/json/service_description.hpp>
 #include <understudy/observe/metric.hpp>
 
 #include <algorithm>
@@ -18,6 +19,10 @@
 #include <thread>
 #include <utility>
 #include <vector>
+
+namespace understudy {
+class admin_port;
+} // namespace understudy
 
 namespace understudy::detail {
 
@@ -58,6 +63,7 @@ private:
 struct application_run {
   std::shared_ptr<const node_body> body = nullptr;
   std::function<void()> stop = {};
+  admin_port* port = nullptr;
   std::vector<caf::actor> actors = {};
   std::vector<std::shared_ptr<void>> kept = {};
   std::vector<kept_threads*> threads = {};         ///< not yet joined; `kept` owns them
@@ -99,6 +105,7 @@ struct application {
   std::function<hosted_machine()> machine = {};
   std::function<void(application_run&)> start = {};
   std::shared_ptr<kept_metrics> metrics = nullptr;
+  service_description outline = {};
 };
 
 } // namespace understudy::detail

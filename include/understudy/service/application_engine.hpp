@@ -40,6 +40,10 @@ UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config, service_op
                                     const application& what) {
   if (!options.verify.empty())
     return verify_backup(options.verify, what);
+  if (!options.admin.api.machine)
+    options.admin.api = what.outline;
+  if (const auto good = web::detail::check_description(options.admin.api, what.outline); !good)
+    return end_with(web::exit_code::bad_options, good.error().detail);
   options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {
     auto all = own ? own() : std::vector<metric>{};
     kept->append_to(all);
@@ -59,6 +63,10 @@ UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defau
                                     const application& what) {
   networked_config config;
   config.share_work();
+  if (auto& limits = defaults.admin.probe_limits;
+      !defaults.admin.offers.empty()
+      && limits.connections_max == admin_options{}.probe_limits.connections_max)
+    limits.connections_max = web::http_limits{}.connections_max; // the default is for probes
   auto options = service_options_from(config, argc, argv, std::move(defaults));
   if (!options && options.error().code == errc::stopped)
     return 0;

@@ -23,9 +23,9 @@ public:
 
   /// Calls the function in a separate thread, so that this thread can handle signals. `wait_once`
   /// returns false if the service has to stop.
-  void start(const understudy::detail::application& what, const any_node& node,
+  void start(const understudy::detail::application& what, const any_node& node, admin_port& port,
              const std::function<bool()>& wait_once) {
-    run_ = {node.body().shared_from_this(), main_.raiser_of(main_.must_stop)};
+    run_ = {node.body().shared_from_this(), main_.raiser_of(main_.must_stop), &port};
     std::atomic<bool> has_returned = false;
     const std::jthread starter{[&] {
       has_started_ = !what.start || call(what);

@@ -124,6 +124,7 @@ private:
     node.stop();
     if (!main_.wait_until([this] { return fate_->over.load(); }, stop_limit))
       main_.stop_at_once("the node did not stop in time");
+    port_->drop_routes(); // their handlers may refer to kept objects
     runner_.release_kept();
     return end;
   }
@@ -261,7 +262,7 @@ private:
     });
     for (const auto& line : kind_->outdated_in(now.machine_version))
       main_.log.warn("structure_outdated", line);
-    runner_.start(application_, node, [this] {
+    runner_.start(application_, node, *port_, [this] {
       const bool continues
           = !is_asked_to_stop() && !main_.has_failed && !fate_->over && !fate_->evicted;
       if (continues)

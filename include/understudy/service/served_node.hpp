@@ -17,7 +17,10 @@
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/service/admin_options.hpp>
 #include <understudy/service/any_node.hpp>
+#include <understudy/service/data_routes.hpp>
+#include <understudy/service/handler_table.hpp>
 #include <understudy/service/node_admin.hpp>
+#include <understudy/service/offered_routes.hpp>
 #include <understudy/status/node_metrics.hpp>
 
 #include <atomic>
@@ -45,13 +48,21 @@ inline async_page page_of(const any_node& node, io_loop& loop, page::access how)
 class served_node {
 public:
   served_node(const route_context& in, const admin_options& options, leave_wish& wish,
-              const event_history& events)
-      : node{in.body}, context_{in}, options_{options},
+              const event_history& events, const service_description& api,
+              const detail::offered_routes& offered)
+      : node{in.body}, handlers{in.loop.executor()}, context_{in}, options_{options},
+        offered_{offered}, calls_{in.body, in.loop, api},
+        data_{detail::catalog::of(api).value_or(detail::catalog{}), calls_, options},
         admin_{node, in.loop, draining_, wish, events},
         own_{options.routes ? options.routes(in) : nullptr} {}
 
   void answer(bool is_admin, const http_request& asked, http_reply reply) {
     const bool is_state = is_probe(asked) || (asked.method == "GET" && asked.path == "/status");
+    if (!is_admin && asked.path == "/" && handlers.answer(asked, reply)) // replaces the list
+      return;
+    if (!is_admin && !is_probe(asked)
+        && (offered_.answer(calls_, asked, reply) || handlers.answer(asked, reply)))
+      return;
     if (is_admin || is_state)
       note_readiness();
     if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
@@ -64,7 +75,7 @@ public:
     else if (is_admin)
       admin_routes_.answer(asked, std::move(reply));
     else
-      reply(error_answer("no_such_route", "this port has only GET /livez, /readyz and /metrics"));
+      reply(missing_route(may_be_retry(asked)));
   }
 
   /// Keeps the status current for the surveys of other members, which pass no port.
@@ -93,6 +104,7 @@ public:
   }
 
   const any_node node;
+  detail::handler_table handlers;
 
 private:
   static void show(const async_page& shown, const std::string& path, http_reply reply) {
@@ -115,6 +127,19 @@ private:
         why = "the application is not ready";
     });
     node.body().note_service(draining_, thrown ? "is_ready has thrown: " + *thrown : why);
+  }
+
+  [[nodiscard]] http_answer missing_route(bool is_retry) const {
+    note_readiness();
+    if (const auto now = node.status();
+        !now.application_problem.empty()) // it may add the route yet
+      return error_answer("not_ready", now.application_problem, is_retry);
+    return error_answer("no_such_route",
+                        !offered_.empty()
+                            ? "the service does not offer this path; GET / lists its requests"
+                        : handlers.empty() ? "this port has only GET /livez, /readyz and /metrics"
+                                           : "the service has no route with this path",
+                        is_retry);
   }
 
   [[nodiscard]] http_answer state_for(const std::string& path) {
@@ -150,11 +175,14 @@ private:
   std::string metric_errors_;
   route_context context_;
   const admin_options& options_;
+  const detail::offered_routes& offered_;
+  detail::json_calls calls_;
+  detail::data_routes data_;
   std::atomic<bool> draining_ = false;
   member_id member_;
   cluster_id cluster_; ///< of `member_`
   node_admin admin_;
-  admin_api admin_routes_{admin_};
+  admin_api admin_routes_{admin_, data_.routes()};
   async_page admin_page_ = page_of(node, context_.loop, page::access::admin);
   async_page open_page_ = page_of(node, context_.loop, page::access::open);
   std::unique_ptr<own_routes> own_;

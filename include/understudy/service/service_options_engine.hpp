@@ -44,7 +44,7 @@ public:
          {"recover", &o.recover, "found a cluster with a lost cluster's file or directory", "PATH"},
          {"verify", &o.verify, "only check that this backup can be restored", "FILE"}});
     add_port("http", o.admin.probes, o.admin.probe_access,
-             o.admin.routes ? "the HTTP API" : "probes and metrics");
+             o.admin.routes || !o.admin.offers.empty() ? "the HTTP API" : "probes and metrics");
     table.add("HTTP", {{"http-connections", &o.admin.probe_limits.connections_max,
                         "maximum number of connections; others receive 503"}});
     add_port("admin", o.admin.listen, o.admin.access, "the admin API for nodectl");

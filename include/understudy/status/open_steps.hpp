@@ -71,8 +71,9 @@ inline void add_kinds_steps(const std::vector<resource_usage>& usage,
     if (one.resource == "kinds_version")
       in_use = one.used;
     else if (one.resource == "kinds_version_of_hosts" && one.used > in_use)
-      to.push_back("raise_version " + std::to_string(one.used) + " of the kinds"
-                   + (one.member.empty() ? "" : " in " + std::string{one.member}));
+      to.push_back("raise-kinds " + std::to_string(one.used)
+                   + (one.member.empty() ? "" : " --member ")
+                   + std::string{one.member.substr(one.member.rfind(':') + 1)});
   }
 }
 

@@ -154,6 +154,7 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_for_strings = counters<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static std::optional<std::string> check(const add& c) {

@@ -176,6 +176,7 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_for_strings = locks<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static detail::complaint check(const acquire& c) {

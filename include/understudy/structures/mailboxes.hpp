@@ -44,6 +44,7 @@ public:
                             get_usage, mail::take_timed, list_names, list_oldest, describe_name>;
 
   static constexpr structure_version machine_version{2};
+  using structure_for_strings = mailboxes; ///< every service describes that type
 
   void use_version(std::uint32_t version);
 

@@ -211,6 +211,8 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_for_strings
+      = map<std::string, std::string>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 
   [[nodiscard]] static std::optional<std::string> check(const put& c) {

@@ -462,6 +462,7 @@ template <class Payload, class Key> struct queue_requests {
                              withdraw_many, purge, revive_all, enqueue_unique, set_paused>;
   using queries = understudy::queries<count, list, get_usage, claimed_by, list_details, list_queues,
                                       describe_queue, describe_queues, describe_job>;
+  using own_queue_requests = queue_requests;                ///< lets a service recognize a queue
   using client_messages = type_list<job_request<Key>, job>; ///< for `UNDERSTUDY_MESSAGES_OF`
 
   // -- checks -------------------------------------------------------------------------------------

@@ -52,8 +52,8 @@ figure { margin: 0; }
 figure b { display: block; font-size: 1.4rem; font-variant-numeric: tabular-nums; }
 svg { display: block; width: 100%; height: 3.5rem; border-bottom: 1px solid var(--line); }
 path { fill: none; stroke: var(--vote); stroke-width: 2; vector-effect: non-scaling-stroke; }
-#line, #decisions { margin: 0; padding: 0; list-style: none; }
-#line li, #decisions li { padding: .3rem 0; border-top: 1px solid var(--line); }
+#line, #decisions, #usage { margin: 0; padding: 0; list-style: none; }
+#line li, #decisions li, #usage li { padding: .3rem 0; border-top: 1px solid var(--line); }
 #admin .row { margin-bottom: .6rem; }
 .stale main { opacity: .55; }
 dialog::backdrop { background: #0009; }
@@ -86,6 +86,7 @@ dialog::backdrop { background: #0009; }
     </form>
     <p id="result" role="status"></p>
   </section>
+  <section id="data" hidden><h2>Data</h2><ol id="usage"></ol></section>
   <h2>The last minute</h2>
   <div id="charts" class="grid" style="--width: 14rem"></div>
   <div class="grid" style="--width: 22rem; gap: 0 1.5rem">

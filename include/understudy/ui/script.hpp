@@ -114,6 +114,15 @@ async function predict() {
   draw();
 }
 
+function drawUsage() {
+  const title = u => u.member ? `${u.member.replace(/.*::/, '')} (${u.structure})` : u.structure;
+  const size = u => `${u.resource.replaceAll('_', ' ')} ${u.used.toLocaleString('en')}`;
+  const all = state.usage ?? []; // a node of an older release sends none
+  $('data').hidden = !all.length;
+  fill($('usage'), 'b', [...new Set(all.map(title))]
+    .map(head => [head, all.filter(u => title(u) === head).map(size).join(', ')]));
+}
+
 // -- charts ---------------------------------------------------------------------------------------
 
 function sample(before) {
@@ -215,6 +224,7 @@ function draw() {
     state.zones?.survives ? 'good' : 'bad');
   drawNodes();
   show($('forecast'), ...describeForecast());
+  drawUsage();
   charts.forEach(drawChart);
   fill($('line'), 'b', [...ready.length ? [] : [['No listener', 'is ready to step in.']],
     ...line.map(m => [m.name, `${prospect(m)} (${m.why_not_voter}).`])]);

@@ -95,7 +95,13 @@ using json = nlohmann::ordered_json;
              {"machine_version", own.machine_version},
              {"admin", admin},
              {"members", json::array()},
-             {"decisions", json::array()}};
+             {"decisions", json::array()},
+             {"usage", json::array()}};
+  for (const auto& one : own.measures.usage)
+    state["usage"].push_back({{"member", one.member},
+                              {"structure", one.structure},
+                              {"resource", one.resource},
+                              {"used", one.used}});
   if (own.zones)
     state["zones"] = {{"survives", own.zones->survives},
                       {"text", own.zones->text()},

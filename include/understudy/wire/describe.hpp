@@ -40,6 +40,14 @@ concept has_lister
       || requires(Archive& to, T& value, Version... v) { serialize(to, value, v...); }
       || requires(Archive& to, T& value, Version... v) { save(to, value, v...); };
 
+template <class T>
+concept encodes_itself = cereal::traits::has_member_serialize<T, output_archive>::value
+                         || cereal::traits::has_member_save<T, output_archive>::value;
+
+/// cereal may choose another function for `T` than the walk would.
+template <class T>
+concept hides_fields = T::is_opaque || cereal::traits::is_specialized<T, output_archive>::value;
+
 /// Takes the place of an archive. Without `Named`, it finds only what a recorded layout shows, and
 /// that must never change. With `Named`, it finds all that is needed to read and write the bytes.
 template <bool Named> class describing_archive : public description_builder {
@@ -57,7 +65,9 @@ public:
   template <class T> describing_archive& operator<<(const T& one) { return (*this)(one); }
 
   template <class T> void walk([[maybe_unused]] const T& value) {
-    if constexpr (std::is_enum_v<T>) {
+    if constexpr (requires { requires Named && hides_fields<T>; }) {
+      set_with_copy<T>(form::opaque).type = &typeid(T);
+    } else if constexpr (std::is_enum_v<T>) {
       walk(std::underlying_type_t<T>{});
       if constexpr (Named && requires { T{named_values_end - 1}; }) // it has all those values
         name_values(spelled_values<T>(std::make_index_sequence<named_values_end>{}));
@@ -147,16 +157,16 @@ private:
   }
 
   template <class T> void compound(const T& value) {
-    if (!begin_object(typeid(T), __builtin_addressof(value), sizeof(T)))
+    constexpr bool is_array = !lists_fields<T> && requires { std::tuple_size<T>::value; };
+    if (!is_array && !begin_object(typeid(T), __builtin_addressof(value), sizeof(T), Named))
       return;
-    if constexpr (Named && requires { requires T::is_opaque; }) {
-      set_with_copy<T>(form::opaque);
-    } else if constexpr (lists_fields<T>) {
+    if constexpr (lists_fields<T>) {
       set_with_copy<T>(form::record);
       add_fields_of(const_cast<T&>(value)); // `serialize` only reads when it saves
       if constexpr (Named)
-        finish_record(declared_in<T>());
-    } else if constexpr (std::ranges::range<T>) {
+        finish_record(declared_in<typename decltype(lister_of<T>())::type>());
+    } else if constexpr (std::ranges::range<T>
+                         && !requires { requires Named && encodes_itself<T>; }) {
       container<T, std::iter_value_t<std::ranges::iterator_t<T>>>(value);
     } else {
       set_with_copy<T>(form::opaque);
@@ -178,10 +188,26 @@ private:
       set_with_copy<T>(form::opaque);
   }
 
-  template <class T> void set_with_copy(form how) {
-    [[maybe_unused]] auto& own = set(how);
+  template <class T> description& set_with_copy(form how) {
+    auto& own = set(how);
     if constexpr (requires { requires Named && std::default_initializable<T> && codable<T>; })
       own.copy = copy_value<T>;
+    return own;
+  }
+
+  template <class Base>
+  static std::type_identity<Base> declarer(void (Base::*)(describing_archive&));
+
+  /// Finds the base from which `T` inherits both its `serialize` and all its fields, or else `T`.
+  template <class T> static consteval auto lister_of() {
+    if constexpr (requires {
+                    requires sizeof(typename decltype(declarer(
+                                 &T::template serialize<describing_archive>))::type)
+                                 == sizeof(T);
+                  })
+      return decltype(declarer(&T::template serialize<describing_archive>)){};
+    else
+      return std::type_identity<T>{};
   }
 
   template <class T> static consteval declared_fields declared_in() {
@@ -189,7 +215,7 @@ private:
       return {&specimen<T>, field_places<T>,
               spelled_fields<T>(std::make_index_sequence<field_places<T>.size()>{})};
     else
-      return {.has_base = derived_aggregate<T>};
+      return {.has_base = derived_aggregate<T, true>};
   }
 
   template <class T>

@@ -117,9 +117,10 @@ protected:
   [[nodiscard]] description& last_part();
   void set_initial(value_writer value); ///< of the last part
 
-  /// Returns false if the type encloses itself, which completes its description.
+  /// Returns false if the type encloses itself, which completes its description. With
+  /// `needs_default`, a field encloses nothing, because it can have other initial values.
   [[nodiscard]] bool begin_object(const std::type_info& type, const void* address,
-                                  std::size_t extent);
+                                  std::size_t extent, bool needs_default);
   void excuse(std::span<const void* const> unstored);
 
   /// Names the fields. Makes the record opaque if its fields may depend on its value.

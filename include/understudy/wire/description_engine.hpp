@@ -84,6 +84,18 @@ inline void name_by_position(description& whole) {
   }
 }
 
+/// Returns true if a flag or an enum precedes a field of this size. With another value of that
+/// flag, `serialize` may pass an omitted field instead, and no check of the bytes would notice.
+[[nodiscard]] inline bool may_replace_a_field(const description& record, std::size_t size) {
+  bool has_flag = false;
+  for (const auto& part : record.parts) {
+    if (has_flag && part.extent == size)
+      return true;
+    has_flag = has_flag || part.form == form::boolean || !part.values.empty();
+  }
+  return false;
+}
+
 /// Replaces each base class with its fields.
 inline void flatten_bases(description& record) {
   for (auto at = record.parts.begin(); at != record.parts.end();) {
@@ -167,9 +179,11 @@ UNDERSTUDY_SEAM void description_builder::set_initial(value_writer value) {
 }
 
 UNDERSTUDY_SEAM bool description_builder::begin_object(const std::type_info& type,
-                                                       const void* address, std::size_t extent) {
-  const auto same = std::ranges::find_if(
-      open_, [&](const level& one) { return one.of->type && *one.of->type == type; });
+                                                       const void* address, std::size_t extent,
+                                                       bool needs_default) {
+  const auto same = std::ranges::find_if(open_, [&](const level& one) {
+    return one.of->type && *one.of->type == type && !(needs_default && one.of->extent > 0);
+  });
   auto& own = open_.back();
   own.of->type = &type;
   own.address = address;
@@ -198,8 +212,11 @@ UNDERSTUDY_SEAM void description_builder::name_fields(const declared_fields& dec
       if (part.name.empty() && part.offset == offset && part.extent == size)
         part.name = names[i];
     }
-    if (!is_covered)
-      own.of->omitted.push_back(names[i]);
+    if (is_covered)
+      continue;
+    own.of->omitted.push_back(names[i]);
+    if (may_replace_a_field(*own.of, size))
+      own.of->form = form::opaque;
   }
 }
 

@@ -84,4 +84,14 @@ split_request(std::span<const std::byte> encoded) {
   return detail::split_version(outer->body);
 }
 
+/// Reverses `split_request`.
+[[nodiscard]] inline bytes join_request(const request_parts& parts) {
+  output_archive archive;
+  if (parts.version > 1)
+    archive(cereal::make_size_tag(versioned_tag), parts.version);
+  archive.write_size(parts.tag);
+  archive.write(parts.body.data(), parts.body.size());
+  return archive.take();
+}
+
 } // namespace understudy::wire

@@ -46,15 +46,16 @@ struct any_field {
   template <class T> operator T() const&& { __builtin_unreachable(); }
 };
 
-template <class Whole> struct any_base {
+template <class Whole, bool HasData> struct any_base {
   template <class T>
-    requires(std::is_base_of_v<T, Whole> && !std::same_as<T, Whole>)
+    requires(std::is_base_of_v<T, Whole> && !std::same_as<T, Whole>
+             && !(HasData && std::is_empty_v<T>))
   operator T() const&&;
   template <class T> operator T() const&& = delete;
 };
 
-template <class T>
-concept derived_aggregate = std::is_aggregate_v<T> && requires { T{any_base<T>{}}; };
+template <class T, bool BaseHasData = false>
+concept derived_aggregate = std::is_aggregate_v<T> && requires { T{any_base<T, BaseHasData>{}}; };
 
 /// Returns true if `T` takes `{}` between two runs of other initializers.
 template <class T, std::size_t... Before, std::size_t... After>

@@ -63,6 +63,15 @@ public:
     return found ? *found : mailbox{};
   }
 
+  /// Calls `more(message)` for the messages of a mailbox in their order, until it returns false.
+  template <class More> void visit_mailbox(const address& name, More more) const {
+    if (const auto* first = first_.find_value(mailbox_of(name).turn); !first || !more(*first))
+      return;
+    auto next = later_.lower_bound({name, 0});
+    while (next != later_.end() && next->first.first == name && more(next->second))
+      ++next;
+  }
+
   [[nodiscard]] turn_number newest_turn() const { return {numbers_.last()}; }
   [[nodiscard]] std::uint64_t waiting() const { return first_.size() + later_.size(); }
   [[nodiscard]] std::uint64_t delayed() const { return delayed_.size(); }

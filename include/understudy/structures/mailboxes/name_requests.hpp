@@ -10,6 +10,8 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
+#include <cereal/cereal.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -65,12 +67,20 @@ struct describe_name {
     interval left{0}; ///< 0: it waits in the mailbox, or is set aside
     template <class Archive> void serialize(Archive& archive) { archive(key, id, left); }
   };
+  struct message {
+    message_number id = {};
+    payload body = {};
+    template <class Archive> void serialize(Archive& archive) { archive(id, body); }
+  };
   struct reply : name_summary {
     fencing_token host = {};    ///< of the lease of the name's host; 0: there is no host
     std::string host_name = {}; ///< of that host's node or client; empty: unknown
     std::vector<timer> timers = {};
+    std::optional<payload> state = {};
+    std::vector<message> messages = {}; ///< the first of its mailbox, as many as fit a batch
     template <class Archive> void serialize(Archive& archive) {
-      archive(static_cast<name_summary&>(*this), host, host_name, timers);
+      archive(static_cast<name_summary&>(*this), CEREAL_NVP(host), CEREAL_NVP(host_name),
+              CEREAL_NVP(timers), CEREAL_NVP(state), CEREAL_NVP(messages));
     }
   };
   std::string kind = {};

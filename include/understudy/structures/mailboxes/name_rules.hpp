@@ -81,6 +81,14 @@ description_of(const mail_store& in, const mail::address& name, log_time now) {
     const auto due = in.messages.end_of_delay(name, id).value_or(now);
     found.timers.push_back({std::string{key}, id, std::max(due, now) - now});
   }
+  if (const auto* state = in.states.find_value(name))
+    found.state = *state;
+  mail::batch_space space;
+  in.messages.visit_mailbox(name, [&](const mail::stored_message& one) {
+    found.messages.push_back({one.id, one.what.body});
+    space.add(one.size());
+    return !space.is_full();
+  });
   return found;
 }
 

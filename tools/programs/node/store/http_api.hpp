@@ -16,7 +16,6 @@
 #include "lock_handlers.hpp"
 #include "queue_handlers.hpp"
 #include "rate_handlers.hpp"
-#include "session_handlers.hpp"
 #include "state_handlers.hpp"
 #include "store_types.hpp"
 
@@ -97,6 +96,7 @@ private:
     return own;
   }
 
+  static void serve_session(http_call& c) { http_sessions::answer(c.api.store, c.asked, c.reply); }
   static void list_routes(http_call& c) { c.reply(list_of(routes)); }
   static void describe_routes(http_call& c) {
     c.reply(openapi_answer("understudy store", routes, store_types()));
@@ -160,15 +160,9 @@ inline const std::vector<http_api::route> http_api::routes{
     {"DELETE", "/locks/", true, "KEY", lock_handlers::unlock, "`owner`, `timeout`",
      "deletes a lock that the caller's session holds",
      write({.gives = "Written", .required = {"Understudy-Session", "Understudy-Number"}})},
-    {"POST", "/sessions", false, "", session_handlers::open, "`ttl`, `timeout`",
-     "opens a session, in which retried writes are applied only once",
-     {.gives = "OpenedSession", .statuses = {201}, .returns = {"Location", "Understudy-Index"}}},
-    {"PUT", "/sessions/", true, "SESSION", session_handlers::keep, "`ttl`, `timeout`",
-     "keeps a session alive",
-     {.statuses = {204}}},
-    {"DELETE", "/sessions/", true, "SESSION", session_handlers::close, "`timeout`",
-     "closes a session",
-     {.statuses = {204}}},
+    http_sessions::opening_route(serve_session),
+    http_sessions::keeping_route(serve_session),
+    http_sessions::closing_route(serve_session),
     {"POST", "/queues/", true, "QUEUE", queue_handlers::push,
      "`delay`, `attempts`, `backoff`, `backoff_max`, `unique_id`, `unique_for`, `unique_until`, "
      "`timeout`",

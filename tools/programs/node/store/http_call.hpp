@@ -11,7 +11,6 @@
 
 #include "../library.hpp"
 #include "service.hpp"
-#include "session_token.hpp"
 #include "waiting_room.hpp"
 #include "watch_stream.hpp"
 
@@ -131,8 +130,8 @@ public:
       return std::nullopt;
     const bool retry = may_be_retry(asked);
     // The status is costly, and only a write in a session needs it.
-    const auto name
-        = write_name_of(asked, retry ? api.store.status().cluster : understudy::cluster_id{});
+    const auto name = http_sessions::write_name_of(asked, retry ? api.store.status().cluster
+                                                                : understudy::cluster_id{});
     if (name)
       return write_terms{*name, limit};
     reply(error_answer(name.error(), retry));

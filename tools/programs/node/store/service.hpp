@@ -8,6 +8,7 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/change.hpp>
+#include <understudy/routes.hpp>
 #include <understudy/status/status.hpp>
 
 #include "store_machine.hpp"
@@ -82,18 +83,12 @@ template <class T> using answer_of = understudy::expected<understudy::answered<T
 
 /// The operations of the HTTP API. No call blocks. Each passes its result to `then`, at the latest
 /// after `limit`. Calls and results share one thread.
-class service {
+class service : public understudy::web::http_sessions::session_service {
 public:
   using interval = understudy::interval;
   template <class T> using taker = std::function<void(answer_of<T>)>;
-  using done_taker = std::function<void(understudy::expected<void>)>;
   /// Identifies a write, so that the cluster applies it once even if it is retried at other nodes.
   using write_name = std::optional<understudy::command_id>;
-
-  service() = default;
-  service(const service&) = delete;
-  service& operator=(const service&) = delete;
-  virtual ~service() = default;
 
   /// Submits a write, and calls `then(answer_of<C::reply>)`. Without a name, a retry by the caller
   /// would be a second write.
@@ -115,15 +110,8 @@ public:
                           std::function<void(understudy::expected<turns>)> then)
       = 0;
 
-  virtual void open_session(interval limit, taker<understudy::session_id> then) = 0;
-  virtual void keep_session(const understudy::keep_session& what, interval limit, done_taker then)
-      = 0;
-  virtual void close_session(understudy::session_id which, interval limit, done_taker then) = 0;
-
   /// Runs `task` in the thread of the calls, after `delay`. With 0 it is safe from any thread.
   virtual void after(interval delay, std::function<void()> task) = 0;
-
-  [[nodiscard]] virtual understudy::node_status status() const = 0;
 
 private:
   virtual void submit_any(store_command what, const write_name& name, interval limit,

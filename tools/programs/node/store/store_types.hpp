@@ -50,7 +50,7 @@ namespace node_program {
              " cause?:string"},
       {"LockState", entry + " waiters:integer"},
       {"Locked", written + " token:string"},
-      {"OpenedSession", "session:string index:integer"},
+      http_sessions::opened_type(),
       {"Pushed", written + " job:string" + state},
       {"QueueCounts", counts},
       {"QueuePage", "queues:[QueueEntry] more:boolean cursor?:string"},

@@ -8,9 +8,10 @@
 /// error or a session of an earlier cluster could match another caller's session. Then the cluster
 /// could treat new writes as retries and skip them. The digest is not a secret.
 
+#include <understudy/api/calls.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
-
-#include "../library.hpp"
+#include <understudy/http/http_parameters.hpp>
 
 #include <array>
 #include <charconv>
@@ -22,11 +23,10 @@
 #include <string_view>
 #include <system_error>
 
-namespace node_program {
+namespace understudy::web::http_sessions {
 
 /// Returns a token such as `17-9f86d081884c7d65`.
-[[nodiscard]] inline std::string session_token(understudy::cluster_id cluster,
-                                               understudy::session_id session) {
+[[nodiscard]] inline std::string session_token(cluster_id cluster, session_id session) {
   std::array<std::byte, 16> both{};
   for (std::size_t i = 0; i < 8; ++i) {
     both[i] = static_cast<std::byte>(cluster.value >> (8 * i) & 0xff);
@@ -34,16 +34,16 @@ namespace node_program {
   }
   constexpr std::string_view digits = "0123456789abcdef";
   std::string text = std::to_string(session.value) + '-';
-  const auto digest = understudy::digest_of(both);
+  const auto digest = digest_of(both);
   for (int shift = 60; shift >= 0; shift -= 4)
     text += digits[digest >> shift & 0xf];
   return text;
 }
 
 /// Returns the session of a token, or nothing if the token is not from this cluster.
-[[nodiscard]] inline std::optional<understudy::session_id>
-read_session_token(understudy::cluster_id cluster, std::string_view token) {
-  understudy::session_id session;
+[[nodiscard]] inline std::optional<session_id> read_session_token(cluster_id cluster,
+                                                                  std::string_view token) {
+  session_id session;
   const auto* end = token.data() + token.size();
   const auto read = std::from_chars(token.data(), end, session.value);
   if (read.ec != std::errc{} || !session || session_token(cluster, session) != token)
@@ -53,35 +53,33 @@ read_session_token(understudy::cluster_id cluster, std::string_view token) {
 
 /// Fails with `no_leader` while the node knows no cluster. Until then it can neither make nor check
 /// the token of a session.
-[[nodiscard]] inline understudy::expected<void> check_known(understudy::cluster_id cluster) {
+[[nodiscard]] inline expected<void> check_known(cluster_id cluster) {
   if (cluster)
     return {};
-  return understudy::fail(
-      understudy::errc::no_leader,
-      "this node does not know its cluster yet; try again, or use another node");
+  return fail(errc::no_leader,
+              "this node does not know its cluster yet; try again, or use another node");
 }
 
 /// Returns the session of a token. Fails with `session_unknown` unless it is from `cluster`.
-[[nodiscard]] inline understudy::expected<understudy::session_id>
-session_of(const std::string& token, understudy::cluster_id cluster) {
+[[nodiscard]] inline expected<session_id> session_of(const std::string& token, cluster_id cluster) {
   if (auto known = check_known(cluster); !known)
     return tl::unexpected{std::move(known.error())};
   if (const auto session = read_session_token(cluster, token))
     return *session;
-  return understudy::fail(understudy::errc::session_unknown,
-                          "'" + token.substr(0, 80) + "' is not a session of this cluster");
+  return fail(errc::session_unknown,
+              "'" + token.substr(0, 80) + "' is not a session of this cluster");
 }
 
 /// Reads the three headers that name a write.
 ///
 /// A caller that sends one write of a session at a time can omit `Understudy-Answered-Below`.
-[[nodiscard]] inline understudy::expected<std::optional<understudy::command_id>>
-write_name_of(const http_request& asked, understudy::cluster_id cluster) {
+[[nodiscard]] inline expected<std::optional<command_id>> write_name_of(const http_request& asked,
+                                                                       cluster_id cluster) {
   const auto token = asked.header("Understudy-Session");
   const auto number = asked.header("Understudy-Number");
   const auto below = asked.header("Understudy-Answered-Below");
   if (!token && !number && !below)
-    return std::optional<understudy::command_id>{};
+    return std::optional<command_id>{};
   if (!token || !number)
     return bad_parameter("Understudy-Session and Understudy-Number must be sent together");
   const auto session = session_of(*token, cluster);
@@ -97,7 +95,7 @@ write_name_of(const http_request& asked, understudy::cluster_id cluster) {
     return bad_parameter("Understudy-Number must be at least 1");
   if (*answered > *own)
     return bad_parameter("Understudy-Answered-Below must not exceed Understudy-Number");
-  return std::optional{understudy::command_id{*session, {*own}, {*answered}}};
+  return std::optional{command_id{*session, {*own}, {*answered}}};
 }
 
-} // namespace node_program
+} // namespace understudy::web::http_sessions

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lists the requests of a service by their names, and encodes them from JSON.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/json/converter.hpp>
+#include <understudy/json/service_description.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace understudy::web::detail {
+
+struct catalog_entry {
+  enum class sort : std::uint8_t { command, query, message };
+
+  std::string name = {}; ///< such as `place`, `stock.get` or `order/cancel`
+  sort is = sort::command;
+  std::uint16_t member = wire::adopted_member; ///< for a message: its mailboxes
+  std::size_t tag = 0;
+  std::uint32_t since = 1;
+  wire::detail::shared_description fields = nullptr;
+  wire::detail::shared_description reply = nullptr; ///< null: a message without a reply
+  std::string structure = {}; ///< `mailboxes`, `queue` or `locks`, if the request is theirs
+  bool for_operators = true;  ///< false: only the holder of a lease may send it
+
+  /// Returns the name that a request of the adopted member has had before it became a member.
+  [[nodiscard]] std::string alias() const {
+    return member == wire::adopted_member && is != sort::message ? name.substr(name.find('.') + 1)
+                                                                 : name;
+  }
+
+  /// Returns the bytes of the request, without the address of its member. No text stands for `{}`.
+  [[nodiscard]] expected<converted_value> encode(const std::string& json) const;
+};
+
+struct catalog {
+  struct kind {
+    std::string name = {};
+    wire::detail::shared_description state = nullptr;
+    std::vector<catalog_entry> messages = {}; ///< by tag
+  };
+  struct named_member {
+    std::string name = {}; ///< empty: the whole state machine
+    std::uint16_t number = wire::adopted_member;
+  };
+
+  /// Walks through all types. Fails if a `serialize` throws.
+  [[nodiscard]] static expected<catalog> of(const service_description& service);
+
+  /// Returns a command, a query or a message. `boxes:order/cancel` chooses one of several members
+  /// with `mailboxes`.
+  [[nodiscard]] expected<catalog_entry> find(std::string_view name) const;
+
+  /// Returns the requests that the second port offers under these names.
+  [[nodiscard]] expected<std::vector<catalog_entry>>
+  offer(const std::vector<std::string>& names) const;
+
+  /// Returns a member with `mailboxes`. The only such member needs no name.
+  [[nodiscard]] expected<named_member> find_mailboxes(std::string_view name) const;
+
+  /// Returns the response to `GET /admin/api`.
+  [[nodiscard]] std::string as_json() const;
+
+  std::vector<catalog_entry> requests = {};
+  std::vector<kind> kinds = {};
+  std::vector<named_member> mailboxes = {};
+};
+
+} // namespace understudy::web::detail
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/json/catalog_engine.hpp>
+#endif

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Implements `catalog`.
+
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/http/json_bytes.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/json/schema.hpp>
+#include <understudy/json/structure_rules.hpp>
+#include <understudy/wire/request.hpp>
+
+#include <algorithm>
+#include <array>
+#include <exception>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::web::detail {
+
+/// Appends a list of requests. `common.name` begins each name. A repeated name gets a number.
+inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& common,
+                        std::span<const understudy::detail::request_row> rows,
+                        bool lacks_payload = false) {
+  for (std::size_t tag = 0; tag < rows.size(); ++tag) {
+    const auto& row = rows[tag];
+    const auto name = wire::detail::plain_name(*row.type);
+    if (lacks_payload && !ignores_payload(name))
+      continue;
+    auto made = common;
+    made.name += name;
+    for (int rank = 2; std::ranges::count(to, made.name, &catalog_entry::name) > 0; ++rank)
+      made.name = common.name + name + '_' + std::to_string(rank);
+    made.tag = tag;
+    made.since = std::max(common.since, row.since);
+    made.fields = row.fields();
+    made.reply = row.reply ? row.reply() : nullptr;
+    made.structure = structure_of(*row.type);
+    made.for_operators = suits_operators(made.structure, name);
+    to.push_back(std::move(made));
+  }
+}
+
+/// A member whose tag repeats the name of an earlier tag ends with its number.
+inline void add_member(catalog& to, const understudy::detail::member_row& member,
+                       std::set<std::string>& names) {
+  using sort = catalog_entry::sort;
+  auto name = member.tag ? wire::detail::plain_name(*member.tag) : "";
+  while (!names.insert(name).second)
+    name += '_' + std::to_string(member.number);
+  if (!member.requests)
+    return;
+  const auto prefix = name.empty() ? name : name + '.';
+  const auto lists = member.requests();
+  add_entries(to.requests, {prefix, sort::command, member.number}, lists.commands,
+              member.lacks_payload);
+  add_entries(to.requests, {prefix, sort::query, member.number}, lists.queries,
+              member.lacks_payload);
+  if (std::ranges::any_of(to.requests, [&](const auto& one) {
+        return one.name == prefix + "send" && one.structure == "mailboxes";
+      }))
+    to.mailboxes.push_back({name, member.number});
+}
+
+UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service) {
+  try {
+    catalog made;
+    for (std::set<std::string> names; const auto& member : service.members)
+      add_member(made, member, names);
+    for (const auto& row : service.kinds) {
+      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
+      add_entries(one.messages,
+                  {.name = one.name + '/', .is = catalog_entry::sort::message, .since = row.since},
+                  row.messages);
+    }
+    return made;
+  } catch (const std::exception& e) {
+    return fail(errc::invalid_option,
+                std::string{"admin.api: a serialize has thrown for its initial value: "}
+                    + e.what());
+  } catch (...) {
+    return fail(errc::invalid_option, "admin.api: a serialize has thrown for its initial value");
+  }
+}
+
+UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) const {
+  if (const auto found = std::ranges::find(requests, name, &catalog_entry::name);
+      found != requests.end())
+    return *found;
+  std::vector<std::string> known;
+  for (auto one : requests) {
+    known.push_back(one.name);
+    one.name = one.alias();
+    if (one.name == name)
+      return one;
+  }
+  for (const auto& one : kinds)
+    for (auto message : one.messages) {
+      known.push_back(message.name);
+      if (name != message.name && !name.ends_with(':' + message.name))
+        continue;
+      return find_mailboxes(name == message.name ? "" : name.substr(0, name.find(':')))
+          .map([&](const named_member& boxes) {
+            message.member = boxes.number;
+            return message;
+          });
+    }
+  const auto hint = hint_at(name, known);
+  return fail(errc::invalid_option,
+              "the service describes no request '" + std::string{name.substr(0, 80)} + "'"
+                  + (hint.empty() ? "; its own types need admin.api = describe<...>()" : hint));
+}
+
+UNDERSTUDY_SEAM expected<std::vector<catalog_entry>>
+catalog::offer(const std::vector<std::string>& names) const {
+  const auto refusal
+      = [](const std::string& why) { return fail(errc::invalid_option, "admin.offers: " + why); };
+  std::vector<catalog_entry> offered;
+  for (const auto& name : names) {
+    auto found = find(name);
+    if (!found)
+      return refusal(found.error().detail);
+    if (found->structure == "mailboxes")
+      return refusal("'" + name
+                     + "' is a request of mailboxes, which reaches all actors; offer messages such "
+                       "as order/cancel");
+    if (std::ranges::count(offered, found->name, &catalog_entry::name) > 0)
+      return refusal("'" + found->name + "' is listed twice");
+    offered.push_back(std::move(*found));
+  }
+  return offered;
+}
+
+UNDERSTUDY_SEAM expected<catalog::named_member>
+catalog::find_mailboxes(std::string_view name) const {
+  std::string names;
+  for (const auto& one : mailboxes) {
+    if (one.name == name || (name.empty() && mailboxes.size() == 1))
+      return one;
+    names += " '" + one.name + "'";
+  }
+  return fail(errc::invalid_option, names.empty()
+                                        ? "the state machine has no mailboxes"
+                                        : "name one of the members with mailboxes:" + names);
+}
+
+[[nodiscard]] inline std::string entry_json(const catalog_entry& entry) {
+  constexpr std::array sorts{"command", "query", "message"};
+  std::string fields;
+  if (entry.fields->form == form::record)
+    for (const auto& part : entry.fields->parts)
+      add_to_list(fields, '{' + bytes_field("name", part.name) + ','
+                              + bytes_field("type", type_text(part))
+                              + ",\"since\":" + std::to_string(part.since) + ','
+                              + json_field("initial", part, part.initial.view(), UINT32_MAX)
+                                    .value_or("\"initial\":null")
+                              + '}');
+  return '{' + bytes_field("name", entry.name) + ',' + bytes_field("alias", entry.alias()) + ','
+         + bytes_field("sort", sorts.at(static_cast<std::size_t>(entry.is))) + ','
+         + bytes_field("structure", entry.structure) + ",\"since\":" + std::to_string(entry.since)
+         + ",\"fields\":[" + fields + "],"
+         + bytes_field("reply", entry.reply ? type_text(*entry.reply) : "null") + '}';
+}
+
+UNDERSTUDY_SEAM std::string catalog::as_json() const {
+  std::string all;
+  for (const auto& one : requests)
+    if (one.for_operators)
+      add_to_list(all, entry_json(one));
+  for (const auto& one : kinds)
+    for (const auto& message : one.messages)
+      add_to_list(all, entry_json(message));
+  return "{\"requests\":[" + all + "]}\n";
+}
+
+UNDERSTUDY_SEAM expected<converted_value> catalog_entry::encode(const std::string& json) const {
+  auto made = bytes_from_json(*fields, json.empty() ? "{}" : json);
+  if (!made)
+    return made;
+  if (is == sort::message && fields->copy) { // no node decodes a message before it is accepted
+    const auto valid
+        = wire::read_all(made->data.view(), "the message", [&](wire::input_archive& from) {
+            wire::output_archive ignored;
+            from.select({.used = made->version});
+            fields->copy(from, ignored);
+          });
+    if (!valid)
+      return tl::unexpected{valid.error()};
+  }
+  made->data = wire::join_request({tag, made->data.view(), made->version});
+  return made;
+}
+
+} // namespace understudy::web::detail

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Converts between JSON and the bytes of a described type. docs/json.md lists the rules.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/wire/description.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace understudy::web::detail {
+
+struct converted_value {
+  bytes data = {};           ///< with the fields up to `version` in place
+  std::uint32_t version = 1; ///< the oldest version that has all given fields
+  std::string newest = {};   ///< the path of a given field of that version, unless it is 1
+};
+
+/// Fails with `undecodable` or `too_large`, and names the path of the offending value.
+[[nodiscard]] UNDERSTUDY_SEAM expected<converted_value>
+bytes_from_json(const wire::detail::description& type, const std::string& text);
+
+/// Returns `"NAME":VALUE`, or `"NAME_base64":VALUE` if a text of the value is not UTF-8. Bytes that
+/// contradict `type` become `"NAME_bytes":"BASE64"`. So the only error is `too_large`.
+///
+/// `data` has the fields up to `version` in place. Without a version it is layered.
+[[nodiscard]] UNDERSTUDY_SEAM expected<std::string>
+json_field(std::string_view name, const wire::detail::description& type,
+           std::span<const std::byte> data, std::optional<std::uint32_t> version = {});
+
+} // namespace understudy::web::detail
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/json/converter_engine.hpp>
+#endif

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Repeats the passes of `json_reader` and `json_writer` until their result is complete.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/http/json_check.hpp>
+#include <understudy/json/converter.hpp>
+#include <understudy/json/json_reader.hpp>
+#include <understudy/json/json_writer.hpp>
+#include <understudy/wire/versioned.hpp>
+
+#include <cstdint>
+#include <exception>
+#include <string>
+#include <utility>
+
+namespace understudy::web::detail {
+
+UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& type,
+                                                          const std::string& text) {
+  const auto given = check_json(text).and_then([&] { return parse_json_tree(text); });
+  if (!given)
+    return tl::unexpected{given.error()};
+  try {
+    for (converted_value made;;) {
+      json_reader reader{made.version};
+      made.data = reader.read(type, *given);
+      if (reader.needed <= made.version)
+        return made;
+      made = {.version = reader.needed, .newest = reader.newest};
+    }
+  } catch (conversion_failure& failed) {
+    return tl::unexpected{std::move(failed.why)};
+  } catch (...) {
+    return fail(errc::undecodable, "a missing field has no usable initial value");
+  }
+}
+
+/// Lets `wire::detail::read_with_layers` drive a pass, as if it read a value.
+struct writer_pass {
+  std::string_view name;
+  const description& type;
+  json_writer writer = {};
+  bool is_complete = false;
+
+  void serialize(wire::input_archive& from) { is_complete = writer.pass(name, type, from); }
+  void serialize(wire::output_archive&) {}
+};
+
+/// Throws if the bytes contradict the description.
+[[nodiscard]] inline std::string described_field(std::string_view name, const description& type,
+                                                 std::span<const std::byte> data,
+                                                 std::optional<std::uint32_t> version) {
+  std::size_t layers_bytes = 0;
+  for (writer_pass plain{name, type}; layers_bytes == 0;) {
+    wire::input_archive from{data};
+    from.select({.used = version.value_or(1)});
+    plain.serialize(from);
+    layers_bytes = from.left();
+    if (plain.is_complete && layers_bytes == 0)
+      return std::move(plain.writer.text);
+  }
+  if (version)
+    throw wire::malformed{"extra bytes at the end"};
+  writer_pass layered{name, type};
+  while (!layered.is_complete)
+    wire::detail::read_with_layers(data, layers_bytes, wire::detail::value_reader{&layered});
+  return std::move(layered.writer.text);
+}
+
+UNDERSTUDY_SEAM expected<std::string> json_field(std::string_view name, const description& type,
+                                                 std::span<const std::byte> data,
+                                                 std::optional<std::uint32_t> version) {
+  try {
+    try {
+      return described_field(name, type, data, version);
+    } catch (const conversion_failure&) {
+      throw;
+    } catch (...) { // an opaque type can throw anything
+      check_converted_size(data.size() / 3 * 4);
+      return '"' + std::string{name} + "_bytes\":\"" + to_base64(bytes{data}.text()) + '"';
+    }
+  } catch (conversion_failure& failed) {
+    return tl::unexpected{std::move(failed.why)};
+  }
+}
+
+} // namespace understudy::web::detail

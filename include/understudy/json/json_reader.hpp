@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks a JSON tree against a description, and encodes it.
+
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/http/json_bytes.hpp>
+#include <understudy/json/conversion.hpp>
+#include <understudy/json/json_tree.hpp>
+#include <understudy/json/json_writer.hpp>
+#include <understudy/json/numbers.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace understudy::web::detail {
+
+/// Returns the initial value of a field, under the name that it has in its record.
+[[nodiscard]] inline json_tree initial_value(const description& field) {
+  for (json_writer writer;;)
+    if (wire::input_archive from{field.initial.view()}; writer.pass(field.name, field, from))
+      return parse_json_tree('{' + writer.text + '}').value().items.front();
+}
+
+/// Encodes one value in one version. Throws `conversion_failure`.
+class json_reader {
+public:
+  explicit json_reader(std::uint32_t version) : version_{version} { to_.select({.used = version}); }
+
+  /// The result is complete only if `needed` is not above the reader's version.
+  [[nodiscard]] bytes read(const description& type, const json_tree& given) {
+    const bool is_bytes = type.form == form::record && given.is == kind::string;
+    is_bytes ? opaque(type, given) : value(type, given);
+    return to_.take();
+  }
+
+  std::uint32_t needed = 1;
+  std::string newest; ///< the path of a field that needs that version
+
+private:
+  using kind = json_tree::kind;
+
+  static constexpr std::size_t values_max = 100'000; ///< bounds the time for one request
+
+  void value(const description& part, const json_tree& given) {
+    check_converted_size(to_.size());
+    if (++values_ > values_max)
+      throw conversion_failure{
+          {errc::too_large, "with the initial values of its missing fields, the body has more than "
+                                + std::to_string(values_max) + " values"}};
+    switch (const auto& type = part.resolved(); type.form) {
+    case form::boolean:
+      require(given, given.is == kind::boolean, "true or false");
+      return write(given.text == "true");
+    case form::real:
+      return type.size == sizeof(float) ? real<float>(type, given) : real<double>(type, given);
+    case form::text:
+      require(given, given.is == kind::string, "a string");
+      return string(given.text);
+    case form::optional:
+      write(given.is == kind::null);
+      if (given.is != kind::null)
+        wraps_value(type) ? items(type, given) : value(type.parts.front(), given);
+      return;
+    case form::result:
+    case form::variant:
+      return alternative(type, given);
+    case form::tuple:
+    case form::array:
+    case form::list:
+      return items(type, given);
+    case form::dictionary:
+      return dictionary(type.parts.front().parts.back(), given);
+    case form::record:
+      return record(type, given);
+    case form::opaque:
+      return opaque(type, given);
+    default:
+      return integer(type, given);
+    }
+  }
+
+  void integer(const description& type, const json_tree& given) {
+    const auto unit = type.unit.value_or(time_unit{});
+    auto number = parse_integer(given.text, unit);
+    if (const auto named = std::ranges::find(type.values, given.text);
+        named != type.values.end() && !named->empty())
+      number = named - type.values.begin();
+    if (!number || *number < smallest_of(type) || *number > largest_of(type))
+      refuse_value(given, range_text(type, unit));
+    for (std::size_t i = 0; i < type.size; ++i)
+      write(static_cast<std::uint8_t>(*number >> (8 * i)));
+  }
+
+  [[nodiscard]] static std::string range_text(const description& type, time_unit unit) {
+    std::string names;
+    for (const auto& name : type.values)
+      names += name.empty() ? "" : (names.empty() ? "one of " : ", ") + name;
+    const auto range = " from " + integer_text(smallest_of(type), unit) + " to "
+                       + integer_text(largest_of(type), unit);
+    if (type.unit)
+      return "seconds in steps of " + integer_text(1, unit) + range;
+    return names.empty() ? "an integer" + range : names;
+  }
+
+  template <class Real> void real(const description& type, const json_tree& given) {
+    const auto number = parse_real<Real>(given.text, type.unit.value_or(time_unit{}));
+    if (!number)
+      refuse_value(given, "a number that fits " + std::to_string(8 * sizeof(Real)) + " bits");
+    write(*number);
+  }
+
+  void string(const std::string& text) { is_coded_ ? write(decoded(text)) : write(text); }
+
+  void alternative(const description& type, const json_tree& given) {
+    require(given, given.is == kind::object && given.items.size() == 1, "an object with one field");
+    const auto chosen = part_for(type, given.items.front());
+    const auto index = static_cast<std::uint32_t>(std::distance(type.parts.begin(), chosen));
+    type.form == form::result ? write(index == 0) : write(index);
+    field(*chosen, given.items.front());
+  }
+
+  void items(const description& type, const json_tree& given) {
+    require(given, given.is == kind::array, "an array");
+    const auto count = type.form == form::array ? type.size : type.parts.size();
+    if (type.form == form::list)
+      to_.write_size(given.items.size());
+    else if (given.items.size() != count)
+      refuse("must have " + std::to_string(count) + " items, but has "
+             + std::to_string(given.items.size()));
+    auto part = type.parts.begin();
+    for (std::size_t i = 0; i < given.items.size(); ++i) {
+      const auto before = to_.size();
+      value_at('[' + std::to_string(i) + ']', type.form == form::tuple ? *part++ : *part,
+               given.items[i]);
+      if (type.form == form::list && to_.size() == before) // each element takes a byte
+        write(false);
+    }
+  }
+
+  void dictionary(const description& mapped, const json_tree& given) {
+    require(given, given.is == kind::object, "an object");
+    to_.write_size(given.items.size());
+    for (const auto& item : given.items) {
+      string(item.name);
+      value_at(step_to(item), mapped, item);
+    }
+  }
+
+  void record(const description& type, const json_tree& given) {
+    require(given, given.is == kind::object, "an object");
+    std::vector<const json_tree*> values(type.parts.size());
+    for (const auto& item : given.items) {
+      const auto part = part_for(type, item);
+      if (item.is == kind::null && (part->form != form::optional || item.name != part->name))
+        continue;
+      if (std::exchange(values[static_cast<std::size_t>(std::distance(type.parts.begin(), part))],
+                        &item))
+        refuse("has the field '" + part->name + "' twice");
+      need(part->since, step_to(item));
+    }
+    if (versions_.is_due(type, &to_))
+      write(*type.class_version);
+    for (auto next = values.begin(); const auto& part : type.parts)
+      if (const auto* found = *next++; part.since <= version_)
+        found ? field(part, *found) : initial(part);
+  }
+
+  void field(const description& part, const json_tree& given) {
+    const bool outer = std::exchange(is_coded_, given.name != part.name);
+    value_at(step_to(given), part, given);
+    is_coded_ = outer;
+  }
+
+  void initial(const description& part) {
+    if (has_one_encoding(part))
+      return to_.write(part.initial.view().data(), part.initial.size());
+    const auto before = std::pair{needed, newest};
+    field(part, initial_value(part));
+    std::tie(needed, newest) = before;
+  }
+
+  /// Returns true if the bytes of a value depend neither on the version nor on earlier values.
+  [[nodiscard]] static bool has_one_encoding(const description& type) {
+    return type.form != form::opaque && !type.enclosing && !type.class_version
+           && std::ranges::all_of(type.parts, [](const description& part) {
+                return part.since == 1 && has_one_encoding(part);
+              });
+  }
+
+  void opaque(const description& type, const json_tree& given) {
+    require(given, given.is == kind::string, "a string in base64");
+    const bytes data{decoded(given.text)};
+    const auto copy = [&](const bytes& source, std::uint32_t version, wire::output_archive& to) {
+      const auto done
+          = wire::read_all(source.view(), "has invalid bytes", [&](wire::input_archive& from) {
+              from.select({.used = version});
+              copy_opaque(type, from, to);
+            });
+      if (!done)
+        refuse(done.error().detail);
+    };
+    copy(data, UINT32_MAX, to_);
+    // Only a copy can show whether the value has lost added fields.
+    wire::output_archive older, restored;
+    older.select({.used = version_});
+    copy(data, UINT32_MAX, older);
+    if (!older.skipped_fields())
+      return;
+    copy(older.take(), version_, restored);
+    if (restored.take() != data)
+      need(version_ + 1, "");
+  }
+
+  /// Returns the field or the alternative that `item` names.
+  [[nodiscard]] std::list<description>::const_iterator part_for(const description& type,
+                                                                const json_tree& item) {
+    auto found = std::ranges::find(type.parts, item.name, &description::name);
+    if (found == type.parts.end())
+      found = std::ranges::find_if(type.parts, [&](const description& part) {
+        return has_own_texts(part) && item.name == std::string{part.name}.append(coded_suffix);
+      });
+    if (found != type.parts.end())
+      return found;
+    std::vector<std::string> known;
+    for (const auto& part : type.parts)
+      known.push_back(part.name);
+    path_ += step_to(item);
+    refuse("is an unknown field" + hint_at(item.name, known));
+  }
+
+  [[nodiscard]] std::string step_to(const json_tree& item) const {
+    return (path_.empty() ? "" : ".") + item.name.substr(0, 80);
+  }
+
+  void value_at(const std::string& step, const description& type, const json_tree& given) {
+    path_ += step;
+    value(type, given);
+    path_.resize(path_.size() - step.size());
+  }
+
+  void need(std::uint32_t version, const std::string& step) {
+    if (version > needed)
+      std::tie(needed, newest) = std::pair{version, path_ + step};
+  }
+
+  [[nodiscard]] std::string decoded(const std::string& text) const {
+    auto data = from_base64(text);
+    if (!data)
+      refuse("must be base64 with padding");
+    return std::move(*data);
+  }
+
+  template <class T> void write(const T& what) { to_(what); }
+
+  void require(const json_tree& given, bool holds, const char* wanted) const {
+    if (!holds)
+      refuse_value(given, wanted);
+  }
+
+  [[noreturn]] void refuse_value(const json_tree& given, const std::string& wanted) const {
+    refuse("must be " + wanted + ", but is " + given.dump().substr(0, 80));
+  }
+
+  [[noreturn]] void refuse(const std::string& why) const {
+    throw conversion_failure{
+        {errc::undecodable, (path_.empty() ? "the body " : "'" + path_ + "' ") + why}};
+  }
+
+  const std::uint32_t version_;
+  wire::output_archive to_;
+  std::string path_;
+  std::size_t values_ = 0;
+  bool is_coded_ = false; ///< the texts of the current field are in base64
+  class_versions versions_;
+};
+
+} // namespace understudy::web::detail

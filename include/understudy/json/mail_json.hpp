@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Replaces the encoded states and messages in a reply of `mailboxes` with their fields.
+
+#include <understudy/http/json_bytes.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/json/conversion.hpp>
+#include <understudy/json/converter.hpp>
+#include <understudy/json/json_tree.hpp>
+#include <understudy/wire/request.hpp>
+
+#include <algorithm>
+#include <string>
+
+namespace understudy::web::detail {
+
+/// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it.
+[[nodiscard]] inline std::string state_json(const catalog::kind* kind, const bytes& data) {
+  if (kind)
+    if (auto field = json_field("state", *kind->state, data.view()))
+      return std::move(*field);
+  return bytes_field("state_bytes", to_base64(data.text()));
+}
+
+/// Returns the fields `message` and `fields`, or `fields_bytes`.
+[[nodiscard]] inline std::string message_json(const catalog::kind* kind, const bytes& data) {
+  if (const auto parts = wire::split_request(data.view());
+      kind && parts && parts->tag < kind->messages.size()) {
+    const auto& type = kind->messages[parts->tag];
+    if (const auto fields = json_field("fields", *type.fields, parts->body, parts->version))
+      return bytes_field("message", type.name.substr(kind->name.size() + 1)) + ',' + *fields;
+  }
+  return bytes_field("fields_bytes", to_base64(data.text()));
+}
+
+/// Rewrites a reply to `describe_name` or `list_aside`. A list ends early at `converted_bytes_max`.
+[[nodiscard]] inline std::string mail_json(const catalog& all, const json_tree& reply,
+                                           const catalog::kind* kind = nullptr) {
+  const auto address = reply.bytes_in("name") + reply.bytes_in("to");
+  for (const auto& one : all.kinds)
+    if (address.starts_with(one.name + '/'))
+      kind = &one;
+  std::string text;
+  for (const auto& item : reply.items) {
+    if (reply.is == json_tree::kind::array && text.size() > converted_bytes_max)
+      break;
+    if (!item.items.empty() && (item.name == "state" || item.name == "body"))
+      add_to_list(text, (item.name == "state" ? state_json
+                                              : message_json)(kind, bytes{item.bytes_in("data")}));
+    else
+      add_to_list(text,
+                  (item.name.empty() ? "" : '"' + item.name + "\":") + mail_json(all, item, kind));
+  }
+  return text.empty()                         ? reply.dump()
+         : reply.is == json_tree::kind::array ? '[' + text + ']'
+                                              : '{' + text + '}';
+}
+
+} // namespace understudy::web::detail

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Describes the requests of a state machine and its kinds, so that its ports can take JSON.
+///
+/// \code
+///   options.admin.api = understudy::describe<shop, order, invoice>();
+/// \endcode
+///
+/// docs/json.md is the manual.
+
+#include <understudy/core/letter_port.hpp>
+#include <understudy/machine.hpp>
+#include <understudy/wire/describe.hpp>
+#include <understudy/wire/members.hpp>
+
+#include <array>
+#include <concepts>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <typeinfo>
+
+namespace understudy {
+
+// All these tables are constants. So the compiler generates only the walks through the types.
+namespace detail {
+
+using type_describer = wire::detail::shared_description (*)();
+
+template <class T> [[nodiscard]] wire::detail::shared_description describe_initial() {
+  return wire::detail::description_of(T{});
+}
+
+struct request_row {
+  const std::type_info* type = nullptr;
+  std::uint32_t since = 1;
+  type_describer fields = nullptr;
+  type_describer reply = nullptr; ///< null: a message without a reply
+};
+
+template <class R> consteval request_row request_row_of() {
+  request_row row{&typeid(R), since_of<R>, describe_initial<R>};
+  if constexpr (requires { requires !std::is_void_v<typename R::reply>; })
+    row.reply = describe_initial<typename R::reply>;
+  return row;
+}
+
+template <class List> inline constexpr std::array<request_row, 0> request_rows{};
+template <template <class...> class List, class... Rs>
+inline constexpr std::array<request_row, sizeof...(Rs)> request_rows<List<Rs...>>{
+    request_row_of<Rs>()...};
+
+struct request_table {
+  std::span<const request_row> commands = {};
+  std::span<const request_row> queries = {};
+};
+
+/// A state machine, or one member of it.
+struct member_row {
+  const std::type_info* tag = nullptr; ///< null: the requests of the state machine itself
+  std::uint16_t number = wire::adopted_member;
+  request_table (*requests)() = nullptr; ///< null: they are not described
+  bool lacks_payload = false; ///< `requests` is of `queue<>`, but the member has another payload
+};
+
+template <class M> [[nodiscard]] request_table requests_of() {
+  return {request_rows<typename M::commands>, request_rows<typename queries_of<M>::type>};
+}
+
+/// `requests_of` for a `structure_for_strings`, from the engine.
+template <class Structure> [[nodiscard]] request_table requests_of_structure();
+
+template <class M, class Other>
+concept has_requests_of = std::same_as<typename M::commands, typename Other::commands>
+                          && std::same_as<typename M::queries, typename Other::queries>;
+
+template <class M>
+concept plain_structure = has_requests_of<M, typename M::structure_for_strings>;
+
+/// A queue with strings as keys, and any payload.
+template <class M>
+concept named_queues = has_requests_of<M, typename M::own_queue_requests>
+                       && std::same_as<decltype(M::own_queue_requests::count::key), std::string>;
+
+template <class M, bool Described>
+consteval member_row member_row_of(const std::type_info* tag = nullptr, std::uint16_t number = 0) {
+  if constexpr (plain_structure<M> || (!Described && named_queues<M>))
+    return {tag, number, requests_of_structure<typename M::structure_for_strings>,
+            !plain_structure<M>};
+  else if constexpr (Described)
+    return {tag, number, requests_of<M>};
+  else
+    return {tag, number};
+}
+
+template <class M, bool Described, class... Tags> consteval auto combined_rows(type_list<Tags...>) {
+  return std::array{
+      member_row_of<M, Described>(nullptr, wire::whole_machine),
+      member_row_of<typename Tags::machine, Described>(&typeid(Tags), Tags::number)...};
+}
+
+template <class M, bool Described>
+inline constexpr auto member_rows = std::array{member_row_of<M, Described>()};
+template <combined_machine M, bool Described>
+inline constexpr auto member_rows<M, Described>
+    = combined_rows<M, Described>(typename M::combined_tags{});
+
+struct kind_row {
+  std::string_view name = {};
+  std::uint32_t since = 1;
+  type_describer state = nullptr;
+  std::span<const request_row> messages = {};
+};
+
+template <class... Kinds>
+inline constexpr std::array<kind_row, sizeof...(Kinds)> kind_rows{
+    kind_row{Kinds::kind_name, since_of<Kinds>, describe_initial<Kinds>,
+             request_rows<typename Kinds::messages>}...};
+
+} // namespace detail
+
+/// The result of `describe`.
+struct service_description {
+  const std::type_info* machine = nullptr;
+  std::span<const detail::member_row> members = {};
+  std::span<const detail::kind_row> kinds = {};
+  detail::letter_port_opener open_letter_port = nullptr; ///< null: the program lacks named.hpp
+};
+
+/// Describes the commands and queries of `M`, and the states and messages of its kinds of named
+/// actors, for `admin_options::api`.
+template <state_machine M, class... Kinds> [[nodiscard]] service_description describe() {
+  static_assert((requires { Kinds::kind_name; } && ...),
+                "describe takes the state machine, and then only kinds of named actors");
+  return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<Kinds...>,
+          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>};
+}
+
+namespace detail {
+
+/// Names the members of `M`, and instantiates nothing for their requests.
+template <class M> [[nodiscard]] service_description outline_of() {
+  return {&typeid(M), member_rows<M, false>};
+}
+
+} // namespace detail
+
+} // namespace understudy
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/json/structure_requests_engine.hpp>
+#endif

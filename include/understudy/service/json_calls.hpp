@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
+
+#include <understudy/http/call_parameters.hpp>
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/io_loop.hpp>
+#include <understudy/http/session_routes.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/json/numbers.hpp>
+#include <understudy/service/any_node.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::web::detail {
+
+/// The parts of `KIND/NAME/MESSAGE`. Only the name can contain a slash.
+struct message_path {
+  std::string request = {}; ///< `KIND/MESSAGE`; empty if a part is missing
+  std::string address = {}; ///< `KIND/NAME`
+
+  [[nodiscard]] static message_path in(const std::string& path) {
+    const auto first = path.find('/');
+    const auto last = path.rfind('/');
+    if (last - first < 2)
+      return {};
+    return {path.substr(0, first) + path.substr(last), path.substr(0, last)};
+  }
+};
+
+/// Runs in the thread of the loop, and must exist until it has replied.
+class json_calls final : public http_sessions::session_service {
+public:
+  using reply_taker = std::function<void(const expected<understudy::reply>&)>;
+
+  json_calls(std::shared_ptr<const node_body> of, io_loop& loop, const service_description& api)
+      : node_{std::move(of)}, post_{loop.executor()}, open_letter_port_{api.open_letter_port} {}
+
+  /// Sends a command or a query.
+  void call(const catalog_entry& entry, const http_request& asked, http_reply reply) {
+    const bool is_query = entry.is == catalog_entry::sort::query;
+    const bool is_retry = !is_query && may_be_retry(asked);
+    call_parameters parameters{asked};
+    const auto how = is_query ? parameters.freshness() : read_options{};
+    const auto limit = parameters.limit();
+    auto made = parameters.take(entry.encode(asked.body));
+    // The status is costly, and only a command in a session needs it.
+    const auto name = is_query ? std::nullopt
+                               : parameters.take(http_sessions::write_name_of(
+                                     asked, is_retry ? status().cluster : cluster_id{}));
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error(), is_retry));
+    const auto id = name.value_or(command_id{});
+    const auto body = wire::address_request(entry.member, made.data);
+    responder to{entry.reply, std::move(made.newest), is_query, is_retry};
+    send(is_query ? request_body{query{body, how.consistency, how.at_least, how.age_max}}
+                  : command{.session = id.session,
+                            .number = id.number,
+                            .answered_below = id.answered_below,
+                            .body = body},
+         limit,
+         [to = std::move(to), how,
+          reply = std::move(reply)](const expected<understudy::reply>& got) {
+           reply(got ? with_receipt(to.success(got->body), *got, how) : to.refusal(got.error()));
+         });
+  }
+
+  /// Sends a message. With the parameter `delay`, it replies once the message is accepted.
+  void tell(const catalog_entry& entry, std::string address, const http_request& asked,
+            call_parameters parameters, http_reply reply) {
+    const bool waits = !parameters.text("delay");
+    const auto delay = parameters.pause("delay", std::chrono::days{3'650});
+    const auto limit = parameters.limit();
+    if (!open_letter_port_)
+      parameters.refuse("the service must include named.hpp where it calls describe");
+    if (may_be_retry(asked) || asked.header("Understudy-Number"))
+      parameters.refuse("a session cannot detect a repeated message; put an id into the message");
+    auto made = parameters.take(entry.encode(asked.body));
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    auto& sender = senders_[entry.member];
+    if (!sender)
+      sender = open_letter_port_(node_, entry.member);
+    auto then = [to = responder{entry.reply, std::move(made.newest)}, waits,
+                 reply = std::move(reply)](const expected<bytes>& got) {
+      reply(!got    ? to.refusal(got.error())
+            : waits ? to.success(*got)
+                    : http_answer{.status = 202, .body = "{}\n"});
+    };
+    sender(
+        {std::move(address), made.data, std::max(made.version, entry.since), delay, waits, limit},
+        in_loop<bytes>(std::move(then)));
+  }
+
+  void send(request_body what, interval limit, reply_taker then) {
+    const bool changes_data = !std::holds_alternative<query>(what);
+    node_->call(std::move(what), limit,
+                {changes_data, in_loop<understudy::reply>(std::move(then))});
+  }
+
+  void open_session(interval limit,
+                    std::function<void(expected<answered<session_id>>)> then) override {
+    any_node{node_}.async(post_).open_session(limit).then(std::move(then));
+  }
+
+  void keep_session(const understudy::keep_session& what, interval limit,
+                    done_taker then) override {
+    send(what, limit, without_reply(std::move(then)));
+  }
+
+  void close_session(session_id which, interval limit, done_taker then) override {
+    send(understudy::close_session{which}, limit, without_reply(std::move(then)));
+  }
+
+  [[nodiscard]] node_status status() const override { return node_->status(); }
+
+private:
+  struct responder {
+    wire::detail::shared_description type; ///< of the reply; null: there is none
+    std::string newest_field;
+    bool is_query = false;
+    bool is_retry = false;
+
+    [[nodiscard]] http_answer success(const bytes& body) const {
+      return or_internal_error([&] {
+        const auto field = type ? json_field("reply", *type, body.view()) : std::string{};
+        if (!field)
+          return error_answer(is_query ? "too_large" : "reply_too_large", field.error().detail);
+        return http_answer{.body = '{' + *field + "}\n"};
+      });
+    }
+
+    [[nodiscard]] http_answer refusal(failure why) const {
+      if (why.code == errc::version_not_in_use && !newest_field.empty())
+        why.detail = "'" + newest_field + "' is an added field: " + why.detail;
+      return error_answer(why, is_retry);
+    }
+  };
+
+  [[nodiscard]] static http_answer with_receipt(http_answer made, const understudy::reply& got,
+                                                const read_options& how) {
+    made.headers.emplace_back("Understudy-Index", std::to_string(got.index.value));
+    if (how.consistency != consistency::linearizable)
+      made.headers.emplace_back(
+          "Understudy-Age", got.age == interval::max()
+                                ? "unknown"
+                                : integer_text(got.age / std::chrono::milliseconds{1}, {1, 1'000}));
+    return made;
+  }
+
+  [[nodiscard]] static reply_taker without_reply(done_taker then) {
+    return [then = std::move(then)](const expected<understudy::reply>& got) {
+      then(got ? expected<void>{} : tl::unexpected{got.error()});
+    };
+  }
+
+  /// Moves a result into the loop. `then` moves with it, because it may own the node's last handle.
+  template <class T>
+  [[nodiscard]] result_taker<T> in_loop(std::function<void(const expected<T>&)> then) const {
+    return [post = post_, then = std::move(then)](expected<T> got) mutable {
+      post([then = std::exchange(then, nullptr), got = std::move(got)] { then(got); });
+    };
+  }
+
+  std::shared_ptr<const node_body> node_;
+  executor post_;
+  understudy::detail::letter_port_opener open_letter_port_;
+  std::map<std::uint16_t, understudy::detail::letter_port> senders_;
+};
+
+} // namespace understudy::web::detail

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Serves the requests of `admin_options::offers` on the second port, and their OpenAPI document.
+
+#include <understudy/http/http_routes.hpp>
+#include <understudy/http/openapi.hpp>
+#include <understudy/http/session_routes.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/json/schema.hpp>
+#include <understudy/service/json_calls.hpp>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::web::detail {
+
+/// It never changes, so any thread may call it.
+class offered_routes {
+public:
+  explicit offered_routes(std::vector<catalog_entry> offers) : offers_{std::move(offers)} {
+    for (const auto& one : offers_)
+      routes_.push_back(route_of(one));
+    const catalog_entry* const none = nullptr;
+    if (std::ranges::count(offers_, sort::command, &catalog_entry::is) > 0)
+      routes_.insert(routes_.end(),
+                     {http_sessions::opening_route(none), http_sessions::keeping_route(none),
+                      http_sessions::closing_route(none)});
+    if (offers_.empty())
+      return;
+    routes_.push_back({.method = "GET",
+                       .path = "/openapi.json",
+                       .help = "returns these routes as an OpenAPI document"});
+    routes_.push_back(
+        {.method = "GET", .path = "/", .help = "returns this list", .shape = {.gives = "text"}});
+  }
+  offered_routes(const offered_routes&) = delete;
+  offered_routes& operator=(const offered_routes&) = delete;
+
+  [[nodiscard]] bool empty() const { return offers_.empty(); }
+
+  [[nodiscard]] bool is_query(const http_request& asked) const {
+    return asked.method == "POST" && std::ranges::any_of(routes_, [&](const route& one) {
+             return one.serve && one.serve->is == sort::query && one.path == asked.path;
+           });
+  }
+
+  /// Returns false, and keeps `reply`, if no route has the path.
+  bool answer(json_calls& node, const http_request& asked, http_reply& reply) const {
+    if (empty())
+      return false;
+    auto to = asked.path.starts_with(actors) ? message_path::in(asked.path.substr(actors.size()))
+                                             : message_path{};
+    const auto message = std::ranges::find(offers_, to.request, &catalog_entry::name);
+    const auto found
+        = message == offers_.end() ? find_route(routes_, asked) : find_route(any_message_, asked);
+    if (!found && found.error().status == 404)
+      return false;
+    if (!found)
+      reply(found.error());
+    else if (message != offers_.end())
+      node.tell(*message, std::move(to.address), asked, call_parameters{asked}, std::move(reply));
+    else if ((*found)->serve)
+      node.call(*(*found)->serve, asked, std::move(reply));
+    else if ((*found)->method != "GET")
+      http_sessions::answer(node, asked, reply);
+    else
+      reply(asked.path == "/" ? list_of(routes_) : document());
+    return true;
+  }
+
+private:
+  using sort = catalog_entry::sort;
+  using route = http_route<const catalog_entry*>;
+  using json = openapi::json;
+
+  static constexpr std::string_view actors = "/actors/";
+
+  [[nodiscard]] static route route_of(const catalog_entry& entry) {
+    route made{.method = "POST",
+               .path = "/call/" + entry.name,
+               .serve = &entry,
+               .parameters = "`timeout`"};
+    if (entry.is == sort::command) {
+      made.help = "applies the command; a session makes retries safe";
+      made.shape.headers = {"Understudy-Session", "Understudy-Number", "Understudy-Answered-Below"};
+      made.shape.returns = {"Understudy-Index"};
+    } else if (entry.is == sort::query) {
+      made.help = "runs the query";
+      made.parameters += ", `consistency`, `max_age`, `at_least`";
+      made.shape.returns = {"Understudy-Index", "Understudy-Age"};
+    } else {
+      made.path
+          = std::string{actors} + std::string{entry.name}.insert(entry.name.find('/'), "/{NAME}");
+      made.help = "sends the message; with `delay`, it waits only until the message is accepted";
+      made.parameters += ", `delay`";
+      made.shape.statuses = {200, 202};
+    }
+    return made;
+  }
+
+  [[nodiscard]] http_answer document() const {
+    auto all = json::parse(
+        openapi_answer("understudy service", routes_, {http_sessions::opened_type()}).body);
+    schema_maker schemas;
+    for (const auto& one : routes_)
+      if (one.serve)
+        add_types(all["paths"][one.path]["post"], *one.serve, schemas);
+    all["components"]["schemas"].update(schemas.components);
+    return {.body = dump(all)};
+  }
+
+  static void add_types(json& operation, const catalog_entry& entry, schema_maker& schemas) {
+    json response{{"type", "object"}, {"properties", json::object()}};
+    if (entry.reply) {
+      schemas.add_property(response, "reply", *entry.reply);
+      response["properties"]["reply_bytes"] = openapi::schema_of("base64");
+    }
+    operation["operationId"] = entry.name;
+    operation["requestBody"]["content"]["application/json"]["schema"]
+        = schemas.schema_of(*entry.fields);
+    operation["responses"]["200"]["content"]["application/json"]["schema"] = std::move(response);
+    if (entry.is == sort::message)
+      operation["parameters"].push_back({{"name", "NAME"},
+                                         {"in", "path"},
+                                         {"required", true},
+                                         {"schema", openapi::schema_of("string")}});
+  }
+
+  const std::vector<catalog_entry> offers_;
+  std::vector<route> routes_;
+  const std::vector<route> any_message_{{"POST", std::string{actors}, true}};
+};
+
+} // namespace understudy::web::detail
