@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Sends admin requests, reads and writes to nodes of the program `node`, for operators and scripts.
+// Sends admin requests, reads and writes to nodes and services, for operators and scripts.
 // docs/operating.md is the manual.
 
 #include <understudy/http/token_file.hpp>
 
 #include "nodectl/commands.hpp"
+#include "nodectl/data_commands.hpp"
 #include "nodectl/http_admin_client.hpp"
 #include "nodectl/key_commands.hpp"
 #include "nodectl/options.hpp"
@@ -40,8 +41,10 @@ exit_code run(const options& told) {
                            .token = tokens->front(),
                            .option = told.address_option()}};
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
-  if (is_key_command(told.command))
+  if (told.uses_http)
     return key_commands{told, nodes, std::cin, std::cout, std::cerr, is_terminal}.run();
+  if (is_data_command(told.command))
+    return data_commands{told, nodes, std::cin, std::cout, std::cerr}.run();
   return commands{told,
                   nodes,
                   std::cout,

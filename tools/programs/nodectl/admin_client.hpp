@@ -35,6 +35,7 @@ struct request {
   std::vector<std::pair<std::string, std::string>> headers = {};
   bool takes_bytes = false; ///< the response is a value
   std::string cluster = {}; ///< `on_stream` receives nothing from another cluster
+  bool only_reads = false;  ///< it changes nothing, although its method is not GET
 
   /// Returns true if a response names another cluster. Older releases name none.
   [[nodiscard]] bool excludes(const std::string& named) const {
@@ -59,7 +60,7 @@ struct reply {
   int status = 0;
   nlohmann::json body = {}; ///< an object, if the node replied
   std::string why = {};     ///< reason, if the node did not reply
-  std::string bytes = {};   ///< the body, if it is a value
+  std::string bytes = {};   ///< the body, unless it is a stream or a file
   std::string cluster = {}; ///< empty if the response names none
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }

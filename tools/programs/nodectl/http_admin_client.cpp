@@ -206,7 +206,7 @@ private:
     auto parsed = nlohmann::json::parse(body_, nullptr, false);
     if (!parsed.is_object() || (asked_.takes_bytes && status < 400))
       return silent("the response is not from a node's API; check " + options_.option);
-    return {.status = status, .body = std::move(parsed)};
+    return {.status = status, .body = std::move(parsed), .bytes = body_};
   }
 
   [[nodiscard]] bool has_type(const char* type) const {

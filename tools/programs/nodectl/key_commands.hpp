@@ -90,8 +90,7 @@ private:
   }
 
   exit_code list_queues() {
-    std::vector<std::vector<std::string>> rows{
-        {"QUEUE", "READY", "DELAYED", "CLAIMED", "FAILED", "WAITERS", "OLDEST READY", "PAUSED"}};
+    std::vector<std::vector<std::string>> rows{queue_columns()};
     const auto add_row = [&](std::uint64_t, const nlohmann::json& item) {
       if (told_.keys.as_json) {
         out_ << item.dump() << '\n';

@@ -100,20 +100,21 @@ inline void add_key_commands(CLI::App& app, key_options& o, std::uint32_t& count
   return text.empty();
 }
 
+inline void unescape(std::string& text, std::vector<std::string>& found) {
+  if (auto data = unescaped(text))
+    text = std::move(*data);
+  else
+    found.push_back("--escaped: each backslash in " + understudy::web::in_quotes(text)
+                    + R"( must begin \xNN)");
+}
+
 /// Replaces the escapes in the arguments, and adds a complaint for each invalid argument.
 inline void read_key_arguments(std::string_view command, key_options& o,
                                std::vector<std::string>& found) {
-  const auto unescape = [&](std::string& text) {
-    if (auto data = unescaped(text))
-      text = std::move(*data);
-    else
-      found.push_back("--escaped: each backslash in " + understudy::web::in_quotes(text)
-                      + R"( must begin \xNN)");
-  };
   if (o.is_escaped)
-    unescape(o.key);
+    unescape(o.key, found);
   if (o.is_escaped && o.value)
-    unescape(*o.value);
+    unescape(*o.value, found);
   // An unset variable in a script must not delete all keys.
   if (o.key.empty() && command != "list" && command != "watch" && command != "queues")
     found.emplace_back("KEY must not be empty");

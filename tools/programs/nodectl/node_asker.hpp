@@ -32,7 +32,7 @@ public:
         return got;
       }
       complain(at, got);
-      if (is_for_others(got, what.method == "GET"))
+      if (is_for_others(got, what.method == "GET" || what.only_reads))
         continue;
       if (is_certain(got))
         return tl::unexpected{show_complaints(is_unmet(got) ? exit_code::unmet : exit_code::no)};

@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "admin_address.hpp"
+#include "data_options.hpp"
 #include "exit_code.hpp"
 #include "key_options.hpp"
 
@@ -45,11 +46,11 @@ struct options {
   double interval = 1;                        ///< seconds between two tables of `top`
   std::uint32_t count = 0;                    ///< ends `top` and `watch`; 0: no limit
   key_options keys = {};
+  data_options data = {};
+  bool uses_http = false; ///< the command goes to the HTTP ports of the node program
 
   /// Returns the option that has `addresses`.
-  [[nodiscard]] std::string address_option() const {
-    return is_key_command(command) ? "--http" : "--admin";
-  }
+  [[nodiscard]] std::string address_option() const { return uses_http ? "--http" : "--admin"; }
 };
 
 [[nodiscard]] inline std::chrono::milliseconds as_duration(double seconds) {
@@ -87,6 +88,9 @@ EXAMPLES
   nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
   nodectl recover d.left /var/lib/a /var/lib/b
+  nodectl --admin 127.0.0.1:9081 call mails.count key=mail
+  nodectl --admin 127.0.0.1:9081 actor order acme/42
+  nodectl --admin 127.0.0.1:9081 --token-file admin.token revive --all
   nodectl --http 127.0.0.1:8081,127.0.0.1:8082 put colors/apple red
   nodectl --http 127.0.0.1:8081 get logo > logo.png
   nodectl --http 127.0.0.1:8081,127.0.0.1:8082 watch --initial colors/
@@ -95,8 +99,9 @@ EXIT STATUS
   0   Done. For safe-to-stop: yes.
   1   Rejected, and nothing changed. For safe-to-stop: no. For verify: the file is unusable.
   2   The options are invalid. No request was sent.
-  3   No node replied, or the outcome is unknown. Admin requests can be repeated safely.
-  4   The key does not exist, or --if-revision does not hold. Nothing changed.
+  3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
+      except for call and send.
+  4   The key, or the thing to erase or revive, does not exist. Or --if-revision does not hold.
 
 docs/operating.md is the complete manual.
 )";
@@ -157,9 +162,9 @@ inline void check_address(const std::string& text, const options& o,
 [[nodiscard]] inline std::vector<std::string> complaints(const options& o) {
   std::vector<std::string> found;
   const auto* row = understudy::web::find_admin_request(o.command);
-  if (o.addresses.empty() && (row || o.command == "top"))
+  if (o.addresses.empty() && (row || o.command == "top" || is_data_command(o.command)))
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
-  if (o.addresses.empty() && is_key_command(o.command))
+  if (o.addresses.empty() && o.uses_http)
     found.emplace_back("--http is missing; set it to the HOST:PORT of a node's HTTP API");
   for (const auto& at : o.addresses)
     check_address(at, o, found);
@@ -272,6 +277,19 @@ inline void add_addresses(CLI::App& app, const char* name, std::vector<std::stri
   app.add_option(name, to, help)->type_name("HOST:PORT")->delimiter(',')->allow_extra_args(false);
 }
 
+inline void add_connection_options(CLI::App& app, options& o) {
+  app.add_option("--authority", o.authority,
+                 "PEM certificates of the authorities to trust for https;\n"
+                 "default: those of the system")
+      ->type_name("FILE");
+  app.add_option("--token-file", o.token_file,
+                 "file with the token of these APIs on its first line")
+      ->type_name("FILE");
+  app.add_option("--timeout", o.timeout, "maximum time to wait for a silent node")
+      ->type_name("SECONDS")
+      ->capture_default_str();
+}
+
 inline void add_top(CLI::App& app, options& o) {
   auto* top = app.add_subcommand("top", "show the members and refresh the table until Ctrl-C");
   top->add_option("--interval", o.interval, "time between two tables, from 0.1 to 3600")
@@ -308,7 +326,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   auto& o = result.options;
   std::vector<std::string> settings;
   std::vector<std::string> http_addresses;
-  CLI::App app{"Manages the nodes of a cluster, and reads and writes its keys.", "nodectl"};
+  CLI::App app{"Manages the nodes of a cluster, and reads and writes its data.", "nodectl"};
   app.get_formatter()->column_width(33);
   app.set_help_flag("--help", "print this help");
   app.set_version_flag("--version", understudy::library_version(), "print the version");
@@ -321,20 +339,12 @@ inline void add_file_commands(CLI::App& app, options& o) {
   detail::add_addresses(app, "--http", http_addresses,
                         "HTTP APIs of nodes, in the form of --admin; for get,\n"
                         "put, delete, list and watch");
-  app.add_option("--authority", o.authority,
-                 "PEM certificates of the authorities to trust for https;\n"
-                 "default: those of the system")
-      ->type_name("FILE");
-  app.add_option("--token-file", o.token_file,
-                 "file with the token of these APIs on its first line")
-      ->type_name("FILE");
-  app.add_option("--timeout", o.timeout, "maximum time to wait for a silent node")
-      ->type_name("SECONDS")
-      ->capture_default_str();
+  detail::add_connection_options(app, o);
   detail::add_top(app, o);
   detail::add_admin_requests(app, o, settings);
   detail::add_file_commands(app, o);
   detail::add_key_commands(app, o.keys, o.count);
+  detail::add_data_commands(app, o.data, o.keys);
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {
@@ -357,10 +367,13 @@ inline void add_file_commands(CLI::App& app, options& o) {
     return result;
   o.command = app.get_subcommands().front()->get_name();
   std::erase(o.node_options, "--"); // a customary separator, which CLI11 keeps after FILE
-  if (is_key_command(o.command))
+  o.uses_http
+      = is_key_command(o.command) && !(is_data_command(o.command) && http_addresses.empty());
+  if (o.uses_http)
     o.addresses = std::move(http_addresses);
   auto found = detail::complaints(o);
-  if (is_key_command(o.command))
+  detail::read_data_arguments(o.command, o.data, o.keys.is_escaped, found);
+  if (o.uses_http)
     detail::read_key_arguments(o.command, o.keys, found);
   for (const auto& one : settings)
     detail::read_setting(one, o.settings, found);

@@ -50,6 +50,10 @@ namespace nodectl {
   return text;
 }
 
+[[nodiscard]] inline std::vector<std::string> queue_columns() {
+  return {"QUEUE", "READY", "DELAYED", "CLAIMED", "FAILED", "WAITERS", "OLDEST READY", "PAUSED"};
+}
+
 namespace detail {
 
 [[nodiscard]] inline std::uint64_t number_in(const nlohmann::json& from, const char* name) {

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The service of the test `json_service`. Its handler `pay` throws while the file --broken exists.
+// With --newer, its kind has version 2.
+
+#include <understudy/named.hpp>
+#include <understudy/service.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/counters.hpp>
+#include <understudy/structures/queue.hpp>
+
+#include <filesystem>
+#include <stdexcept>
+#include <string>
+
+namespace us = understudy;
+namespace st = understudy::structures;
+
+struct order {
+  static constexpr std::string_view kind_name = "order";
+  static constexpr std::uint32_t machine_version = 2;
+
+  struct pay {
+    using reply = std::int64_t;
+    std::int64_t cents = 0;
+    std::string text;
+    int tip = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(cents, text, us::added_in<2>(tip));
+    }
+  };
+  struct stall {
+    template <class Archive> void serialize(Archive&) {}
+  };
+  using messages = us::commands<pay, stall>;
+
+  std::int64_t paid = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(paid); }
+};
+
+struct folder {
+  std::map<std::string, std::optional<us::interval>> files;
+  std::variant<int, std::pair<std::string, us::log_index>> owner;
+  std::vector<folder> folders;
+  template <class Archive> void serialize(Archive& archive) { archive(files, owner, folders); }
+};
+
+struct echo {
+  using reply = folder;
+  folder top;
+  template <class Archive> void serialize(Archive& archive) { archive(top); }
+};
+
+struct stock : us::as_member<1, st::counters<>, 2> {};
+struct mails : us::as_member<2, st::queue<>, 3> {};
+struct orders : us::as_member<3, st::mailboxes, 2> {};
+
+struct shop : us::combined<shop, stock, mails, orders> {
+  using queries = us::queries<echo>;
+  [[nodiscard]] static folder query(const echo& what) { return what.top; }
+};
+
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop, order)
+
+void add_routes(us::service<shop>& here) {
+  const auto calls = here.node().member<stock>().async({});
+  here.route("GET", "/stock/*", [calls](const auto& asked, us::web::http_reply reply) {
+    calls.query(st::counters<>::get{asked.path.substr(7)}, [reply](const auto& got) {
+      reply(got ? us::web::http_answer{.body = std::to_string(*got)}
+                : us::web::failure_response(got.error()));
+    });
+  });
+  here.route("GET", "/throws", [](const auto&, auto) { throw std::runtime_error{"on purpose"}; });
+  for (const char* path : {"/forgets", "/livez"})
+    here.route("GET", path, [](const auto&, auto) {});
+}
+
+int main(int argc, char** argv) {
+  std::string broken;
+  bool is_newer = false;
+  const auto serve = [&](caf::event_based_actor*, const st::named<order>& me) {
+    const auto on_pay = [&broken, me](const order::pay& what) {
+      if (std::filesystem::exists(broken))
+        throw std::runtime_error{"cannot book " + what.text};
+      me.set_timer("remind", order::pay{}, std::chrono::hours{1});
+      return me.state().paid += what.cents + what.tip;
+    };
+    return me.behavior(
+        on_pay, [me](order::stall) { static_cast<void>(me.retry_later(std::chrono::hours{1})); });
+  };
+  const auto start = [&](us::service<shop>& here) {
+    auto hosted = st::kind<order>(serve, {.attempts = 1});
+    hosted.version = is_newer ? 2 : 1;
+    here.keep(st::spawn_host(here.system(), here.node().member<orders>(), {hosted}).value());
+    add_routes(here);
+  };
+  us::service_options options{.own
+                              = {{"broken", &broken, "a file"}, {"newer", &is_newer, "a flag"}}};
+  options.admin.api = us::describe<shop, order>();
+  options.admin.offers
+      = {"echo", "stock.add", "stock.get", "mails.push", "order/pay", "order/stall"};
+  return us::run_service<shop>(argc, argv, start, options);
+}

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Executes the commands of nodectl that show and repair the data of any service.
+
+#include <understudy/http/http_parameters.hpp>
+
+#include "data_client.hpp"
+#include "data_text.hpp"
+#include "options.hpp"
+#include "tables.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <istream>
+#include <iterator>
+#include <map>
+#include <ostream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace nodectl {
+
+class data_commands {
+public:
+  data_commands(const options& told, admin_client& nodes, std::istream& in, std::ostream& out,
+                std::ostream& err)
+      : told_{told}, data_{told.data}, service_{told, nodes, err}, in_{in}, out_{out}, err_{err} {}
+
+  [[nodiscard]] exit_code run() {
+    const std::map<std::string_view, void (data_commands::*)()> all{
+        {"api", &data_commands::list_requests},
+        {"call", &data_commands::call},
+        {"send", &data_commands::send},
+        {"actors", &data_commands::list_actors},
+        {"actor", &data_commands::show_actor},
+        {"aside", &data_commands::list_aside},
+        {"revive", &data_commands::settle_aside},
+        {"erase-aside", &data_commands::settle_aside},
+        {"erase-actors", &data_commands::erase_actors},
+        {"raise-kinds", &data_commands::raise_kinds},
+        {"queues", &data_commands::list_queues}};
+    try {
+      (this->*all.at(told_.command))();
+      if (!out_.flush())
+        service_.refuse("cannot write to the standard output", exit_code::unknown);
+      return exit_code::done;
+    } catch (const command_end& end) {
+      return end.status;
+    }
+  }
+
+private:
+  using item_taker = std::function<void(const json_tree&)>;
+
+  // -- any request --------------------------------------------------------------------------------
+
+  void list_requests() {
+    for (const auto& one : service_.requests())
+      if (one["name"].text.starts_with(data_.request))
+        print(one, request_text(one));
+  }
+
+  void call() {
+    const auto entry = service_.entry(data_.request);
+    const auto body = body_for(entry);
+    const auto member = data_client::member_in(entry["name"].text);
+    const auto own_name = entry["structure"].text + '.' + entry["name"].text.substr(member.size());
+    const auto given = understudy::web::detail::parse_json_tree(body).value_or(json_tree{});
+    if (own_name == "queue.purge")
+      confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
+    if (own_name == "mailboxes.erase_names")
+      service_.refuse("use erase-actors, which counts the actors first");
+    out_ << value_text(service_.call(data_.request, body), "reply") << '\n';
+  }
+
+  void send() {
+    const auto body = body_for(service_.entry(data_.kind + '/' + data_.request));
+    out_ << value_text(
+        service_.ask_mailboxes({"POST", actor_path() + '/' + data_.request, {}, body}), "reply")
+         << '\n';
+  }
+
+  [[nodiscard]] std::string body_for(const json_tree& entry) {
+    if (data_.words.size() == 1 && data_.words[0] == "-")
+      return {std::istreambuf_iterator<char>{in_}, {}};
+    if (data_.words.size() == 1 && data_.words[0].find_first_of("{\"") == 0)
+      return data_.words[0];
+    std::string fields;
+    for (const auto& word : data_.words) {
+      if (word.find('=') == std::string::npos || word.find('"') < word.find('='))
+        service_.refuse("'" + word + "' must be NAME=VALUE", exit_code::bad_options);
+      understudy::web::add_to_list(fields, field_from(word, entry));
+    }
+    return '{' + fields + '}';
+  }
+
+  // -- named actors -------------------------------------------------------------------------------
+
+  void list_actors() {
+    std::vector<std::vector<std::string>> rows{{"ACTOR", "STATE", "WAITING", "OLDEST", "RETRIES"}};
+    const auto add_row = [&](const json_tree& one) { add(one, name_row(one), rows); };
+    data_.only_stuck ? each_oldest(add_row) : each_name(add_row);
+    out_ << (told_.keys.as_json ? "" : table(rows));
+  }
+
+  void each_name(const item_taker& use) {
+    for (std::string after; out_;) {
+      const auto page
+          = service_.reply_to(service_.mailboxes() + "list_names",
+                              bytes_field("prefix", address()) + ',' + bytes_field("after", after));
+      std::ranges::for_each(page["items"].items, use);
+      if (page["has_more"].text != "true" || page["items"].items.empty())
+        return;
+      after = page["items"].items.back().bytes_in("name");
+    }
+  }
+
+  void each_oldest(const item_taker& use) {
+    const auto page = service_.reply_to(service_.mailboxes() + "list_oldest", "\"count\":1024");
+    for (const auto& one : page["items"].items)
+      if (one.bytes_in("name").starts_with(address()))
+        use(one);
+    if (page["has_more"].text == "true")
+      err_ << "nodectl: only the oldest " << page["items"].items.size()
+           << " mailboxes of all kinds were searched\n";
+  }
+
+  void show_actor() {
+    const auto actor = service_.ask_mailboxes({"GET", actor_path()});
+    print(actor, actor_text(actor));
+  }
+
+  void erase_actors() {
+    auto fields = bytes_field("name", address()) + ',';
+    if (data_.prefix) {
+      std::uint64_t count = 0;
+      each_name([&](const json_tree&) { ++count; });
+      if (count == 0)
+        service_.refuse("no actor begins with " + escaped(address()), exit_code::unmet);
+      confirm(std::to_string(count) + " actors that begin with " + escaped(address()));
+      fields += R"("is_prefix":true,"allows_all":true,)";
+    }
+    std::string from;
+    do { // each line reports a finished step, because the next step can fail
+      const auto done = service_.reply_to(service_.mailboxes() + "erase_names",
+                                          fields + bytes_field("from", from));
+      if (data_.name && done["states"].text == "0" && done["messages"].text == "0" && from.empty())
+        service_.refuse(escaped(address()) + " does not exist", exit_code::unmet);
+      out_ << "erased " << done["states"].dump() << " states and " << done["messages"].dump()
+           << " messages" << std::endl;
+      from = done.bytes_in("rest");
+    } while (!from.empty());
+  }
+
+  void raise_kinds() {
+    const auto done = service_.ask_mailboxes(
+        {"POST", "/admin/raise-kinds", {{"version", std::to_string(*data_.version)}}});
+    out_ << "version " << done["version"].dump() << " of the kinds is used\n";
+  }
+
+  /// Returns `KIND/NAME`, or the beginning of it that the arguments give.
+  [[nodiscard]] std::string address() const {
+    return (data_.kind.empty() ? "" : data_.kind + '/')
+           + data_.name.value_or(data_.prefix.value_or(""));
+  }
+
+  [[nodiscard]] std::string actor_path() const { return "/admin/data/actors/" + address(); }
+
+  // -- messages that are set aside ----------------------------------------------------------------
+
+  void list_aside() {
+    each_aside([&](const json_tree& one) { print(one, aside_text(one)); });
+  }
+
+  void each_aside(const item_taker& use) {
+    for (std::string after; out_;) {
+      const auto page = service_.ask_mailboxes({"GET", "/admin/data/aside", {{"after", after}}});
+      if (page["items"].items.empty())
+        return;
+      for (const auto& one : page["items"].items)
+        if (one.bytes_in("to").starts_with(address()))
+          use(one);
+      after = page["items"].items.back()["id"].text;
+    }
+  }
+
+  /// Revives or erases. It lists all ids first, so a message that fails again stays aside.
+  void settle_aside() {
+    const std::string verb = told_.command == "revive" ? "revive" : "erase";
+    auto ids = data_.words;
+    if (data_.all)
+      each_aside([&](const json_tree& one) { ids.push_back(one["id"].text); });
+    if (data_.all && verb == "erase" && !ids.empty())
+      confirm(std::to_string(ids.size()) + " messages");
+    std::string missing;
+    for (const auto& id : ids)
+      if (service_.reply_to(service_.mailboxes() + verb, bytes_field("id", id)).text == "true")
+        out_ << verb << "d " << printable(id) << std::endl;
+      else
+        missing += ' ' + id;
+    if (!missing.empty() && !data_.all)
+      service_.refuse("these messages are not set aside:" + missing, exit_code::unmet);
+  }
+
+  // -- queues -------------------------------------------------------------------------------------
+
+  void list_queues() {
+    std::vector<std::vector<std::string>> rows{queue_columns()};
+    const auto members = service_.members_with("queue");
+    for (const auto& member : members)
+      for (std::string after; out_;) {
+        const auto page = service_.reply_to(member + "describe_queues", after);
+        for (auto one : page["queues"].items) {
+          one.items.push_back(
+              {json_tree::kind::string, member.substr(0, member.find('.')), "member"});
+          add(one, queue_row(members.size() > 1 ? member : "", one), rows);
+          after = key_field("after", one);
+        }
+        if (page["more"].text != "true")
+          break;
+      }
+    out_ << (told_.keys.as_json ? "" : table(rows));
+  }
+
+  /// Returns the number of jobs that `purge` concerns.
+  [[nodiscard]] std::uint64_t count_jobs(const std::string& member, const json_tree& purge) {
+    if (purge.is != json_tree::kind::object)
+      service_.refuse("the fields of purge must be a JSON object", exit_code::bad_options);
+    const auto counts = service_.reply_to(member + "count", key_field("key", purge));
+    const bool names_state = !counts[purge["state"].text].text.empty();
+    std::uint64_t sum = 0;
+    for (const auto& one : counts.items)
+      if (names_state ? one.name == purge["state"].text : one.name != "waiters")
+        sum += understudy::web::number_of(one.name, one.text).value_or(0);
+    return sum;
+  }
+
+  /// Returns the field `key` of `from`, which can have any type, under another name.
+  [[nodiscard]] static std::string key_field(const std::string& name, const json_tree& from) {
+    const std::string suffix = from["key_base64"].is == json_tree::kind::null ? "" : "_base64";
+    return '"' + name + suffix + "\":" + from["key" + suffix].dump();
+  }
+
+  // -- the terminal -------------------------------------------------------------------------------
+
+  void confirm(const std::string& things) {
+    err_ << "nodectl: this erases " << things << (data_.is_confirmed ? "\n" : ". Continue? [y/N] ")
+         << std::flush;
+    std::string answer;
+    if (!data_.is_confirmed && (!std::getline(in_, answer) || (answer != "y" && answer != "yes")))
+      service_.refuse("nothing was erased; answer y, or pass --yes");
+  }
+
+  void print(const json_tree& item, const std::string& text) {
+    out_ << (told_.keys.as_json ? item.dump() + '\n' : text);
+  }
+
+  void add(const json_tree& item, std::vector<std::string> row,
+           std::vector<std::vector<std::string>>& to) {
+    told_.keys.as_json ? print(item, "") : to.push_back(std::move(row));
+  }
+
+  const options& told_;
+  const data_options& data_;
+  data_client service_;
+  std::istream& in_;
+  std::ostream& out_;
+  std::ostream& err_;
+};
+
+} // namespace nodectl

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The arguments of the commands of nodectl that show and repair the data of any service.
+
+#include <CLI/CLI.hpp>
+
+#include "key_options.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace nodectl {
+
+struct data_options {
+  std::string request = {}; ///< or the message
+  std::string kind = {};
+  std::optional<std::string> name = {};
+  std::optional<std::string> prefix = {};
+  std::vector<std::string> words = {}; ///< the fields of a request, or the ids of messages
+  std::string member = {};
+  std::optional<std::uint64_t> version = {};
+  bool only_stuck = false;
+  bool all = false;
+  bool is_confirmed = false;
+};
+
+[[nodiscard]] inline bool is_data_command(std::string_view name) {
+  constexpr std::array<std::string_view, 11> all{
+      "api",    "call",        "send",         "actors",      "actor", "aside",
+      "revive", "erase-aside", "erase-actors", "raise-kinds", "queues"};
+  return std::ranges::count(all, name) > 0;
+}
+
+namespace detail {
+
+/// Call it after `add_key_commands`, whose flags `common` has.
+inline void add_data_commands(CLI::App& app, data_options& o, key_options& common) {
+  auto* api = app.add_subcommand("api", "print the requests of a service, with their fields");
+  auto* call = app.add_subcommand("call", "send a command or a query, and print its reply as JSON");
+  auto* send = app.add_subcommand("send", "send a message to a named actor, and print its reply");
+  auto* actors = app.add_subcommand("actors", "print the names of actors, with their mailboxes");
+  auto* actor
+      = app.add_subcommand("actor", "print the state, host, timers and messages of an actor");
+  auto* aside = app.add_subcommand("aside", "print the messages that are set aside, and why");
+  auto* revive
+      = app.add_subcommand("revive", "return messages that are set aside to their mailboxes");
+  auto* drop = app.add_subcommand("erase-aside", "delete messages that are set aside");
+  auto* erase = app.add_subcommand("erase-actors", "delete actors with their timers and messages");
+  auto* raise
+      = app.add_subcommand("raise-kinds", "allow a version of the kinds that all hosts know");
+  const auto add_text
+      = [](CLI::App* to, const char* name, std::optional<std::string>& value, const char* help) {
+          return to->add_option_function<std::string>(
+              name, [&value](const std::string& text) { value = text; }, help);
+        };
+  api->add_option("PREFIX", o.request, "the beginning of the names; default: all requests");
+  call->add_option("REQUEST", o.request, "a name from the command api")->required();
+  for (auto* command : {send, actors, actor, erase})
+    command->add_option("KIND", o.kind, "the kind of the actors")->required(command != actors);
+  for (auto* command : {send, actor, erase})
+    add_text(command, "NAME", o.name, "the name of the actor")->required(command != erase);
+  send->add_option("MESSAGE", o.request, "the type of the message")->required();
+  for (auto* command : {call, send})
+    command->add_option("FIELD", o.words,
+                        "NAME=VALUE, or one JSON object, or - for JSON on the standard input");
+  for (auto* command : {actors, erase})
+    add_text(command, "--prefix", o.prefix, "all names that begin with this text");
+  for (auto* command : {aside, revive, drop})
+    add_text(command, "--prefix", o.prefix, "only messages to addresses such as order/acme/");
+  for (auto* command : {revive, drop}) {
+    command->add_option("ID", o.words, "ids from the command aside")->excludes("--prefix");
+    command->add_flag("--all", o.all, "all messages that are set aside now")->excludes("ID");
+  }
+  actors->add_flag("--stuck", o.only_stuck, "the mailboxes with the oldest messages, oldest first");
+  add_number(*raise, "VERSION", o.version, "the machine_version of the kinds")->required();
+  for (auto* command : {call, drop, erase})
+    command->add_flag("--yes", o.is_confirmed, "erase many things without a question");
+  for (auto* command :
+       {send, actors, actor, aside, revive, drop, erase, raise, app.get_subcommand("queues")})
+    command->add_option("--member", o.member,
+                        "the tag, if the state machine has several such members");
+  for (auto* command : {api, actors, actor, aside})
+    command->add_flag("--json", common.as_json, "print a JSON object on each line");
+  for (auto* command : {call, actors, actor, aside})
+    command->add_flag("--local", common.is_local,
+                      "read the node's own data, even without a leader");
+  for (auto* command : {send, actors, actor, erase})
+    command->add_flag("--escaped", common.is_escaped,
+                      R"(read \xNN in a name or a prefix as a byte)");
+}
+
+/// Replaces the escapes in the arguments, and adds a complaint for each invalid argument.
+inline void read_data_arguments(std::string_view command, data_options& o, bool is_escaped,
+                                std::vector<std::string>& found) {
+  for (auto* text : {&o.name, &o.prefix})
+    if (is_escaped && *text)
+      unescape(**text, found);
+  if (command == "erase-actors" && o.name.has_value() == o.prefix.has_value())
+    found.emplace_back("erase-actors needs either NAME or --prefix");
+  // An unset variable in a script must not erase a whole kind, or all kinds.
+  if (command == "erase-actors" && o.kind.empty())
+    found.emplace_back("KIND must not be empty");
+  if (o.prefix == "" && o.is_confirmed)
+    found.emplace_back("an empty --prefix covers all names, so it excludes --yes");
+  if ((command == "revive" || command == "erase-aside") && o.words.empty() && !o.all)
+    found.push_back(std::string{command} + " needs an ID, or --all");
+}
+
+} // namespace detail
+
+} // namespace nodectl

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the JSON of requests from arguments, and human-readable text from their replies.
+
+#include "data_client.hpp"
+#include "json_text.hpp"
+#include "key_text.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace nodectl {
+
+/// Returns the field for `NAME=VALUE`. The value is a text if its field takes a text, or if it is
+/// not JSON. `entry` is from `/admin/api`.
+[[nodiscard]] inline std::string field_from(const std::string& word, const json_tree& entry) {
+  const auto name = word.substr(0, word.find('='));
+  const auto value = word.substr(name.size() + 1);
+  const bool takes_text = std::ranges::any_of(entry["fields"].items, [&](const json_tree& field) {
+    const auto& type = field["type"].text;
+    return field["name"].text == name && (type.starts_with("string") || type.starts_with("base64"));
+  });
+  std::string text;
+  if (takes_text || name.ends_with("_base64") || !nlohmann::json::accept(value))
+    return bytes_field(name, value);
+  understudy::web::detail::add_json_string(text, name);
+  return text + ':' + value;
+}
+
+/// Returns the field `name` as JSON. A value in base64 keeps the name of its field.
+[[nodiscard]] inline std::string value_text(const json_tree& from, const std::string& name) {
+  for (const auto& item : from.items)
+    if (item.name == name + "_base64" || item.name == name + "_bytes")
+      return "{\"" + item.name + "\":" + item.dump() + '}';
+  return from[name].dump();
+}
+
+[[nodiscard]] inline std::string seconds_in(const json_tree& from, const char* name) {
+  const auto& text = from[name].text;
+  return printable(text.substr(0, std::min(text.find('.'), text.size()) + 4)) + " s";
+}
+
+[[nodiscard]] inline std::string request_text(const json_tree& entry) {
+  const auto version = [](const json_tree& of) {
+    return of["since"].text == "1" ? "" : " (since version " + of["since"].text + ')';
+  };
+  auto text = printable(entry["sort"].text + ' ' + entry["name"].text + version(entry)) + '\n';
+  for (const auto& field : entry["fields"].items)
+    text += printable("  " + field["name"].text + ": " + field["type"].text + " = "
+                      + value_text(field, "initial") + version(field))
+            + '\n';
+  return text + "  -> " + printable(entry["reply"].text) + '\n';
+}
+
+[[nodiscard]] inline std::string message_text(const json_tree& message) {
+  const auto& type = message["message"].text;
+  return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields");
+}
+
+[[nodiscard]] inline std::string actor_text(const json_tree& actor) {
+  auto host = escaped(actor.bytes_in("host_name"));
+  if (host.empty())
+    host = actor["host"].text == "0" ? "-" : "with the lease " + printable(actor["host"].text);
+  auto text = "name     " + escaped(actor.bytes_in("name")) + "\nstate    "
+              + value_text(actor, "state") + "\nhost     " + host + "\nwaiting  "
+              + actor["waiting"].dump();
+  if (actor["waiting"].text != "0")
+    text += ", the first for " + seconds_in(actor, "age") + " with " + actor["retries"].dump()
+            + " retries";
+  for (const auto& one : actor["messages"].items)
+    text += "\nmessage  " + printable(one["id"].text) + ' ' + message_text(one);
+  for (const auto& one : actor["timers"].items)
+    text += "\ntimer    " + escaped(one.bytes_in("key")) + " in " + seconds_in(one, "left");
+  return text + '\n';
+}
+
+[[nodiscard]] inline std::string aside_text(const json_tree& one) {
+  return printable(one["id"].text) + ' ' + escaped(one.bytes_in("to")) + ' ' + message_text(one)
+         + "\n  " + escaped(one.bytes_in("reason")) + '\n';
+}
+
+[[nodiscard]] inline std::vector<std::string> name_row(const json_tree& one) {
+  const bool waits = one["waiting"].text != "0";
+  return {escaped(one.bytes_in("name")), one["has_state"].text == "true" ? "yes" : "no",
+          one["waiting"].dump(), waits ? seconds_in(one, "age") : "-", one["retries"].dump()};
+}
+
+[[nodiscard]] inline std::vector<std::string> queue_row(const std::string& member,
+                                                        const json_tree& one) {
+  std::vector<std::string> row{
+      escaped(member + (one["key"].items.empty() ? one.bytes_in("key") : one["key"].dump()))};
+  for (const auto* name : {"ready", "delayed", "claimed", "failed", "waiters"})
+    row.push_back(one["counts"][name].dump());
+  row.push_back(one["counts"]["ready"].text == "0" ? "-" : seconds_in(one, "ready_age"));
+  row.emplace_back(one["paused"].text == "true" ? "yes" : "no");
+  return row;
+}
+
+} // namespace nodectl
