@@ -21,3 +21,9 @@ understudy_with_examples(test_http)
 
 # The runs of a sweep share no data, and the simulator takes minutes to compile.
 set_target_properties(understudy_compiled_testing PROPERTIES EXCLUDE_FROM_ALL ON)
+
+# These tests link none of these parts of the engine.
+foreach(unit IN ITEMS json locks mailboxes)
+  set_source_files_properties("${PROJECT_BINARY_DIR}/engine/${unit}.cpp"
+    DIRECTORY "${PROJECT_SOURCE_DIR}" PROPERTIES HEADER_FILE_ONLY ON)
+endforeach()

@@ -26,14 +26,16 @@ function(understudy_released target source library)
   endif()
 endfunction()
 
-# A file that equals a current example is built only once.
+# A file that equals a current example, apart from its list of messages, is built only once.
 understudy_glob(current "${PROJECT_SOURCE_DIR}" examples/*.cpp examples/features/*.cpp)
 understudy_glob(released "${PROJECT_SOURCE_DIR}"
   tests/compatibility/*_release/*.cpp tests/compatibility/*_release/starter/*.cpp)
 foreach(file IN LISTS current released)
   set(source "${PROJECT_SOURCE_DIR}/${file}")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${source}")
-  file(SHA1 "${source}" hash)
+  file(READ "${source}" text)
+  string(REGEX REPLACE "UNDERSTUDY_MESSAGES(_OF)?[(][^)]*[)]" "" text "${text}")
+  string(SHA1 hash "${text}")
   if(file MATCHES "^tests/compatibility/(.*)/(.*)[.]cpp$")
     string(MAKE_C_IDENTIFIER ${CMAKE_MATCH_1}_${CMAKE_MATCH_2} target)
     if(NOT hash IN_LIST built)
