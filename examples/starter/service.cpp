@@ -19,7 +19,11 @@ void greeter(caf::event_based_actor* self, const understudy::node<guest_book>& n
 }
 
 int main(int argc, char** argv) {
-  return understudy::run_service<guest_book>(argc, argv, [](understudy::service<guest_book>& here) {
+  understudy::service_options options;
+  options.admin.api = understudy::describe<guest_book>(); // for nodectl and JSON
+  options.admin.offers = {"sign", "count"};               // at the port --http
+  const auto start = [](understudy::service<guest_book>& here) {
     here.spawn(greeter, here.node()); // stopped before the node leaves
-  });
+  };
+  return understudy::run_service<guest_book>(argc, argv, start, options);
 }
