@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Explains in one sentence why a type is not a `state_machine`.
+/// Explains in one sentence why a type is not a `state_machine`, or not a kind of named actors.
 ///
 /// A compiler alone lists every requirement that the type does not meet. Here the first one fails a
 /// `static_assert`, in a function with the command or query in its name.
@@ -12,6 +12,7 @@
 
 #include <concepts>
 #include <cstddef>
+#include <string_view>
 #include <type_traits>
 
 namespace understudy {
@@ -73,6 +74,61 @@ template <class M, class... Cs> constexpr bool explain_commands(commands<Cs...>)
 
 template <class M, class... Qs> constexpr bool explain_queries(queries<Qs...>) {
   return (explain_query<M, Qs>() && ...);
+}
+
+// -- kinds of named actors ------------------------------------------------------------------------
+
+template <class Message>
+concept lacks_reply = !requires { requires !std::is_void_v<typename Message::reply>; };
+
+template <class Message>
+concept encodes_reply = lacks_reply<Message> || wire::codable<typename Message::reply>;
+
+template <class Message>
+concept has_initial_value = requires { Message{}; };
+
+template <class Message> void explain_message() {
+  if constexpr (!has_initial_value<Message>)
+    static_assert(never<Message>, "the message needs a default constructor");
+  else if constexpr (!wire::codable<Message>)
+    static_assert(never<Message>, "the message has no serialize: add one with all its fields");
+  else if constexpr (!encodes_reply<Message>)
+    static_assert(never<Message>, "the reply has no serialize: add one with all its fields");
+}
+
+/// Fails to compile, with the reason, unless the messages can be stored and answered.
+///
+/// It only instantiates the assertions, so its result is a constant even if they fail. A caller
+/// then skips its own code, and no further errors follow.
+template <template <class...> class List, class... Ms>
+constexpr bool explain_messages(List<Ms...>) {
+  if (!std::is_constant_evaluated())
+    (explain_message<Ms>(), ...);
+  return ((has_initial_value<Ms> && wire::codable<Ms> && encodes_reply<Ms>) && ...);
+}
+
+template <class Kind>
+concept lists_messages = requires { list_traits<typename Kind::messages>::size; };
+
+template <class Kind>
+concept names_kind = std::string_view{Kind::kind_name}.find('/') == std::string_view::npos;
+
+/// Fails to compile, with the reason, unless `Kind` is an `actor_kind` with valid messages.
+template <lists_messages Kind> constexpr void explain_kind() {
+  using messages = typename Kind::messages;
+  if constexpr (!names_kind<Kind>)
+    static_assert(never<Kind>,
+                  "the kind needs a `static constexpr std::string_view kind_name` without a slash");
+  else if constexpr (!std::default_initializable<Kind> || !std::movable<Kind>)
+    static_assert(never<Kind>, "the kind needs a default constructor, and must be movable");
+  else if constexpr (!wire::codable<Kind>)
+    static_assert(never<Kind>, "the kind has no serialize: add one with all its fields");
+  else if constexpr (!list_traits<messages>::grows_up_to(version_of<Kind>)
+                     || version_of<Kind> < since_of<Kind>)
+    static_assert(never<Kind>, "`messages` must be listed in the order of their versions, and no "
+                               "`since` may exceed the kind's `machine_version`");
+  else
+    explain_messages(messages{});
 }
 
 } // namespace detail

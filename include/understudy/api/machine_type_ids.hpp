@@ -13,8 +13,8 @@
 /// already have an id keep it. So lines that share a type must have the same order in all files,
 /// and follow `UNDERSTUDY_MESSAGES`.
 ///
-/// The line precedes the uses of a state machine. So it also explains a mistake in one, before the
-/// compiler lists the consequences.
+/// The line precedes the uses of a state machine or a kind. So it also explains a mistake in one,
+/// before the compiler lists the consequences.
 
 #include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
@@ -38,7 +38,7 @@ template <class... Ts> struct message_list : type_list<Ts...> {
 
 /// A message of a named actor may have no reply.
 template <class R> constexpr auto reply_list() {
-  if constexpr (requires { requires !std::is_void_v<typename R::reply>; })
+  if constexpr (!lacks_reply<R>)
     return message_list<typename R::reply>{};
   else
     return message_list<>{};
@@ -52,14 +52,15 @@ template <class M> constexpr auto requests_and_replies() {
   return with_replies(typename M::commands{}) + with_replies(typename queries_of<M>::type{});
 }
 
-/// Fails to compile, with the reason, if `T` lists commands but is not a valid state machine.
+/// Fails to compile, with the reason, if `T` is a faulty state machine or kind.
 template <class T> constexpr bool explain_argument() {
   if constexpr (combined_machine<T>)
     return std::is_empty_v<combination<T>>; // its instantiation checks `T`
   else if constexpr (requires { commands_traits<T>::size; } && !state_machine<T>)
     return explain_machine<T>();
-  else
-    return true;
+  else if constexpr (lists_messages<T> && !state_machine<T>)
+    explain_kind<T>();
+  return true;
 }
 
 template <class... Ts> inline constexpr bool are_valid_arguments = (explain_argument<Ts>() && ...);

@@ -13,28 +13,50 @@
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
+#include <cmath>
 #include <concepts>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <typeinfo>
 #include <utility>
 
 namespace understudy::structures {
 
 namespace detail {
 
+/// A `Value` converts to the reply of `M`, which may change the number. CAF does that silently.
+template <class M, class Value>
+concept may_narrow = std::is_arithmetic_v<Value> && std::is_arithmetic_v<mail::reply_of<M>>
+                     && !std::same_as<Value, mail::reply_of<M>>;
+
+/// Converts a handler's result to the reply of `M`, and lets the test bench report a loss.
+template <class M, class Value>
+[[nodiscard]] mail::reply_of<M> narrow_reply(Value value, serving_state& own) {
+  const auto narrowed = static_cast<mail::reply_of<M>>(value);
+  if (own.link->refuses_narrowing
+      && std::islessgreater(static_cast<long double>(value), static_cast<long double>(narrowed)))
+    own.current.mistake = "the reply to " + understudy::detail::readable_name(typeid(M))
+                          + " was narrowed from " + std::to_string(value) + " to "
+                          + std::to_string(narrowed) + ": give `reply` the handler's type";
+  return narrowed;
+}
+
 /// Returns `handler` with the exact signature for `M`. It turns `refuse` into an error.
 template <class M, class Handler>
 [[nodiscard]] auto typed_handler(Handler handler, std::shared_ptr<serving_state> own) {
-  auto call = [handler](M& what) mutable -> caf::result<mail::reply_of<M>> {
+  using result_type = std::decay_t<std::invoke_result_t<Handler&, M&>>;
+  auto call
+      = [handler](M& what,
+                  [[maybe_unused]] serving_state& in) mutable -> caf::result<mail::reply_of<M>> {
     try {
-      if constexpr (std::is_void_v<std::invoke_result_t<Handler&, M&>>) {
-        static_assert(std::is_void_v<mail::reply_of<M>>,
-                      "the handler must return the message's reply");
+      if constexpr (std::is_void_v<result_type>) {
         handler(what);
         return caf::unit;
+      } else if constexpr (may_narrow<M, result_type>) {
+        return narrow_reply<M>(handler(what), in);
       } else {
         return handler(what);
       }
@@ -44,7 +66,7 @@ template <class M, class Handler>
   };
   return [call = std::move(call),
           own = std::move(own)](M& what) mutable -> caf::result<mail::reply_of<M>> {
-    auto result = call(what);
+    auto result = call(what, *own);
     own->on_return();
     return result;
   };
@@ -67,8 +89,39 @@ void add_handler(caf::message_handler& all, const Handler& handler,
     all = all.or_else(caf::message_handler{handler});
 }
 
-template <class... Handlers, class... Ms> constexpr bool handle_all(commands<Ms...>) {
-  return (has_handler<Ms, Handlers...> && ...);
+/// `Handler` ignores `M`, or returns its reply, a promise of it, or an error.
+template <class Handler, class M>
+concept fits_reply
+    = !has_handler<M, Handler>
+      || (std::is_void_v<std::invoke_result_t<Handler&, M&>> && std::is_void_v<mail::reply_of<M>>)
+      || std::is_convertible_v<std::invoke_result_t<Handler&, M&>, caf::result<mail::reply_of<M>>>;
+
+template <class Message, bool HasHandler, bool FitsReply> void assert_handler() {
+  if constexpr (!HasHandler)
+    static_assert(understudy::detail::never<Message>,
+                  "the message has no handler: pass one to named::behavior");
+  else if constexpr (!FitsReply)
+    static_assert(understudy::detail::never<Message>,
+                  "the handler must return the message's `reply`, or a promise of it");
+}
+
+/// Works like `explain_messages`.
+template <class M, class... Handlers> constexpr bool explain_handler() {
+  constexpr bool exists = has_handler<M, Handlers...>;
+  constexpr bool fits = (fits_reply<Handlers, M> && ...);
+  if (!std::is_constant_evaluated())
+    assert_handler<M, exists, fits>();
+  return exists && fits;
+}
+
+/// Fails to compile, with the reason, unless the handlers can serve all messages.
+template <class... Handlers, class... Ms>
+constexpr bool explain_handlers([[maybe_unused]] commands<Ms...> all) {
+  if constexpr (understudy::detail::explain_messages(commands<Ms...>{}))
+    return (explain_handler<Ms, Handlers...>() && ...)
+           && understudy::detail::are_messages<decltype(understudy::detail::with_replies(all))>;
+  else
+    return false;
 }
 
 } // namespace detail
@@ -88,11 +141,9 @@ public:
   template <class... Handlers>
   [[nodiscard]] caf::behavior behavior(const Handlers&... handlers) const {
     using messages = typename K::messages;
-    static_assert(detail::handle_all<Handlers...>(messages{}), "each message needs a handler");
     own_->has_behavior = true;
     caf::message_handler all{[](actor_task& task) { task.run(); }};
-    if constexpr (understudy::detail::are_messages<decltype(understudy::detail::with_replies(
-                      messages{}))>)
+    if constexpr (detail::explain_handlers<Handlers...>(messages{}))
       (detail::add_handler(all, handlers, own_, messages{}), ...);
     return all;
   }

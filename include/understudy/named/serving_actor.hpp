@@ -36,6 +36,7 @@ struct host_link {
   std::pair<const node_body*, understudy::detail::member_route> source;
   std::function<void(mail::timed_result)> report;
   std::function<void(const mail::attempt&)> report_return; ///< see `host::on_returned`
+  bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   std::atomic<bool> is_discarded = false;
   std::atomic<std::uint64_t> steps = 0; ///< counts the start and each message that has begun
 
@@ -50,12 +51,13 @@ struct host_link {
   return known.detail.empty() ? std::string{to_string(known.code)} : known.detail;
 }
 
-/// All fields are 0 between two messages.
+/// All fields are empty between two messages.
 struct open_message {
   mail::message_number id = {};
   interval age{0};
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
+  std::string mistake = {}; ///< the reason to set the message aside
 };
 
 /// The data of an actor that is independent of its kind. It belongs to that actor.
@@ -99,6 +101,8 @@ public:
   void succeed(bytes reply) {
     if (effects->again.is_deferral)
       return end_with(mail::ending::crashed, {});
+    if (!current.mistake.empty())
+      return end_with(mail::ending::too_large, current.mistake);
     if (effects->erases)
       start(std::nullopt);
     else if (auto now = save(); now.data != stored_.data)
@@ -163,6 +167,11 @@ private:
   [[nodiscard]] mail::payload save() const override { return mail::encode_state(value); }
 
   void deliver(const bytes& message) override {
+    if constexpr (understudy::detail::explain_messages(typename K::messages{}))
+      request_from_self(message);
+  }
+
+  void request_from_self(const bytes& message) {
     const auto request = [this]<class M>(const M& what) {
       const auto failed = [this](caf::error& why) { on_error(why); };
       auto open = ask(self, caf::actor_cast<caf::actor>(self), caf::infinite, what);

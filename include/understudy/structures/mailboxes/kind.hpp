@@ -17,6 +17,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_check.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
@@ -35,7 +36,7 @@ namespace understudy::structures {
 template <class K>
 concept actor_kind
     = std::default_initializable<K> && std::movable<K> && wire::codable<K>
-      && std::string_view{K::kind_name}.find('/') == std::string_view::npos
+      && understudy::detail::names_kind<K>
       && understudy::detail::list_traits<typename K::messages>::grows_up_to(version_of<K>)
       && since_of<K> <= version_of<K>;
 
@@ -55,7 +56,7 @@ template <class M> using reply_of = typename reply_type<M>::type;
 
 template <class Reply>
 [[nodiscard]] expected<Reply> decode_answer([[maybe_unused]] const bytes& body) {
-  if constexpr (std::is_void_v<Reply>)
+  if constexpr (std::is_void_v<Reply> || !wire::codable<Reply>) // `letter_to` explains the latter
     return {};
   else
     return decode_reply_as<Reply>(body);
@@ -90,7 +91,9 @@ template <actor_kind K>
 template <actor_kind K, message_of<K> M>
 [[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
   constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
-  auto body = wire::encode_request(tag, what, version_of<K>);
+  bytes body;
+  if constexpr (understudy::detail::explain_messages(commands<M>{}))
+    body = wire::encode_request(tag, what, version_of<K>);
   const auto version
       = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
   return {mail::address_of<K>(name), {std::move(body), version}, delay};
