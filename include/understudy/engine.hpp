@@ -20,6 +20,7 @@
 #include <understudy/coordination/compiled/queue_client_engine.hpp>
 #include <understudy/coordination/lease_handler_engine.hpp>
 #include <understudy/coordination/singleton_engine.hpp>
+#include <understudy/named/bench/bench_engine.hpp>
 #include <understudy/named/compiled/mail_messages_engine.hpp>
 #include <understudy/named/named_client_engine.hpp>
 #include <understudy/named/named_host_engine.hpp>

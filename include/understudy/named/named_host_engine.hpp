@@ -6,6 +6,7 @@
 
 #include <understudy/api/node_guests.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/named/actor_activation.hpp>
 #include <understudy/named/driving_actor.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/mailboxes/host.hpp>
@@ -63,39 +64,6 @@ struct host_plan {
   std::shared_ptr<actor_counts> counts = std::make_shared<actor_counts>();
   log_sink warn = {};
   std::shared_ptr<host_admission> admission = std::make_shared<host_admission>();
-};
-
-class actor_activation final : public mail::activation {
-public:
-  actor_activation(caf::actor actor, std::atomic<std::size_t>& count)
-      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)},
-        count_{count} {
-    ++count_;
-  }
-  actor_activation(const actor_activation&) = delete;
-  actor_activation& operator=(const actor_activation&) = delete;
-
-  ~actor_activation() override {
-    --count_;
-    serving_.link->is_discarded = true;
-    understudy::detail::kill_urgently(forget_type(actor_));
-  }
-
-  void handle(const mail::timed_work& what, std::uint32_t version) override {
-    steps_before_ = std::exchange(is_new_, false) ? 0 : serving_.link->steps.load();
-    post_from_outside(forget_type(actor_),
-                      actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
-  }
-
-  [[nodiscard]] bool has_begun() const override { return serving_.link->steps > steps_before_; }
-  void stop() override { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
-
-private:
-  caf::actor actor_;
-  serving_actor& serving_;
-  std::atomic<std::size_t>& count_;
-  std::uint64_t steps_before_ = 0;
-  bool is_new_ = true;
 };
 
 /// Exists for one lease. An exit message makes it hand over its names.
@@ -203,6 +171,29 @@ private:
   return check_range("attempts", o.attempts, 1, 1'000'000);
 }
 
+/// Checks the arguments of `spawn_host`. The result has no `origin` yet.
+[[nodiscard]] inline expected<mail::host_terms> terms_for(const std::vector<hosted_kind>& kinds,
+                                                          const host_options& options) {
+  if (auto bad
+      = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
+    return fail(errc::invalid_option, std::move(*bad));
+  mail::host_terms terms{options.lease, options.handle_limit, options.idle_limit,
+                         options.stop_limit, options.active_max};
+  for (const auto& one : kinds) {
+    if (terms.kinds.contains(one.name))
+      return fail(errc::invalid_option, "two kinds have the name " + one.name);
+    if (const auto& first = kinds.front(); one.version != first.version)
+      return fail(errc::invalid_option, "the kinds " + first.name + " and " + one.name
+                                            + " must have the same machine_version");
+    if (const auto bad = check(one.options))
+      return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
+    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors};
+    for (const auto& name : one.options.always_on)
+      terms.always_on.push_back(one.name + "/" + name);
+  }
+  return terms;
+}
+
 /// Returns the function that takes the warnings of a host, from any thread.
 [[nodiscard]] inline log_sink host_log(const log_sink& chosen, const node_body& on) {
   const auto* plain = chosen.target<decltype(&log_to_stderr)>();
@@ -238,27 +229,15 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
                                                 const host_options& options) {
   using namespace detail;
   using namespace std::chrono_literals;
-  if (auto bad
-      = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
-    return fail(errc::invalid_option, std::move(*bad));
+  auto terms = terms_for(kinds, options);
+  if (!terms)
+    return tl::unexpected{std::move(terms.error())};
   const auto plan = std::make_shared<host_plan>();
   plan->source = {from.body().shared_from_this(), from.route()};
   plan->kinds = std::move(kinds);
-  plan->terms = {options.lease, options.handle_limit, options.idle_limit, options.stop_limit,
-                 options.active_max};
-  for (const auto& one : plan->kinds) {
-    if (!plan->counts->try_emplace(one.name).second)
-      return fail(errc::invalid_option, "two kinds have the name " + one.name);
-    if (const auto& first = plan->kinds.front(); one.version != first.version)
-      return fail(errc::invalid_option, "the kinds " + first.name + " and " + one.name
-                                            + " must have the same machine_version");
-    if (const auto bad = check(one.options))
-      return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
-    plan->terms.kinds[one.name]
-        = {one.options.attempts, one.options.pauses, one.options.retries_errors};
-    for (const auto& name : one.options.always_on)
-      plan->terms.always_on.push_back(one.name + "/" + name);
-  }
+  plan->terms = std::move(*terms);
+  for (const auto& one : plan->kinds)
+    plan->counts->try_emplace(one.name);
   auto& guests = *from.body().guests;
   plan->terms.origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
   plan->warn = host_log(options.log, from.body());

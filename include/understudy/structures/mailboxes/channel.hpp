@@ -28,6 +28,9 @@ public:
   /// Sends a request to `mailboxes`. All commands must use one session, which keeps their order.
   virtual void call(request_body what, interval deadline, taker then) = 0;
 
+  /// Returns false if `channel::await` must never pause, because time stands still meanwhile.
+  [[nodiscard]] virtual bool slows_futile_queries() const { return true; }
+
 protected:
   ~call_driver() = default;
 };
@@ -74,8 +77,9 @@ public:
         [this, then](expected<typename Q::reply> got, instant now) {
           has_more_ = got ? got->has_more : has_more_;
           futile_ = then(std::move(got), now) || has_more_ ? 0 : futile_ + 1;
-          resumes_
-              = std::max(resumes_, now + std::min(idle_step * (futile_ - futile_free), idle_max));
+          if (driver_.slows_futile_queries())
+            resumes_
+                = std::max(resumes_, now + std::min(idle_step * (futile_ - futile_free), idle_max));
         });
   }
 

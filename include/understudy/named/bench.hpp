@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Tests named actors without a cluster, in virtual time. docs/testing-actors.md is the manual.
+///
+/// \code
+///   understudy::testing::actor_bench bench;
+///   REQUIRE(bench.host({kind<cart>(serve)}));
+///   CHECK(bench.request<cart>("42", cart::add{"tea"}) == 1);
+///   bench.advance(24h);
+///   CHECK(bench.state<cart>("42").value().items.empty());
+/// \endcode
+
+#include <understudy/core/seam.hpp>
+#include <understudy/core/type_list.hpp>
+#include <understudy/named/bench/bench_options.hpp>
+#include <understudy/named/named_client.hpp>
+#include <understudy/named/named_host.hpp>
+#include <understudy/typed_machine.hpp>
+
+#include <concepts>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// The part of an `actor_bench` that is independent of the application's types.
+class untyped_bench {
+public:
+  using member_route = understudy::detail::member_route;
+
+  virtual ~untyped_bench() = default;
+
+  virtual caf::actor_system& system() = 0;
+  [[nodiscard]] virtual log_time now() const = 0;
+  [[nodiscard]] virtual const std::vector<std::string>& warnings() const = 0;
+  virtual expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) = 0;
+  virtual expected<void> advance(interval length) = 0;
+  virtual expected<reply> call(member_route to, expected<request_body> what) = 0;
+  virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer) = 0;
+  virtual expected<std::vector<mail::list_aside::item>> aside() = 0;
+  virtual any_actor machine_front(member_route to, understudy::detail::request_reader read) = 0;
+  virtual any_actor name_front(std::string_view name, message_encoder encode) = 0;
+};
+
+[[nodiscard]] UNDERSTUDY_SEAM std::shared_ptr<untyped_bench>
+make_bench(std::unique_ptr<machine_port> machine, understudy::detail::member_route boxes,
+           const testing::bench_options& options);
+
+/// Returns the number of the first member of type `mailboxes`.
+template <class... Tags>
+constexpr understudy::detail::member_route mail_member(type_list<Tags...>) {
+  using machines = type_list<typename Tags::machine...>;
+  static_assert(is_listed<mailboxes, machines>, "the bench needs a member of type `mailboxes`");
+  return type_at<index_in<mailboxes, machines>, type_list<Tags...>>::number;
+}
+
+template <class M, class Tag> constexpr understudy::detail::member_route mail_route() {
+  if constexpr (member_tag_of<Tag, M>) {
+    return mail_member(type_list<Tag>{});
+  } else if constexpr (combined_machine<M>) {
+    static_assert(std::same_as<Tag, void>, "the tag must name a member of the combined machine");
+    return mail_member(typename M::combined_tags{});
+  } else {
+    static_assert(std::derived_from<M, mailboxes>,
+                  "the bench needs `mailboxes`, or a combined machine with such a member");
+    return std::nullopt;
+  }
+}
+
+} // namespace understudy::structures::detail
+
+namespace understudy::testing {
+
+/// Runs the real handlers, host and state machine in the caller's thread. `M` is `mailboxes`, or a
+/// combined machine. `Boxes` is the tag of its `mailboxes`, by default the first such member.
+///
+/// Each call returns when all further work waits for a later time. Only `advance` and `request`
+/// move the time. After an exception of `M`, or beyond `steps_max`, all calls fail with that
+/// reason.
+template <state_machine M = structures::mailboxes, class Boxes = void> class actor_bench {
+  static_assert(!UNDERSTUDY_CAF_EVENTS || understudy::detail::never<M>,
+                "the bench needs CAF 0.17 to 1.1");
+
+public:
+  /// `first` is the state machine with which nodes start.
+  explicit actor_bench(const bench_options& options = {}, M first = {})
+      : bench_{structures::detail::make_bench(make_port(std::move(first)), boxes_route, options)} {}
+  actor_bench(const actor_bench&) = delete;
+  actor_bench& operator=(const actor_bench&) = delete;
+
+  /// Takes the arguments of `spawn_host`. A further call replaces the host, as an update does.
+  [[nodiscard]] expected<void> host(std::vector<structures::hosted_kind> kinds,
+                                    const structures::host_options& options = {}) {
+    return bench_->host(std::move(kinds), options);
+  }
+
+  // -- time ---------------------------------------------------------------------------------------
+
+  /// Moves log time and the clock of CAF. Each timer, pause and timeout ends at its exact time.
+  expected<void> advance(interval length) { return bench_->advance(length); }
+
+  [[nodiscard]] log_time now() const { return bench_->now(); }
+
+  // -- names --------------------------------------------------------------------------------------
+
+  /// Returns the reply. Advances the time until it arrives, by at most `bench_options::timeout`.
+  template <structures::actor_kind K, structures::message_of<K> Message>
+  [[nodiscard]] expected<structures::mail::reply_of<Message>> request(std::string_view name,
+                                                                      const Message& what) {
+    return structures::detail::read_answer<structures::mail::reply_of<Message>>(
+        bench_->send(structures::detail::try_letter<K>(name, what), true));
+  }
+
+  /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
+  template <structures::actor_kind K, structures::message_of<K> Message>
+  [[nodiscard]] expected<void> send(std::string_view name, const Message& what,
+                                    interval delay = {}) {
+    return structures::detail::read_answer<void>(
+        bench_->send(structures::detail::try_letter<K>(name, what, delay), false));
+  }
+
+  /// Returns the stored state, or the initial state of a new name.
+  template <structures::actor_kind K> [[nodiscard]] expected<K> state(std::string_view name) {
+    namespace mail = structures::mail;
+    const auto got = ask_boxes(mail::read_states{{mail::address_of<K>(name)}});
+    return got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()};
+  }
+
+  /// Returns the timers of a name, and the number of its waiting messages.
+  template <structures::actor_kind K>
+  [[nodiscard]] expected<structures::mail::describe_name::reply> describe(std::string_view name) {
+    return ask_boxes(structures::mail::describe_name{std::string{K::kind_name}, std::string{name}});
+  }
+
+  /// Returns all messages that are set aside, with their reasons.
+  [[nodiscard]] expected<std::vector<structures::mail::list_aside::item>> aside() {
+    return bench_->aside();
+  }
+
+  /// Returns the lines that a host would log, such as failed attempts and errors without a caller.
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return bench_->warnings(); }
+
+  // -- the state machine --------------------------------------------------------------------------
+
+  /// Applies a command. `to_member` addresses a member of a combined machine.
+  template <command_of<M> C> [[nodiscard]] expected<typename C::reply> submit(const C& what) {
+    return call<typename C::reply>({}, understudy::detail::command_request<M>(what), true);
+  }
+
+  template <query_of<M> Q> [[nodiscard]] expected<typename Q::reply> query(const Q& what) {
+    return call<typename Q::reply>({}, understudy::detail::query_request<M>(what, {}), false);
+  }
+
+  // -- handles, which must not outlive the bench --------------------------------------------------
+
+  /// Returns the system for mocks. They must not be detached or blocking, and end with the bench.
+  [[nodiscard]] caf::actor_system& system() { return bench_->system(); }
+
+  /// Takes the place of `node.actor()`.
+  [[nodiscard]] machine_actor<M> actor() { return front<M>({}); }
+
+  /// Takes the place of `node.member<Tag>().actor()`.
+  template <member_tag_of<M> Tag> [[nodiscard]] machine_actor<typename Tag::machine> actor() {
+    return front<typename Tag::machine>(Tag::number);
+  }
+
+  /// Takes the place of `named_client::actor`. Unlike all other calls, a handler may make this one.
+  template <structures::actor_kind K>
+  [[nodiscard]] structures::named_actor<K> actor(std::string_view name) {
+    return caf::actor_cast<structures::named_actor<K>>(
+        bench_->name_front(name, structures::detail::kind_interface<K>::encode));
+  }
+
+private:
+  using route = understudy::detail::member_route;
+  static constexpr route boxes_route = structures::detail::mail_route<M, Boxes>();
+
+  template <class Reply>
+  [[nodiscard]] expected<Reply> call(route to, expected<request_body> what, bool changes_data) {
+    return understudy::detail::read_result<Reply, Reply>(bench_->call(to, std::move(what)),
+                                                         changes_data);
+  }
+
+  template <class Q> [[nodiscard]] expected<typename Q::reply> ask_boxes(const Q& what) {
+    return call<typename Q::reply>(
+        boxes_route, understudy::detail::query_request<structures::mailboxes>(what, {}), false);
+  }
+
+  template <class Machine> [[nodiscard]] machine_actor<Machine> front(route to) {
+    return caf::actor_cast<machine_actor<Machine>>(
+        bench_->machine_front(to, understudy::detail::read_request<Machine>));
+  }
+
+  std::shared_ptr<structures::detail::untyped_bench> bench_;
+};
+
+} // namespace understudy::testing
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/named/bench/bench_engine.hpp>
+#endif

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the log, the host, the sender and the actors of a test bench in turns, and moves their
+/// time.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/named/bench.hpp>
+#include <understudy/named/bench/bench_front.hpp>
+#include <understudy/named/bench/bench_host.hpp>
+#include <understudy/named/bench/bench_system.hpp>
+#include <understudy/named/named_host_engine.hpp>
+#include <understudy/structures/mailboxes/sender.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#if !UNDERSTUDY_CAF_EVENTS
+
+namespace understudy::structures::detail {
+
+class running_bench final : public untyped_bench,
+                            public std::enable_shared_from_this<running_bench> {
+public:
+  running_bench(std::unique_ptr<machine_port> machine, member_route boxes,
+                const testing::bench_options& options)
+      : log_{std::move(machine)}, context_{actors_.get(), {log_, boxes}, options} {}
+
+  caf::actor_system& system() override { return actors_.get(); }
+  [[nodiscard]] log_time now() const override { return log_.now(); }
+  [[nodiscard]] const std::vector<std::string>& warnings() const override {
+    return context_.warnings;
+  }
+
+  expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) override {
+    auto terms = terms_for(kinds, options);
+    if (!terms)
+      return tl::unexpected{std::move(terms.error())};
+    const auto token = submit(mail::join{{holder_.value + 1}, duration_max, kinds.front().version});
+    if (!token)
+      return tl::unexpected{token.error()};
+    submit(mail::leave{{holder_.value++}});
+    host_.emplace(context_, std::move(kinds), *token, std::move(*terms));
+    return settle();
+  }
+
+  expected<void> advance(interval length) override {
+    if (auto bad = check_duration("the time to advance", length))
+      return fail(errc::invalid_option, std::move(*bad));
+    const auto end = actors_.now() + length;
+    while (settle() && actors_.now() < end)
+      move_time(end);
+    return log_.health();
+  }
+
+  expected<reply> call(member_route to, expected<request_body> what) override {
+    settle();
+    auto result = bench_target{log_, to}.run(std::move(what));
+    return settle() ? result : tl::unexpected{log_.health().error()};
+  }
+
+  expected<bytes> send(expected<mail::letter> what, bool wants_answer) override {
+    if (!host_ && wants_answer)
+      return fail(errc::rejected, "the bench has no kinds: call `host` first");
+    const auto result = std::make_shared<std::optional<expected<bytes>>>();
+    begin_send(std::move(what), wants_answer,
+               [result](expected<bytes> got) { *result = std::move(got); });
+    while (settle() && !*result)
+      move_time(instant::max());
+    return log_.health() ? **result : tl::unexpected{log_.health().error()};
+  }
+
+  expected<std::vector<mail::list_aside::item>> aside() override {
+    std::vector<mail::list_aside::item> all;
+    for (mail::list_aside next;; next.after = all.back().id) {
+      const auto page = call(context_.boxes.route, query{encode_query<mailboxes>(next)})
+                            .map(&reply::body)
+                            .and_then(decode_reply<mail::list_aside>);
+      if (!page)
+        return tl::unexpected{page.error()};
+      if (page->items.empty())
+        return all;
+      all.insert(all.end(), page->items.begin(), page->items.end());
+    }
+  }
+
+  any_actor machine_front(member_route to, understudy::detail::request_reader read) override {
+    return spawn_front([this, to, read](caf::mailbox_element& message, caf::response_promise done) {
+      if (understudy::detail::member_request asked; read(message, asked))
+        asked.deliver(done, bench_target{log_, to}.run(std::move(asked.what)));
+      else
+        done.deliver(as_caf_error({errc::rejected, "the bench takes only commands and queries"}));
+    });
+  }
+
+  any_actor name_front(std::string_view name, message_encoder encode) override {
+    return spawn_front([this, to = std::string{name}, encode](caf::mailbox_element& message,
+                                                              caf::response_promise done) {
+      auto asked = encode(message, to);
+      begin_send(std::move(asked.what), done.pending(),
+                 [done, decode = asked.decode](const expected<bytes>& got) mutable {
+                   auto result = decode ? decode(got)
+                                        : got.map([](const bytes&) { return caf::make_message(); });
+                   if (!result)
+                     done.deliver(as_caf_error(result.error()));
+                   else if (decode || !done.async())
+                     done.deliver(std::move(*result));
+                 });
+    });
+  }
+
+private:
+  expected<fencing_token> submit(const auto& for_lease) {
+    return context_.boxes.run(command{.body = encode_command<mailboxes>(for_lease)})
+        .map(&reply::body)
+        .and_then(decode_reply_as<fencing_token>);
+  }
+
+  void begin_send(expected<mail::letter> what, bool wants_answer, mail::sender::taker then) {
+    if (!what)
+      return then(tl::unexpected{std::move(what.error())});
+    sender_.add(std::move(*what), wants_answer,
+                end_of_wait(actors_.now(), context_.options.timeout), std::move(then));
+  }
+
+  /// The actor ignores the messages that it gets while the bench is destroyed.
+  [[nodiscard]] any_actor spawn_front(bench_front::taker take) {
+    const bench_front::taker guarded
+        = [bench = weak_from_this(), take = std::move(take)](auto& message, auto done) {
+            if (!bench.expired())
+              take(message, std::move(done));
+          };
+    return forget_type(actors_.get().spawn<bench_front>(guarded));
+  }
+
+  /// Runs until all further work waits for a later time.
+  const expected<void>& settle() {
+    const auto limit = context_.options.steps_max;
+    for (std::uint64_t steps = 1; log_.health() && run_once(); ++steps)
+      if (steps > limit)
+        log_.stop(
+            {errc::overloaded, "the actors are still busy after " + std::to_string(limit)
+                                   + " steps without a delay: end their loop, or raise steps_max"});
+    return log_.health();
+  }
+
+  bool run_once() {
+    const auto now = actors_.now();
+    sender_wake_ = sender_.step(now);
+    return log_.tick() || calls_.complete_call(now) || (host_ && host_->run_once(now))
+           || actors_.run_once();
+  }
+
+  /// Moves all clocks to the next event, or to `end` if that is earlier.
+  void move_time(instant end) {
+    const auto now = actors_.now();
+    if (now >= renewal_) {
+      submit(mail::renew{holder_, duration_max});
+      renewal_ = now + duration_max / 2;
+    }
+    interval length = std::min({end, renewal_, sender_wake_, actors_.wake_time(),
+                                host_ ? host_->wake_time() : end})
+                      - now;
+    if (const auto due = log_.due())
+      length = std::min(length, *due - log_.now());
+    log_.advance(length);
+    actors_.advance(length);
+  }
+
+  bench_system actors_; // outlives all handles
+  bench_log log_;
+  bench_context context_;
+  bench_driver<mail::call_driver> calls_{context_.boxes};
+  mail::sender sender_{calls_, holder_id{1}};
+  instant sender_wake_ = instant::max();
+  std::optional<bench_host> host_;
+  holder_id holder_ = {}; ///< of the host's lease
+  instant renewal_ = actors_.now() + duration_max / 2;
+};
+
+UNDERSTUDY_SEAM std::shared_ptr<untyped_bench> make_bench(std::unique_ptr<machine_port> machine,
+                                                          understudy::detail::member_route boxes,
+                                                          const testing::bench_options& options) {
+  return std::make_shared<running_bench>(std::move(machine), boxes, options);
+}
+
+} // namespace understudy::structures::detail
+
+#endif

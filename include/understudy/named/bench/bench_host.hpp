@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs a `mail::host` on a test bench, and kills its actors as `bench_options` demands.
+///
+/// The host itself restarts them, as it does after any other end of an actor.
+
+#include <understudy/named/actor_activation.hpp>
+#include <understudy/named/bench/bench_driver.hpp>
+#include <understudy/named/bench/bench_options.hpp>
+#include <understudy/named/named_host.hpp>
+#include <understudy/structures/mailboxes/host.hpp>
+
+#include <algorithm>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// The data that all hosts of a bench share.
+struct bench_context {
+  caf::actor_system& system;
+  bench_target boxes;
+  testing::bench_options options;
+  std::vector<std::string> warnings = {};
+  std::uint64_t failovers = 0; ///< raises the tokens that handlers see
+};
+
+class bench_host final : public bench_driver<mail::host_driver> {
+public:
+  bench_host(bench_context& context, std::vector<hosted_kind> kinds, fencing_token token,
+             mail::host_terms terms)
+      : bench_driver{context.boxes}, context_{context}, kinds_{std::move(kinds)},
+        lease_{token, std::make_shared<std::atomic<instant>>(instant::max())},
+        host_{*this, token, std::move(terms)} {}
+
+  [[nodiscard]] instant wake_time() const { return wake_; }
+
+  /// Gives the host one reply or one report. Returns false if it has nothing to do.
+  bool run_once(instant now) {
+    now_ = now;
+    wake_ = host_.step(now);
+    if (reports_->empty())
+      return complete_call(now);
+    reports_->front()();
+    reports_->pop_front();
+    return true;
+  }
+
+private:
+  using report_queue = std::deque<std::function<void()>>;
+
+  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
+    const auto tell = [to = std::weak_ptr{reports_}](std::function<void()> task) {
+      if (const auto reports = to.lock()) // an actor can outlive its host
+        reports->push_back(std::move(task));
+    };
+    const std::shared_ptr<host_link> link{
+        new host_link{what.name, {what.token.value + context_.failovers}, lease_, {}, {}, {}}};
+    link->refuses_narrowing = true;
+    link->report = [this, tell, own = std::weak_ptr{link},
+                    number = what.number](const mail::timed_result& ended) {
+      tell([this, by = own.lock(), number, ended] { on_result(*by, number, ended); });
+    };
+    link->report_return
+        = [this, tell](const mail::attempt& of) { tell([this, of] { host_.on_returned(of); }); };
+    const auto known = std::ranges::find(kinds_, mail::kind_in(what.name), &hosted_kind::name);
+    const auto actor
+        = context_.system.spawn<serving_actor>(link, known->start, what.state, what.version);
+    actor->attach_functor(
+        [this, tell, to = what.name, number = what.number](const caf::error& why) {
+          tell([=, this] { host_.on_ended(to, number, reason_of(why), now_); });
+        });
+    return std::make_unique<actor_activation>(actor, actors_);
+  }
+
+  void on_result(host_link& by, generation actor, const mail::timed_result& what) {
+    const bool fails_over = context_.options.runs_twice && repeated_.erase(what.of.turn) == 0;
+    if (fails_over) {
+      repeated_.insert(what.of.turn);
+      ++context_.failovers;
+      by.steps = 0; // the host repeats a message that has not begun, and counts no attempt
+    } else {
+      host_.on_handled(actor, what, now_);
+    }
+    if (fails_over || context_.options.restarts)
+      host_.on_ended(by.name, actor, "the bench restarts it", now_);
+  }
+
+  void warn(const std::string& text) override { context_.warnings.push_back(text); }
+  void count_error(const mail::address&) override {} // the host also warns of it
+  void on_unfit(errc) override {}                    // `bench_log::health` has the reason
+
+  bench_context& context_;
+  std::vector<hosted_kind> kinds_;
+  singleton_lease lease_;
+  std::shared_ptr<report_queue> reports_ = std::make_shared<report_queue>();
+  std::set<mail::turn_number> repeated_; ///< the attempts that are in their second run
+  std::atomic<std::size_t> actors_ = 0;
+  instant now_ = {};
+  instant wake_ = instant::max();
+  mail::host host_;
+};
+
+} // namespace understudy::structures::detail

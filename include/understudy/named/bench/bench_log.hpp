@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Takes the place of the cluster on a test bench: one state machine, whose entries commit at once.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/request_body.hpp>
+#include <understudy/core/settings.hpp>
+#include <understudy/replica/thrown_by.hpp>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+
+namespace understudy::structures::detail {
+
+class bench_log {
+public:
+  /// Uses the newest version of `machine`, as a new cluster does.
+  explicit bench_log(std::unique_ptr<machine_port> machine) : machine_{std::move(machine)} {
+    if (const auto version = machine_->kind().version; version > 1)
+      guard([&] { machine_->use_version(version); });
+  }
+
+  [[nodiscard]] log_index index() const { return at_.index; }
+  [[nodiscard]] log_time now() const { return at_.stamp; }
+  [[nodiscard]] std::optional<log_time> due() const { return due_; }
+
+  /// Returns the reason for which all requests fail, if there is one.
+  [[nodiscard]] const expected<void>& health() const { return health_; }
+  void stop(failure why) { health_ = tl::unexpected{std::move(why)}; }
+
+  void advance(interval length) { at_.stamp = at_.stamp + length; }
+
+  /// Applies a tick if a deadline is due. Returns false otherwise.
+  bool tick() {
+    if (!due_ || *due_ > now())
+      return false;
+    guard([&] { static_cast<void>(machine_->expire({++at_.index, at_.term, at_.stamp})); });
+    return true;
+  }
+
+  /// Applies a command, or answers a query.
+  [[nodiscard]] expected<reply> run(const expected<request_body>& what) {
+    if (!what)
+      return tl::unexpected{what.error()};
+    expected<bytes> result;
+    guard([&] {
+      const auto* asked = std::get_if<query>(&*what);
+      result = asked ? machine_->answer(asked->body, {at_.index, at_.stamp})
+                     : apply(std::get<command>(*what).body);
+    });
+    if (!health_ || !result)
+      return tl::unexpected{health_ ? result.error() : health_.error()};
+    return reply{std::move(*result), at_.index};
+  }
+
+private:
+  [[nodiscard]] expected<bytes> apply(const bytes& body) {
+    if (const auto limit = settings{}.command_bytes_max; body.size() > limit)
+      return fail(errc::too_large, "the command has " + std::to_string(body.size())
+                                       + " bytes, but command_bytes_max is "
+                                       + std::to_string(limit));
+    if (auto checked = machine_->kind().check(body); !checked)
+      return tl::unexpected{std::move(checked.error())};
+    ++at_.index;
+    return machine_->apply(body, at_, nullptr);
+  }
+
+  /// Runs code of the application. An exception stops the log.
+  template <class Step> void guard(Step step) {
+    if (!health_)
+      return;
+    const auto thrown = thrown_by([&] {
+      step();
+      due_ = machine_->due();
+    });
+    if (thrown)
+      stop({errc::machine_stopped, "the state machine threw: " + *thrown});
+  }
+
+  std::unique_ptr<machine_port> machine_;
+  /// Begins after the log time 0, which `mailboxes` takes for "never".
+  applied_at at_{.index = {1}, .term = {1}, .stamp = {std::chrono::seconds{1}}, .session = {1}};
+  std::optional<log_time> due_;
+  expected<void> health_;
+};
+
+} // namespace understudy::structures::detail
