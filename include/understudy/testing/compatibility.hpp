@@ -2,10 +2,11 @@
 #pragma once
 
 /// \file
-/// Checks that a build of a state machine can run beside its earlier releases.
+/// Checks that a build of a state machine and its kinds can run beside its earlier releases.
 ///
 /// \code
 ///   check_compatibility<inventory>("tests/releases", restock{.sku = "nut", .by = 3});
+///   check_compatibility<shop, cart, invoice>("tests/releases"); // with kinds of named actors
 /// \endcode
 ///
 /// The directory has one file for each `machine_version`. A file records the layouts of all types.
@@ -19,6 +20,8 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/testing/releases/forgotten_fields.hpp>
+#include <understudy/testing/releases/kind_lines.hpp>
 #include <understudy/testing/releases/layout.hpp>
 #include <understudy/testing/releases/release_file.hpp>
 #include <understudy/typed_machine.hpp>
@@ -52,6 +55,7 @@ struct build {
   std::unique_ptr<machine_port> blank;
   std::function<release_lines(std::uint32_t version)> layouts;
   std::vector<sample> samples;
+  kinds_build kinds = {};
 };
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
@@ -133,7 +137,40 @@ template <class M> [[nodiscard]] release_lines layouts_of(const M& first, std::u
 template <class R, class M>
 concept request_of = command_of<R, M> || query_of<R, M>;
 
+/// Returns the result of `step`, which runs the application's code, or its exception as an error.
+template <class Step> [[nodiscard]] auto guarded(Step step) {
+  decltype(step()) result;
+  if (const auto thrown = thrown_by([&] { result = step(); }))
+    result = fail(errc::machine_stopped, "the state machine threw: " + *thrown);
+  return result;
+}
+
+/// Ignores the samples that are not requests of `M`. The result refers to `first`.
+template <class M, class... Samples>
+[[nodiscard]] build build_of(const M& first, const Samples&... samples) {
+  build made{
+      make_port(first), [&first](std::uint32_t version) { return layouts_of(first, version); }, {}};
+  [[maybe_unused]] const auto add = [&]<class R>([[maybe_unused]] const R& one) {
+    if constexpr (request_of<R, M>)
+      made.samples.push_back(sample_of<M>(one));
+  };
+  (add(samples), ...);
+  return made;
+}
+
 } // namespace releases
+
+/// Fails with `rejected`, and names each field that `serialize` leaves out without `not_stored`. It
+/// searches the aggregates in the states, requests, messages and replies of `M` and `Kinds`.
+template <state_machine M, structures::actor_kind... Kinds>
+[[nodiscard]] expected<void> check_stored_fields(const M& first = M{}) {
+  return releases::guarded([&] {
+    releases::forgotten_fields found;
+    found.search(first);
+    (found.search(Kinds{}), ...);
+    return found.result();
+  });
+}
 
 /// Compares this build with the files in `directory`. If all agree, writes the file of this build's
 /// version, or adds new queries and samples to it.
@@ -149,15 +186,8 @@ template <state_machine M, releases::request_of<M>... Samples>
 [[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
                                                           const M& first,
                                                           const Samples&... samples) {
-  expected<compatibility> result;
-  const auto layouts = [&](std::uint32_t version) { return releases::layouts_of(first, version); };
-  const auto thrown = thrown_by([&] {
-    const std::vector<releases::sample> encoded{releases::sample_of<M>(samples)...};
-    result = releases::check(directory, {make_port(first), layouts, encoded});
-  });
-  if (thrown)
-    return fail(errc::machine_stopped, "the state machine threw: " + *thrown);
-  return result;
+  return releases::guarded(
+      [&] { return releases::check(directory, releases::build_of(first, samples...)); });
 }
 
 /// Calls `check_compatibility` with a default-constructed state machine.
@@ -165,6 +195,34 @@ template <state_machine M, releases::request_of<M>... Samples>
 [[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
                                                           const Samples&... samples) {
   return check_compatibility(directory, M{}, samples...);
+}
+
+/// Calls `check_stored_fields`, and then checks `M` together with all its kinds of named actors.
+/// A sample may also be a state or a message of a kind. Only its bytes are compared.
+template <state_machine M, structures::actor_kind Kind, structures::actor_kind... Kinds,
+          class... Samples>
+  requires((releases::request_of<Samples, M> || releases::kind_sample<Samples, Kind, Kinds...>)
+           && ...)
+[[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
+                                                          const M& first,
+                                                          const Samples&... samples) {
+  if (const auto stored = check_stored_fields<M, Kind, Kinds...>(first); !stored)
+    return tl::unexpected{stored.error()};
+  return releases::guarded([&] {
+    auto current = releases::build_of(first, samples...);
+    current.kinds = releases::kinds_of<Kind, Kinds...>(samples...);
+    return releases::check(directory, current);
+  });
+}
+
+/// Calls `check_compatibility` for kinds, with a default-constructed state machine.
+template <state_machine M, structures::actor_kind Kind, structures::actor_kind... Kinds,
+          class... Samples>
+  requires((releases::request_of<Samples, M> || releases::kind_sample<Samples, Kind, Kinds...>)
+           && ...)
+[[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
+                                                          const Samples&... samples) {
+  return check_compatibility<M, Kind, Kinds...>(directory, M{}, samples...);
 }
 
 } // namespace understudy::testing

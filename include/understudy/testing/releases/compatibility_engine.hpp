@@ -10,6 +10,7 @@
 #include <understudy/replica/unused_fields.hpp>
 #include <understudy/testing/compatibility.hpp>
 #include <understudy/testing/releases/hex.hpp>
+#include <understudy/testing/releases/kinds_comparison.hpp>
 #include <understudy/testing/releases/release_file.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -80,7 +81,8 @@ public:
   /// Compares the layouts, and replays the samples.
   void check_file(const release_lines& stored) {
     for (const auto& line : stored)
-      if (!is_sample(line) && !line.key.starts_with(switch_prefix)) {
+      if (!is_sample(line) && !line.key.starts_with(switch_prefix)
+          && !line.key.starts_with(kinds_prefix)) {
         const auto* own = find_line(layouts_, line.key);
         compare(line, "the layout", line.value, own ? own->value : "missing");
       }
@@ -216,6 +218,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   if (!versions)
     return tl::unexpected{versions.error()};
   comparison newest{current, known, path_of(known)};
+  kinds_comparison kinds{current.kinds};
   release_lines newest_lines;
   last_snapshots snapshots;
   std::string differences;
@@ -223,6 +226,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
     auto stored = read_release_file(path_of(version));
     if (!stored)
       return tl::unexpected{stored.error()};
+    kinds.check_file(path_of(version), *stored);
     if (version < known) {
       comparison older{current, version, path_of(version)};
       older.check_file(*stored);
@@ -238,13 +242,14 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
     }
   }
   newest.check_switches(snapshots, newest_lines);
-  differences += newest.differences();
+  differences += newest.differences() + kinds.differences();
   if (!differences.empty())
     return fail(errc::version_unsupported,
                 differences
                     + "Undo the change, or raise machine_version and use added_in or since");
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
+  kinds.extend(newest_lines);
   if (newest_lines.size() == before)
     return compatibility{*versions, false};
   return write_release_file(path_of(known), newest_lines).map([&] {

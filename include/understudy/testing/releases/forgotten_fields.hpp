@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Finds the fields that `serialize` leaves out, in all types of a state machine or a kind.
+
+#include <understudy/core/service_name.hpp>
+#include <understudy/core/type_list.hpp>
+#include <understudy/machine_code.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/wire/describe.hpp>
+
+#include <set>
+#include <string>
+#include <type_traits>
+
+namespace understudy::testing::releases {
+
+class forgotten_fields {
+public:
+  /// `whole` is a state machine, or the state of a kind.
+  template <class T> void search([[maybe_unused]] const T& whole) {
+    if constexpr (!state_machine<T>) {
+      search_value(whole);
+      search_requests(typename T::messages{});
+    } else if constexpr (!understudy::detail::is_compiled<T>) { // that has only our own types
+      if constexpr (combined_machine<T>)
+        search_members(whole, typename T::combined_tags{});
+      else if constexpr (!understudy::detail::is_structure<T>) // its requests have all its types
+        search_value(whole);
+      search_requests(typename T::commands{});
+      search_requests(typename understudy::detail::queries_of<T>::type{});
+    }
+  }
+
+  [[nodiscard]] expected<void> result() const {
+    std::string text;
+    for (const auto& line : lines_)
+      text += line + "\n";
+    if (text.empty())
+      return {};
+    return fail(errc::rejected, text + "Pass the field to the archive, or mark it with not_stored");
+  }
+
+private:
+  template <class M, class... Tags> void search_members(const M& machine, type_list<Tags...>) {
+    (search(machine.template member<Tags>()), ...);
+  }
+
+  template <template <class...> class List, class... Rs> void search_requests(List<Rs...>) {
+    ((search_value(Rs{}), search_reply<structures::mail::reply_of<Rs>>()), ...);
+  }
+
+  template <class Reply> void search_reply() {
+    if constexpr (!std::is_void_v<Reply>)
+      search_value(Reply{});
+  }
+
+  template <class T> void search_value(const T& value) {
+    collect(*wire::detail::description_of(value));
+  }
+
+  /// Skips the library's types, which an application cannot change.
+  void collect(const wire::detail::description& of) {
+    for (const auto& field : of.omitted)
+      if (const auto type = understudy::detail::readable_name(*of.type);
+          !type.starts_with("understudy::"))
+        lines_.insert(type + ": serialize leaves out the field `" + field + "`");
+    for (const auto& part : of.parts)
+      collect(part);
+  }
+
+  std::set<std::string> lines_;
+};
+
+} // namespace understudy::testing::releases

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Writes the lines that record kinds of named actors in the files of releases.
+///
+/// Kinds count their own versions. So a key names that version, as in `kinds 2: state of cart`,
+/// and its line may be in any file. A sample has the same bytes in all versions.
+
+#include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/testing/releases/hex.hpp>
+#include <understudy/testing/releases/layout.hpp>
+#include <understudy/testing/releases/release_file.hpp>
+#include <understudy/wire/description.hpp>
+
+#include <algorithm>
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <typeinfo>
+
+namespace understudy::testing::releases {
+
+inline constexpr std::string_view kinds_prefix = "kinds ";
+
+/// The kinds of a build, without their types.
+struct kinds_build {
+  std::uint32_t version = 1;
+  std::function<void(std::uint32_t version, release_lines& to)> add_layouts = {};
+  release_lines samples = {};
+};
+
+/// A name that a key cannot hold appears in hexadecimal.
+[[nodiscard]] inline std::string kind_key(const std::string& group, const std::string& what,
+                                          std::string_view kind) {
+  const bool is_plain
+      = !kind.empty() && single_spaced(kind) == kind && kind.find('=') == std::string_view::npos;
+  return std::string{kinds_prefix} + group + ": " + what + " of "
+         + (is_plain ? std::string{kind} : to_hex(bytes{std::string{kind}}));
+}
+
+/// Adds a line for the state of `K`, and for each message that exists in `version`.
+template <class K, class... Ms>
+void add_kind_layouts(commands<Ms...>, std::uint32_t version, release_lines& to) {
+  if (version < since_of<K>)
+    return;
+  const layout_archive layout{{version, version_of<K>}};
+  const auto group = std::to_string(version);
+  to.push_back({kind_key(group, "state", K::kind_name), layout.describe(K{})});
+  std::size_t place = 0;
+  [[maybe_unused]] const auto add = [&]<class M>(const M& message) {
+    ++place;
+    if (version < since_of<M>)
+      return;
+    auto text = wire::detail::plain_name(typeid(M)) + " " + layout.describe(message);
+    if constexpr (!std::is_void_v<structures::mail::reply_of<M>>)
+      text += " -> " + layout.describe(typename M::reply{});
+    to.push_back({kind_key(group, "message " + std::to_string(place), K::kind_name), text});
+  };
+  (add(Ms{}), ...);
+}
+
+/// A state or a message of one of `Kinds`.
+template <class T, class... Kinds>
+concept kind_sample = ((std::same_as<T, Kinds> || structures::message_of<T, Kinds>) || ...);
+
+/// Adds a line if `sample` is a state or a message of `K`.
+template <class K, class T>
+void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
+  [[maybe_unused]] const auto add = [&to](const std::string& type, const bytes& data) {
+    std::string key;
+    for (std::size_t rank = 1; key.empty() || find_line(to, key); ++rank)
+      key = kind_key("sample", type + " " + std::to_string(rank), K::kind_name);
+    to.push_back({key, to_hex(data)});
+  };
+  if constexpr (std::same_as<T, K>)
+    add("state", structures::mail::encode_state(sample).data);
+  else if constexpr (structures::message_of<T, K>)
+    add(wire::detail::plain_name(typeid(T)), structures::letter_to<K>("", sample).body.data);
+}
+
+template <class... Kinds, class... Samples>
+[[nodiscard]] kinds_build kinds_of(const Samples&... samples) {
+  constexpr auto newest = std::max({version_of<Kinds>...});
+  static_assert(((version_of<Kinds> == newest) && ...), "all kinds need the same machine_version");
+  kinds_build all{newest};
+  all.add_layouts = [](std::uint32_t version, release_lines& to) {
+    (add_kind_layouts<Kinds>(typename Kinds::messages{}, version, to), ...);
+  };
+  [[maybe_unused]] const auto add
+      = [&](const auto& one) { (add_kind_sample<Kinds>(one, all.samples), ...); };
+  (add(samples), ...);
+  return all;
+}
+
+} // namespace understudy::testing::releases

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/testing/compatibility.hpp>
+
+#include <doctest/doctest.h>
+
+#include <support/scratch.hpp>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace kinds_comparison_test {
+
+using namespace understudy;
+using testing::check_compatibility;
+
+enum class edit { none, marked, unmarked, forgotten };
+
+/// The treatment of `booking::note`, which the first release does not store.
+edit edited = edit::none;
+
+struct booking {
+  int cents = 0;
+  std::string note = {};
+  template <class Archive> void serialize(Archive& archive) {
+    archive(cents);
+    if (edited == edit::none)
+      archive(not_stored(note));
+    else if (edited == edit::marked)
+      archive(added_in<2>(note));
+    else if (edited == edit::unmarked)
+      archive(note);
+  }
+};
+
+struct deposit {
+  int cents = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(cents); }
+};
+struct withdraw : deposit {
+  using reply = booking;
+};
+struct lock {
+  static constexpr std::uint32_t since = 2;
+};
+struct ping {
+  using reply = bool;
+};
+
+template <std::uint32_t Version, class... Messages> struct account {
+  static constexpr std::string_view kind_name = "account";
+  static constexpr std::uint32_t machine_version = Version;
+  using messages = commands<Messages...>;
+  std::vector<booking> bookings = {};
+  template <class Archive> void serialize(Archive& archive) { archive(bookings); }
+};
+
+struct branch {
+  static constexpr std::string_view kind_name = "a = b";
+  static constexpr std::uint32_t machine_version = 2;
+  static constexpr std::uint32_t since = 2;
+  using messages = commands<>;
+};
+
+template <std::uint32_t Version = 1> struct bank {
+  static constexpr std::string_view service_name = "bank";
+  static constexpr std::uint32_t machine_version = Version;
+  using commands = understudy::commands<ping>;
+  bool apply(const ping&) { return true; }
+
+  int vault = 0;
+  template <class Archive> void serialize(Archive& archive) {
+    if (edited != edit::forgotten)
+      archive(vault);
+  }
+};
+
+using first = account<1, deposit, withdraw>;
+using second = account<2, deposit, withdraw, lock>;
+
+struct released {
+  test_support::scratch disk;
+  std::string directory = disk.path("releases");
+
+  released() {
+    REQUIRE(check_compatibility<bank<>>(directory)); // a file from before the kinds were checked
+    REQUIRE(check<first>(ping{}, deposit{1}, deposit{2}, first{{booking{3}}}) == "wrote");
+  }
+  ~released() { edited = edit::none; }
+
+  template <class... Kinds> doctest::String check(const auto&... samples) const {
+    const auto result = check_compatibility<bank<>, Kinds...>(directory, samples...);
+    return !result ? result.error().detail.c_str() : result->wrote ? "wrote" : "unchanged";
+  }
+};
+
+TEST_CASE_FIXTURE(released, "kinds are recorded once, in the file of the state machine") {
+  CHECK(read_text_file(directory + "/version-1.txt")
+            .value()
+            .ends_with("sample command ping 1 = 0x00 0x01 0x00000000\n"
+                       "kinds 1: state of account = {[{i32}]}\n"
+                       "kinds 1: message 1 of account = deposit {i32}\n"
+                       "kinds 1: message 2 of account = withdraw {i32} -> {i32}\n"
+                       "kinds sample: deposit 1 of account = 0x0001000000\n"
+                       "kinds sample: deposit 2 of account = 0x0002000000\n"
+                       "kinds sample: state 1 of account = 0x0103000000\n"));
+  CHECK(check<first>(deposit{1}) == "unchanged");
+  CHECK(check<first>(deposit{2}) == doctest::Contains("the encoding was `0x0001000000`"));
+}
+
+TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported") {
+  CHECK(check<account<1, withdraw, deposit>>()
+        == doctest::Contains("version-1.txt:7: kinds 1: message 1 of account: the layout was "
+                             "`deposit {i32}`, and is `withdraw {i32} -> {i32}` in this build"));
+  CHECK(check<account<1, deposit>>() == doctest::Contains("and is `missing` in this build"));
+  CHECK(check<account<2, deposit, withdraw, ping>>()
+        == doctest::Contains("lacks `kinds 1: message 3 of account = ping {} -> bool`"));
+  CHECK_FALSE(check_compatibility<bank<>>(directory));
+}
+
+TEST_CASE_FIXTURE(released, "a field without added_in is reported in a state and in a reply") {
+  edited = edit::unmarked;
+  CHECK(check<second>() == doctest::Contains("was `{[{i32}]}`, and is `{[{i32, string}]}`"));
+  CHECK(check<second>() == doctest::Contains("is `withdraw {i32} -> {i32, string}`"));
+}
+
+TEST_CASE_FIXTURE(released, "kinds and their state machine raise their versions separately") {
+  edited = edit::marked;
+  CHECK(check<second, branch>(second{{booking{3}}}) == "wrote");
+  CHECK(check<second, branch>() == "unchanged");
+  CHECK(check_compatibility<bank<2>, second, branch>(directory).value().wrote);
+  CHECK(read_text_file(directory + "/version-2.txt").value().find("kinds") == std::string::npos);
+  edited = edit::none;
+  CHECK_FALSE(check_compatibility<bank<2>, second, branch>(directory));
+  CHECK(check<first>() == doctest::Contains("the machine_version of the kinds is only 1"));
+}
+
+TEST_CASE_FIXTURE(released, "forgotten fields are named, except in a released form of the call") {
+  edited = edit::forgotten;
+  CHECK(check<first>()
+        == "kinds_comparison_test::bank<1u>: serialize leaves out the field `vault`\n"
+           "kinds_comparison_test::booking: serialize leaves out the field `note`\n"
+           "Pass the field to the archive, or mark it with not_stored");
+  CHECK_FALSE(testing::check_stored_fields<bank<>>());
+  CHECK(check_compatibility<bank<>>(disk.path("without kinds")));
+}
+
+} // namespace kinds_comparison_test
