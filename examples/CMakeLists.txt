@@ -66,6 +66,19 @@ if(TARGET node)
   include(../tools/programs/node/process/allocator.cmake)
 endif()
 
+# A whole service with its test.
+if(TARGET understudy::compiled_service AND TARGET understudy::httplib)
+  add_executable(orders orders/service.cpp)
+  understudy_program(orders understudy_public_code)
+  target_link_libraries(orders PRIVATE understudy::compiled_service understudy::httplib)
+  add_executable(orders_test orders/test.cpp)
+  understudy_program(orders_test understudy_public_code)
+  target_link_libraries(orders_test PRIVATE understudy::compiled_testing)
+  if(UNDERSTUDY_SHARE_CODE) # in the test presets, only the system tests run these
+    set_target_properties(orders orders_test PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+endif()
+
 # Each program in features/ shows one feature, and checks its own results.
 if(UNDERSTUDY_CAF)
   understudy_glob(features . features/*.cpp)

@@ -56,6 +56,13 @@ endforeach()
 list(TRANSFORM lives PREPEND processes.)
 set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free processors
 
+if(TARGET orders)
+  understudy_system_test(example.orders.bench 60
+    orders_test "${PROJECT_SOURCE_DIR}/examples/orders/releases")
+  understudy_system_test(example.orders.kills 120
+    "${tests}/system/orders" $<TARGET_FILE:orders> ${nodectl})
+endif()
+
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)
