@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/named-actors.md.
+// The code of docs/named-actors.md and docs/testing-actors.md.
 
 #include <understudy/named.hpp>
+#include <understudy/named/bench.hpp>
 #include <understudy/service.hpp>
 
 #include <cstdint>
@@ -10,8 +11,7 @@
 #include <string>
 
 using namespace std::chrono_literals;
-using namespace understudy;
-using namespace understudy::structures;
+namespace structures = understudy::structures;
 
 struct cart {
   static constexpr std::string_view kind_name = "cart";
@@ -24,15 +24,15 @@ struct cart {
   struct expire { // has no reply
     template <class Archive> void serialize(Archive&) {}
   };
-  using messages = commands<add, expire>;
+  using messages = understudy::commands<add, expire>;
 
   std::map<std::string, int> items;
   template <class Archive> void serialize(Archive& archive) { archive(items); }
 };
 
-UNDERSTUDY_MESSAGES_OF(shop_messages, mailboxes, cart)
+UNDERSTUDY_MESSAGES_OF(shop_messages, structures::mailboxes, cart)
 
-caf::behavior serve(caf::event_based_actor*, const named<cart>& me) {
+caf::behavior serve(caf::event_based_actor*, const structures::named<cart>& me) {
   const auto on_add = [me](const cart::add& what) {
     me.set_timer("idle", cart::expire{}, 24h);
     return ++me.state().items[what.article];
@@ -40,29 +40,16 @@ caf::behavior serve(caf::event_based_actor*, const named<cart>& me) {
   return me.behavior(on_add, [me](cart::expire) { me.erase(); });
 }
 
-void visitor(caf::event_based_actor* self, const named_client& names) {
+void visitor(caf::event_based_actor* self, const structures::named_client& names) {
   self->request(names.actor<cart>("42"), 2min, cart::add{"tea"})
       .then([](int count) { std::cout << count << " in the cart\n"; },
-            [](const caf::error& why) { std::cerr << as_failure(why) << '\n'; });
+            [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
 }
 
-void start(service<mailboxes>& here) {
-  here.keep(spawn_host(here.system(), here.node(), {kind<cart>(serve)}).value());
-  here.spawn(visitor, named_client{here.system(), here.node()});
-}
-
-void revive_page(const caller<mailboxes>& boxes) {
-  const auto page = boxes.query(mailboxes::list_aside{}).get().value();
-  for (const auto& one : page.items) {
-    std::cout << one.id << " to " << one.to << ": " << one.reason << '\n';
-    boxes.submit(mailboxes::revive{one.id}).get().value();
-  }
-}
-
-void erase_tenant(const caller<mailboxes>& boxes) {
-  mailboxes::erase_names step{.kind = "cart", .name = "acme/", .is_prefix = true};
-  while (const auto rest = boxes.submit(step).get().value().rest)
-    step.from = *rest;
+void start(understudy::service<structures::mailboxes>& here) {
+  const auto carts = structures::kind<cart>(serve);
+  here.keep(structures::spawn_host(here.system(), here.node(), {carts}).value());
+  here.spawn(visitor, structures::named_client{here.system(), here.node()});
 }
 
 struct invoice {
@@ -72,7 +59,7 @@ struct invoice {
     int cents = 0;
     template <class Archive> void serialize(Archive& archive) { archive(cents); }
   };
-  using messages = commands<pay>;
+  using messages = understudy::commands<pay>;
   bool is_paid = false;
   std::uint64_t in_doubt = 0;
   template <class Archive> void serialize(Archive& archive) { archive(is_paid, in_doubt); }
@@ -85,7 +72,7 @@ struct charge {
 
 UNDERSTUDY_MESSAGES_OF(invoice_messages, invoice, charge)
 
-caf::behavior serve_invoice(caf::event_based_actor* self, const named<invoice>& me,
+caf::behavior serve_invoice(caf::event_based_actor* self, const structures::named<invoice>& me,
                             const caf::actor& bank) {
   return me.behavior([=](const invoice::pay& what) {
     auto paid = self->make_response_promise<bool>();
@@ -101,4 +88,13 @@ caf::behavior serve_invoice(caf::event_based_actor* self, const named<invoice>& 
         .then([=](bool done) mutable { paid.deliver(me.state().is_paid = done); }, on_error);
     return paid;
   });
+}
+
+bool an_idle_cart_expires() {
+  understudy::testing::actor_bench bench;
+  if (!bench.host({structures::kind<cart>(serve)}))
+    return false;
+  const auto count = bench.request<cart>("42", cart::add{"tea"});
+  bench.advance(24h);
+  return count == 1 && bench.state<cart>("42").value().items.empty();
 }
