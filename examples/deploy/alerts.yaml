@@ -132,7 +132,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has set aside {{ $value }} messages of named actors. List them, and revive or erase them."
+          summary: "{{ $labels.job }} has set aside {{ $value }} messages of named actors. See nodectl aside, and revive or erase them."
 
       - alert: UnderstudyNoHost
         expr: >-

@@ -338,7 +338,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: understudy}
             exp_annotations:
-              summary: understudy has set aside 2 messages of named actors. List them, and revive or erase them.
+              summary: understudy has set aside 2 messages of named actors. See nodectl aside, and revive or erase them.
 
   - name: waiting messages fire without a host, and when they are old
     interval: 1m

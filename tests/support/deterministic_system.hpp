@@ -5,12 +5,7 @@
 /// A CAF system whose threads and clock belong to the test.
 
 #include <understudy/api/config.hpp>
-
-#if UNDERSTUDY_CAF_1
-#include <support/manual_scheduler.hpp>
-#else
-#include <caf/scheduler/test_coordinator.hpp>
-#endif
+#include <understudy/named/bench/manual_scheduler.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -21,11 +16,7 @@ namespace test_support {
 /// blocking actors. A test ends its actors before it ends.
 class deterministic_system {
 public:
-#if UNDERSTUDY_CAF_1
-  deterministic_system() : system{config_, manual_scheduler::install, nullptr} {}
-#else
-  deterministic_system() : system{prepared(config_)} {}
-#endif
+  deterministic_system() : system{understudy::detail::manual_system(config_)} {}
 
   /// Runs until no actor has anything to do. Returns how many times an actor was run.
   std::size_t run() { return scheduler().run(); }
@@ -54,18 +45,8 @@ public:
 private:
   understudy::config config_;
 
-#if UNDERSTUDY_CAF_1
+  using manual_scheduler = understudy::detail::manual_scheduler;
   manual_scheduler& scheduler() { return dynamic_cast<manual_scheduler&>(system.scheduler()); }
-#else
-  static understudy::config& prepared(understudy::config& config) {
-    config.set("scheduler.policy", caf::atom("testing"));
-    return config;
-  }
-
-  caf::scheduler::test_coordinator& scheduler() {
-    return dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
-  }
-#endif
 
 public:
   caf::actor_system system;
