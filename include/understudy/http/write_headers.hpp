@@ -50,6 +50,8 @@ inline constexpr std::array unsupported_headers{
   const auto is_this = [name](std::string_view other) { return same_header(name, other); };
   if (of.path.starts_with("/kv/") && (is_this("If-Match") || is_this("If-None-Match")))
     return {};
+  if (of.path.starts_with("/actors/") && is_this("Idempotency-Key"))
+    return "is not supported for a message; put the key into the message";
   for (const auto& row : unsupported_headers)
     if (is_this(row.name))
       return "is not supported for this write; " + std::string{row.fix};

@@ -110,10 +110,13 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
             return message;
           });
     }
-  const auto hint = hint_at(name, known);
+  auto hint = hint_at(name, known);
+  for (const auto& one : known)
+    if (hint.empty() && one.substr(one.find_last_of("./") + 1) == name)
+      hint = "; did you mean " + one + '?';
   return fail(errc::invalid_option,
               "the service describes no request '" + std::string{name.substr(0, 80)} + "'"
-                  + (hint.empty() ? "; its own types need admin.api = describe<...>()" : hint));
+                  + (hint.empty() ? "; nodectl api lists those of admin.api" : hint));
 }
 
 UNDERSTUDY_SEAM expected<std::vector<catalog_entry>>

@@ -106,7 +106,7 @@ private:
     const auto range = " from " + integer_text(smallest_of(type), unit) + " to "
                        + integer_text(largest_of(type), unit);
     if (type.unit)
-      return "seconds in steps of " + integer_text(1, unit) + range;
+      return "a number of seconds, in steps of " + integer_text(1, unit) + range;
     return names.empty() ? "an integer" + range : names;
   }
 

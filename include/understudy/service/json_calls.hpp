@@ -143,6 +143,8 @@ private:
     [[nodiscard]] http_answer refusal(failure why) const {
       if (why.code == errc::version_not_in_use && !newest_field.empty())
         why.detail = "'" + newest_field + "' is an added field: " + why.detail;
+      if (why.detail.ends_with("submit raise_version")) // a stored reply cannot change its text
+        why.detail += " with nodectl raise-kinds";
       return error_answer(why, is_retry);
     }
   };

@@ -136,7 +136,7 @@ private:
       return error_answer("not_ready", now.application_problem, is_retry);
     return error_answer("no_such_route",
                         !offered_.empty()
-                            ? "the service does not offer this path; GET / lists its requests"
+                            ? "the service does not offer this path; GET / lists the offers"
                         : handlers.empty() ? "this port has only GET /livez, /readyz and /metrics"
                                            : "the service has no route with this path",
                         is_retry);

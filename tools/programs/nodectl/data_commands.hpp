@@ -58,9 +58,18 @@ private:
   // -- any request --------------------------------------------------------------------------------
 
   void list_requests() {
+    if (!describes(data_.request))
+      service_.refuse("the service describes no request that begins with '" + data_.request + "'",
+                      exit_code::unmet);
     for (const auto& one : service_.requests())
       if (one["name"].text.starts_with(data_.request))
         print(one, request_text(one));
+  }
+
+  [[nodiscard]] bool describes(const std::string& prefix) {
+    return std::ranges::any_of(service_.requests(), [&](const json_tree& one) {
+      return one["name"].text.starts_with(prefix);
+    });
   }
 
   void call() {
@@ -103,6 +112,9 @@ private:
     std::vector<std::vector<std::string>> rows{{"ACTOR", "STATE", "WAITING", "OLDEST", "RETRIES"}};
     const auto add_row = [&](const json_tree& one) { add(one, name_row(one), rows); };
     data_.only_stuck ? each_oldest(add_row) : each_name(add_row);
+    if (rows.size() == 1 && !told_.keys.as_json && !data_.kind.empty()
+        && !describes(data_.kind + '/'))
+      err_ << "nodectl: the service describes no kind '" << printable(data_.kind) << "'\n";
     out_ << (told_.keys.as_json ? "" : table(rows));
   }
 
@@ -131,6 +143,9 @@ private:
   void show_actor() {
     const auto actor = service_.ask_mailboxes({"GET", actor_path()});
     print(actor, actor_text(actor));
+    if (actor["has_state"].text != "true" && actor["waiting"].text == "0"
+        && actor["delayed"].text == "0" && actor["set_aside"].text == "0")
+      service_.refuse(escaped(address()) + " has no state and no message", exit_code::unmet);
   }
 
   void erase_actors() {
@@ -176,15 +191,22 @@ private:
   }
 
   void each_aside(const item_taker& use) {
+    bool has_match = false;
     for (std::string after; out_;) {
       const auto page = service_.ask_mailboxes({"GET", "/admin/data/aside", {{"after", after}}});
       if (page["items"].items.empty())
-        return;
+        break;
       for (const auto& one : page["items"].items)
-        if (one.bytes_in("to").starts_with(address()))
+        if (one.bytes_in("to").starts_with(address())) {
+          has_match = true;
           use(one);
+        }
       after = page["items"].items.back()["id"].text;
     }
+    if (data_.prefix && !has_match)
+      service_.refuse("no message is set aside for a KIND/NAME that begins with "
+                          + escaped(address()),
+                      exit_code::unmet);
   }
 
   /// Revives or erases. It lists all ids first, so a message that fails again stays aside.

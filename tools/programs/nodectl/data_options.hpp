@@ -65,7 +65,7 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
   for (auto* command : {send, actors, actor, erase})
     command->add_option("KIND", o.kind, "the kind of the actors")->required(command != actors);
   for (auto* command : {send, actor, erase})
-    add_text(command, "NAME", o.name, "the name of the actor")->required(command != erase);
+    add_text(command, "NAME", o.name, "the name of the actor")->required(command == send);
   send->add_option("MESSAGE", o.request, "the type of the message")->required();
   for (auto* command : {call, send})
     command->add_option("FIELD", o.words,
@@ -99,9 +99,20 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
 /// Replaces the escapes in the arguments, and adds a complaint for each invalid argument.
 inline void read_data_arguments(std::string_view command, data_options& o, bool is_escaped,
                                 std::vector<std::string>& found) {
+  // nodectl prints KIND/NAME and KIND/MESSAGE, so it also takes both.
+  if (const auto slash = o.kind.find('/'); slash != std::string::npos && !o.name && !o.prefix) {
+    (command == "actors" ? o.prefix : o.name) = o.kind.substr(slash + 1);
+    o.kind.erase(slash);
+  }
+  if (command == "send" && o.request.starts_with(o.kind + '/'))
+    o.request.erase(0, o.kind.size() + 1);
   for (auto* text : {&o.name, &o.prefix})
     if (is_escaped && *text)
       unescape(**text, found);
+  if ((o.kind + (command == "send" ? o.request : "")).find('/') != std::string::npos)
+    found.emplace_back("KIND and MESSAGE must have no slash");
+  if (command == "actor" && !o.name)
+    found.emplace_back("NAME is missing");
   if (command == "erase-actors" && o.name.has_value() == o.prefix.has_value())
     found.emplace_back("erase-actors needs either NAME or --prefix");
   // An unset variable in a script must not erase a whole kind, or all kinds.

@@ -73,6 +73,10 @@ namespace nodectl {
             + " retries";
   for (const auto& one : actor["messages"].items)
     text += "\nmessage  " + printable(one["id"].text) + ' ' + message_text(one);
+  if (actor["set_aside"].text != "0")
+    text += "\naside    " + actor["set_aside"].dump() + ": see nodectl aside";
+  if (actor["delayed"].text != "0")
+    text += "\ndelayed  " + actor["delayed"].dump() + ", including timers";
   for (const auto& one : actor["timers"].items)
     text += "\ntimer    " + escaped(one.bytes_in("key")) + " in " + seconds_in(one, "left");
   return text + '\n';

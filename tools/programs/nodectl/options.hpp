@@ -101,7 +101,7 @@ EXIT STATUS
   2   The options are invalid. No request was sent.
   3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
       except for call and send.
-  4   The key, or the thing to erase or revive, does not exist. Or --if-revision does not hold.
+  4   The key, actor or message does not exist, or --if-revision does not hold.
 
 docs/operating.md is the complete manual.
 )";

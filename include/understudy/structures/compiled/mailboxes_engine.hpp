@@ -193,8 +193,11 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const appli
   if (all_.slots.hosts().empty())
     refuse("no host runs that knows version " + std::to_string(c.version) + " of the kinds");
   for (const auto& [id, host] : all_.slots.hosts())
-    if (host.version < c.version)
-      refuse("a host knows only version " + std::to_string(host.version) + " of the kinds");
+    if (host.version < c.version) {
+      const auto label = all_.takeovers.of(id).origin.label; // always empty in version 1
+      refuse("a host knows only version " + std::to_string(host.version) + " of the kinds"
+             + (label.empty() ? "" : ": " + label));
+    }
   all_.version = std::max(all_.version, c.version);
   return query(get_usage{});
 }

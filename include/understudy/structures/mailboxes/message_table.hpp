@@ -72,6 +72,16 @@ public:
       ++next;
   }
 
+  /// Returns how many messages of a name are delayed and set aside, up to `most` in all.
+  [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> count_held(const address& name,
+                                                                   std::size_t most) const {
+    std::pair<std::uint64_t, std::uint64_t> counts;
+    for (auto next = outside_.lower_bound({name, {}});
+         most > 0 && next != outside_.end() && next->first.first == name; ++next, --most)
+      ++(next->second ? counts.first : counts.second);
+    return counts;
+  }
+
   [[nodiscard]] turn_number newest_turn() const { return {numbers_.last()}; }
   [[nodiscard]] std::uint64_t waiting() const { return first_.size() + later_.size(); }
   [[nodiscard]] std::uint64_t delayed() const { return delayed_.size(); }

@@ -78,9 +78,12 @@ struct describe_name {
     std::vector<timer> timers = {};
     std::optional<payload> state = {};
     std::vector<message> messages = {}; ///< the first of its mailbox, as many as fit a batch
+    std::uint64_t delayed = 0;          ///< including timers
+    std::uint64_t set_aside = 0;        ///< both counts stop at a sum of 100,000
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<name_summary&>(*this), CEREAL_NVP(host), CEREAL_NVP(host_name),
-              CEREAL_NVP(timers), CEREAL_NVP(state), CEREAL_NVP(messages));
+              CEREAL_NVP(timers), CEREAL_NVP(state), CEREAL_NVP(messages), CEREAL_NVP(delayed),
+              CEREAL_NVP(set_aside));
     }
   };
   std::string kind = {};

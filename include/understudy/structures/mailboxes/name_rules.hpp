@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <tuple>
 
 namespace understudy::structures::detail {
 
@@ -83,6 +84,7 @@ description_of(const mail_store& in, const mail::address& name, log_time now) {
   }
   if (const auto* state = in.states.find_value(name))
     found.state = *state;
+  std::tie(found.delayed, found.set_aside) = in.messages.count_held(name, 100'000);
   mail::batch_space space;
   in.messages.visit_mailbox(name, [&](const mail::stored_message& one) {
     found.messages.push_back({one.id, one.what.body});
