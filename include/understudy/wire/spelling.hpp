@@ -72,10 +72,11 @@ template <class T, std::size_t... I> consteval std::size_t count_fields() {
     return 0;
   else if constexpr (requires { T{any_field{I}..., any_field{count}}; })
     return count_fields<T, I..., count>();
-  else if constexpr (takes_braces<T>(make_index_sequence<count>{}, make_index_sequence<0>{}))
-    return 0;
   else
-    return (takes_braces<T>(make_index_sequence<I>{}, make_index_sequence<count - I - 1>{}) && ...)
+    return !takes_braces<T>(make_index_sequence<count>{}, make_index_sequence<0>{})
+                   && (takes_braces<T>(make_index_sequence<I>{},
+                                       make_index_sequence<count - I - 1>{})
+                       && ...)
                ? count
                : 0;
 }
