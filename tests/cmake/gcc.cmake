@@ -5,7 +5,11 @@ add_custom_target(gcc_tests)
 
 # g++ 12 has miscompiled the containers at a single level of optimization.
 understudy_glob(sources . containers/*_test.cpp)
-foreach(level IN ITEMS O0 Og O1 O2 O3 Os)
+set(levels O0 Og O1 O2 O3 Os)
+if(UNDERSTUDY_LEFT_OUT MATCHES "levels")
+  set(levels O2)
+endif()
+foreach(level IN LISTS levels)
   set(program test_containers_${level})
   add_executable(${program} ${sources})
   set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
