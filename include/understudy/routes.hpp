@@ -33,4 +33,5 @@
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/http/openapi.hpp>
 #include <understudy/http/port_checks.hpp>
+#include <understudy/http/receipt_headers.hpp>
 #include <understudy/http/session_routes.hpp>

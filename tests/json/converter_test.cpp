@@ -179,6 +179,11 @@ struct padded {
   template <class Archive> void serialize(Archive& archive) { archive(text); }
 };
 
+struct wide {
+  std::array<line, 50> lines;
+  template <class Archive> void serialize(Archive& archive) { archive(lines); }
+};
+
 TEST_CASE("depth, values and both results have limits") {
   const auto repeated = [](const std::string& part, int count) {
     std::string text;
@@ -190,6 +195,8 @@ TEST_CASE("depth, values and both results have limits") {
   using many = std::vector<padded>;
   CHECK(refusal_of<many>('[' + repeated("{},", 10'000) + "{}]").ends_with("10000 values"));
   CHECK(refusal_of<many>('[' + repeated("{},", 2'000) + "{}]").ends_with("16777216 bytes"));
+  CHECK(refusal_of<std::vector<wide>>('[' + repeated("{},", 1'000) + "{}]")
+            .ends_with("100000 values"));
   const auto huge = wire::encode(std::string(17 << 20, 'x'));
   CHECK(json_field("v", described<padded>(), huge.view()).error().code == errc::too_large);
 }

@@ -54,13 +54,11 @@ inline constexpr std::array<std::string_view, 4> level_names{"debug", "info", "w
     return std::string{value};
   std::string quoted{"\""};
   while (!value.empty()) {
-    const auto length = utf8_length(value);
-    const auto letter = value.substr(0, length > 0 ? length : 1);
-    const bool is_control = letter < " " || (letter > "~" && letter < "\u00a0");
-    if (letter == "\"" || letter == "\\" || letter == "\n")
+    const char first = value.front();
+    const auto letter = understudy::detail::take_printable(value);
+    if (first == '"' || first == '\\' || first == '\n')
       quoted += '\\';
-    quoted += letter == "\n" ? "n" : length == 0 || is_control ? "?" : letter;
-    value.remove_prefix(letter.size());
+    quoted += first == '\n' ? "n" : letter;
   }
   return quoted + (cut ? "...\"" : "\"");
 }

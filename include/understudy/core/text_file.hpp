@@ -109,17 +109,20 @@ inline void unify_lines(std::string& text) {
          + " is not valid UTF-8; save the file as UTF-8, or convert it with iconv";
 }
 
+/// Removes the first character from `text`, which must not be empty. Returns that character, or `?`
+/// for a control character and for invalid UTF-8, which could disturb a terminal.
+[[nodiscard]] inline std::string_view take_printable(std::string_view& text) {
+  const auto letter = text.substr(0, utf8_length(text));
+  text.remove_prefix(std::max<std::size_t>(letter.size(), 1));
+  return letter < " " || (letter > "~" && letter < "\u00a0") ? "?" : letter;
+}
+
 /// Returns user input in quotes, without control characters and cut after 80 bytes.
 [[nodiscard]] inline std::string in_quotes(std::string_view text) {
   constexpr std::size_t shown_max = 80;
   std::string result{"'"};
-  while (!text.empty() && result.size() <= shown_max) {
-    const auto length = std::max<std::size_t>(utf8_length(text), 1);
-    const auto first = static_cast<unsigned char>(text[0]);
-    const bool is_control = length == 1 ? first < ' ' || first > '~' : text < "\u00a0";
-    result += is_control ? "?" : text.substr(0, length);
-    text.remove_prefix(length);
-  }
+  while (!text.empty() && result.size() <= shown_max)
+    result += take_printable(text);
   return result + (text.empty() ? "'" : "...'");
 }
 

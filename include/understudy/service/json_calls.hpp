@@ -7,9 +7,9 @@
 #include <understudy/http/call_parameters.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/io_loop.hpp>
+#include <understudy/http/receipt_headers.hpp>
 #include <understudy/http/session_routes.hpp>
 #include <understudy/json/catalog.hpp>
-#include <understudy/json/numbers.hpp>
 #include <understudy/service/any_node.hpp>
 
 #include <chrono>
@@ -71,7 +71,10 @@ public:
          limit,
          [to = std::move(to), how,
           reply = std::move(reply)](const expected<understudy::reply>& got) {
-           reply(got ? with_receipt(to.success(got->body), *got, how) : to.refusal(got.error()));
+           if (!got)
+             return reply(to.refusal(got.error()));
+           reply(
+               with_age(with_index(to.success(got->body), got->index), got->age, how.consistency));
          });
   }
 
@@ -148,17 +151,6 @@ private:
       return error_answer(why, is_retry);
     }
   };
-
-  [[nodiscard]] static http_answer with_receipt(http_answer made, const understudy::reply& got,
-                                                const read_options& how) {
-    made.headers.emplace_back("Understudy-Index", std::to_string(got.index.value));
-    if (how.consistency != consistency::linearizable)
-      made.headers.emplace_back(
-          "Understudy-Age", got.age == interval::max()
-                                ? "unknown"
-                                : integer_text(got.age / std::chrono::milliseconds{1}, {1, 1'000}));
-    return made;
-  }
 
   [[nodiscard]] static reply_taker without_reply(done_taker then) {
     return [then = std::move(then)](const expected<understudy::reply>& got) {

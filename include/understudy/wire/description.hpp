@@ -64,8 +64,8 @@ struct description {
 
   const std::type_info* type = nullptr;       ///< of a record, a container or an opaque type
   std::optional<std::uint32_t> class_version; ///< precedes the type's first value in an archive
-  std::vector<std::string>
-      omitted; ///< fields of an aggregate that lack `serialize` and `not_stored`
+  /// The fields of an aggregate that `serialize` neither stores nor passes to `not_stored`.
+  std::vector<std::string> omitted;
   /// Decodes a record or an opaque value with its own functions, and encodes it again. May be null.
   void (*copy)(input_archive&, output_archive&) = nullptr;
 

@@ -9,8 +9,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,13 +19,8 @@ namespace nodectl {
 /// terminal.
 [[nodiscard]] inline std::string printable(std::string_view text) {
   std::string result;
-  while (!text.empty()) {
-    const auto length = understudy::utf8_length(text);
-    const auto letter = text.substr(0, std::max<std::size_t>(length, 1));
-    const bool is_control = letter < " " || (letter > "~" && letter < "\u00a0");
-    result += length == 0 || is_control ? "?" : letter;
-    text.remove_prefix(letter.size());
-  }
+  while (!text.empty())
+    result += understudy::detail::take_printable(text);
   return result;
 }
 

@@ -15,7 +15,6 @@
 #include "watch_stream.hpp"
 
 #include <atomic>
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -24,6 +23,10 @@
 #include <vector>
 
 namespace node_program {
+
+using understudy::web::detail::seconds_text;
+using understudy::web::detail::with_age;
+using understudy::web::detail::with_index;
 
 /// The state that the handlers of one node share.
 struct api_state {
@@ -37,14 +40,6 @@ struct api_state {
   std::shared_ptr<waiting_room> waits = std::make_shared<waiting_room>(store);
   std::atomic<bool> draining = false;
 };
-
-/// Returns a time in seconds, rounded up to milliseconds.
-[[nodiscard]] inline std::string seconds_text(understudy::interval time) {
-  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(time).count();
-  auto text = std::to_string(ms / 1'000) + '.' + std::to_string(1'000 + ms % 1'000).substr(1);
-  text.erase(text.find_last_not_of('0') + 1);
-  return text.ends_with('.') ? text.substr(0, text.size() - 1) : text;
-}
 
 /// Returns an error response with further fields.
 [[nodiscard]] inline http_answer error_with(std::string_view name, std::string detail,
@@ -69,11 +64,6 @@ struct api_state {
   body.append(",\n  \"copies\": ").append(std::to_string(receipt.copies));
   body.append(fields.is_null() ? "\n}\n" : ',' + dump(fields).substr(1));
   return {.status = how == verdict::created ? 201 : 200, .body = std::move(body)};
-}
-
-[[nodiscard]] inline http_answer with_index(http_answer answer, understudy::log_index index) {
-  answer.headers.emplace_back("Understudy-Index", std::to_string(index.value));
-  return answer;
 }
 
 /// A handler reads its parameters and its body, and then calls `write` or `read`. These refuse the
@@ -170,9 +160,7 @@ public:
       return read_failure(got.error());
     auto answer = with_index(or_internal_error([&] { return make(std::move(got->value)); }),
                              got->receipt.index);
-    if (how.consistency != understudy::consistency::linearizable)
-      answer.headers.emplace_back("Understudy-Age", age_text(got->receipt.age));
-    return answer;
+    return with_age(std::move(answer), got->receipt.age, how.consistency);
   }
 
 private:
@@ -182,12 +170,6 @@ private:
       return error_answer(why);
     return error_answer("version_not_in_use", "the leader runs a build without this read; update "
                                               "it, or read with consistency=local");
-  }
-
-  [[nodiscard]] static std::string age_text(understudy::interval age) {
-    return age == understudy::interval::max()
-               ? "unknown"
-               : seconds_text(std::chrono::floor<std::chrono::milliseconds>(age));
   }
 };
 
