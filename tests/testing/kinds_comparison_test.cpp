@@ -6,8 +6,10 @@
 #include <support/scratch.hpp>
 
 #include <cstdint>
+#include <fstream>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 namespace kinds_comparison_test {
@@ -102,6 +104,7 @@ TEST_CASE_FIXTURE(released, "kinds are recorded once, in the file of the state m
                        "kinds 1: state of account = {[{i32}]}\n"
                        "kinds 1: message 1 of account = deposit {i32}\n"
                        "kinds 1: message 2 of account = withdraw {i32} -> {i32}\n"
+                       "kinds sample: initial state of account = 0x00\n"
                        "kinds sample: deposit 1 of account = 0x0001000000\n"
                        "kinds sample: deposit 2 of account = 0x0002000000\n"
                        "kinds sample: state 1 of account = 0x0103000000\n"));
@@ -116,7 +119,54 @@ TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported
   CHECK(check<account<1, deposit>>() == doctest::Contains("and is `missing` in this build"));
   CHECK(check<account<2, deposit, withdraw, ping>>()
         == doctest::Contains("lacks `kinds 1: message 3 of account = ping {} -> bool`"));
-  CHECK_FALSE(check_compatibility<bank<>>(directory));
+  CHECK(check<>() == doctest::Contains("version-1.txt records kinds"));
+}
+
+/// Has the same layout with all arguments.
+template <int Limit, class... Steps> struct ledger {
+  static constexpr std::string_view kind_name = "ledger";
+  struct book {
+    using reply = std::vector<std::variant<Steps...>>;
+    std::variant<Steps...> step = {};
+    template <class Archive> void serialize(Archive& archive) { archive(step); }
+  };
+  using messages = commands<book>;
+  int limit = Limit;
+  edit last = edit::none;
+  template <class Archive> void serialize(Archive& archive) { archive(limit, last); }
+};
+
+struct released_ledger : released {
+  using same = ledger<100, deposit, withdraw>;
+
+  released_ledger() {
+    directory = disk.path("ledger");
+    REQUIRE(check<same>() == "wrote");
+    REQUIRE(check<same>() == "unchanged");
+  }
+};
+
+TEST_CASE_FIXTURE(released_ledger, "swapped alternatives with equal layouts are reported") {
+  const auto report = check<ledger<100, withdraw, deposit>>();
+  CHECK(report
+        == doctest::Contains("message 1.step.deposit of ledger: the encoding was `0`, and is `1`"));
+  CHECK(report == doctest::Contains("reply 1.0.withdraw of ledger"));
+}
+
+TEST_CASE_FIXTURE(released_ledger, "a changed initial state is reported") {
+  CHECK(check<ledger<0, deposit, withdraw>>() == doctest::Contains("initial state of ledger"));
+}
+
+TEST_CASE_FIXTURE(released_ledger, "a value of an enum may be renamed, but must keep its number") {
+  const auto file = directory + "/version-1.txt";
+  const auto text = read_text_file(file).value();
+  const auto check_after = [&](const char* earlier) {
+    const std::string line = "edit::marked of ledger = 1";
+    std::ofstream{file} << std::string{text}.replace(text.find(line), line.size(), earlier);
+    return check<same>();
+  };
+  CHECK(check_after("edit::marked of ledger = 2") == doctest::Contains("was `2`, and is `1`"));
+  CHECK(check_after("edit::tagged of ledger = 1") == "wrote");
 }
 
 TEST_CASE_FIXTURE(released, "a field without added_in is reported in a state and in a reply") {

@@ -70,7 +70,7 @@ public:
     } else if constexpr (std::is_enum_v<T>) {
       walk(std::underlying_type_t<T>{});
       if constexpr (Named && requires { T{named_values_end - 1}; }) // it has all those values
-        name_values(spelled_values<T>(std::make_index_sequence<named_values_end>{}));
+        name_values(typeid(T), spelled_values<T>(std::make_index_sequence<named_values_end>{}));
     } else if constexpr (std::same_as<T, bool>) {
       set(form::boolean, 1);
     } else if constexpr (std::same_as<T, char>) { // its sign depends on the platform

@@ -62,7 +62,7 @@ struct description {
   const description* enclosing = nullptr;
   bool recurs = false; ///< it is the `enclosing` of one of its parts
 
-  const std::type_info* type = nullptr;       ///< of a record, a container or an opaque type
+  const std::type_info* type = nullptr;       ///< of a record, container, enum or opaque type
   std::optional<std::uint32_t> class_version; ///< precedes the type's first value in an archive
   /// The fields of an aggregate that `serialize` neither stores nor passes to `not_stored`.
   std::vector<std::string> omitted;
@@ -108,7 +108,7 @@ public:
 protected:
   description& set(form how, std::size_t size = 0);
   void set_unit(time_unit unit);
-  void name_values(const char* spelling);
+  void name_values(const std::type_info& type, const char* spelling);
   void name_alternatives();
 
   void open_part();

@@ -133,7 +133,9 @@ UNDERSTUDY_SEAM void description_builder::set_unit(time_unit unit) {
   open_.back().of->unit = unit;
 }
 
-UNDERSTUDY_SEAM void description_builder::name_values(const char* spelling) {
+UNDERSTUDY_SEAM void description_builder::name_values(const std::type_info& type,
+                                                      const char* spelling) {
+  open_.back().of->type = &type;
   auto& values = open_.back().of->values = names_in(spelling);
   while (!values.empty() && values.back().empty())
     values.pop_back();

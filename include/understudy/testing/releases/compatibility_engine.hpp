@@ -81,8 +81,7 @@ public:
   /// Compares the layouts, and replays the samples.
   void check_file(const release_lines& stored) {
     for (const auto& line : stored)
-      if (!is_sample(line) && !line.key.starts_with(switch_prefix)
-          && !line.key.starts_with(kinds_prefix)) {
+      if (!is_sample(line) && !line.key.starts_with(switch_prefix) && !records_kind(line)) {
         const auto* own = find_line(layouts_, line.key);
         compare(line, "the layout", line.value, own ? own->value : "missing");
       }
@@ -226,6 +225,9 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
     auto stored = read_release_file(path_of(version));
     if (!stored)
       return tl::unexpected{stored.error()};
+    if (!current.kinds.add_layouts && std::ranges::any_of(*stored, records_kind))
+      return fail(errc::version_unsupported,
+                  path_of(version) + " records kinds: call check_compatibility<Machine, Kinds...>");
     kinds.check_file(path_of(version), *stored);
     if (version < known) {
       comparison older{current, version, path_of(version)};

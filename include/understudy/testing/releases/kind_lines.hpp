@@ -5,8 +5,9 @@
 /// Writes the lines that record kinds of named actors in the files of releases.
 ///
 /// Kinds count their own versions. So a key names that version, as in `kinds 2: state of cart`,
-/// and its line may be in any file. A sample has the same bytes in all versions.
+/// and its line may be in any file. Samples and choices are equal in all versions.
 
+#include <understudy/core/service_name.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/testing/releases/hex.hpp>
 #include <understudy/testing/releases/layout.hpp>
@@ -27,20 +28,27 @@ namespace understudy::testing::releases {
 
 inline constexpr std::string_view kinds_prefix = "kinds ";
 
+[[nodiscard]] inline bool records_kind(const release_line& line) {
+  return line.key.starts_with(kinds_prefix);
+}
+
 /// The kinds of a build, without their types.
 struct kinds_build {
   std::uint32_t version = 1;
   std::function<void(std::uint32_t version, release_lines& to)> add_layouts = {};
-  release_lines samples = {};
+  release_lines samples = {}; ///< and choices. A line is compared only if a file has its key
 };
 
 /// A name that a key cannot hold appears in hexadecimal.
+[[nodiscard]] inline std::string key_part(std::string_view name) {
+  const bool is_plain
+      = !name.empty() && single_spaced(name) == name && name.find('=') == std::string_view::npos;
+  return is_plain ? std::string{name} : to_hex(bytes{std::string{name}});
+}
+
 [[nodiscard]] inline std::string kind_key(const std::string& group, const std::string& what,
                                           std::string_view kind) {
-  const bool is_plain
-      = !kind.empty() && single_spaced(kind) == kind && kind.find('=') == std::string_view::npos;
-  return std::string{kinds_prefix} + group + ": " + what + " of "
-         + (is_plain ? std::string{kind} : to_hex(bytes{std::string{kind}}));
+  return std::string{kinds_prefix} + group + ": " + key_part(what) + " of " + key_part(kind);
 }
 
 /// Adds a line for the state of `K`, and for each message that exists in `version`.
@@ -60,6 +68,44 @@ void add_kind_layouts(commands<Ms...>, std::uint32_t version, release_lines& to)
     if constexpr (!std::is_void_v<structures::mail::reply_of<M>>)
       text += " -> " + layout.describe(typename M::reply{});
     to.push_back({kind_key(group, "message " + std::to_string(place), K::kind_name), text});
+  };
+  (add(Ms{}), ...);
+}
+
+/// Adds the stored number of each value of an enum, and of each named alternative of a variant.
+/// A layout shows neither. Skips the library's enums, which an application cannot change.
+inline void add_choices(const wire::detail::description& type, const std::string& path,
+                        std::string_view kind, release_lines& to) {
+  const auto add = [&](const std::string& name, std::size_t number) {
+    if (const auto key = kind_key("choice", name, kind);
+        !find_line(to, key) && !name.starts_with("understudy::"))
+      to.push_back({key, std::to_string(number)});
+  };
+  for (std::size_t number = 0; number < type.values.size(); ++number)
+    if (!type.values[number].empty())
+      add(understudy::detail::readable_name(*type.type) + "::" + type.values[number], number);
+  std::size_t place = 0;
+  for (const auto& part : type.parts) {
+    const auto inner = path + '.' + (part.name.empty() ? std::to_string(place) : part.name);
+    if (type.form == wire::detail::form::variant && part.name != std::to_string(place))
+      add(inner, place);
+    add_choices(part, inner, kind, to);
+    ++place;
+  }
+}
+
+/// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
+template <class K, class... Ms> void add_kind_constants(commands<Ms...>, release_lines& to) {
+  using wire::detail::description_of;
+  to.push_back({kind_key("sample", "initial state", K::kind_name),
+                to_hex(structures::mail::encode_state(K{}).data)});
+  add_choices(*description_of(K{}), "state", K::kind_name, to);
+  std::size_t place = 0;
+  [[maybe_unused]] const auto add = [&]<class M>(const M& message) {
+    const auto number = std::to_string(++place);
+    add_choices(*description_of(message), "message " + number, K::kind_name, to);
+    if constexpr (!std::is_void_v<structures::mail::reply_of<M>>)
+      add_choices(*description_of(typename M::reply{}), "reply " + number, K::kind_name, to);
   };
   (add(Ms{}), ...);
 }
@@ -93,6 +139,7 @@ template <class... Kinds, class... Samples>
   };
   [[maybe_unused]] const auto add
       = [&](const auto& one) { (add_kind_sample<Kinds>(one, all.samples), ...); };
+  (add_kind_constants<Kinds>(typename Kinds::messages{}, all.samples), ...);
   (add(samples), ...);
   return all;
 }

@@ -21,7 +21,7 @@ public:
 
   void check_file(const std::string& path, const release_lines& stored) {
     for (const auto& line : stored)
-      if (line.key.starts_with(kinds_prefix)) {
+      if (records_kind(line)) {
         keys_.insert(line.key);
         if (const auto why = difference_in(path, line); !why.empty())
           differences_
