@@ -4,6 +4,7 @@
 //   nodectl --admin 127.0.0.1:9001 call stock.add key=tea by=10
 //   curl 127.0.0.1:8080/call/place --json '{"id": "42", "article": "tea", "count": 2}'
 //   curl 127.0.0.1:8080/actors/order/42/pay --json '{"card": "ann"}'
+//   curl 127.0.0.1:8080/actors/order/42/get_status --json '{}'     (waits for the bank)
 // --bank sets the URL of the bank. shop.hpp has the rules, and test.cpp tests them without a
 // cluster.
 
@@ -59,7 +60,7 @@ int main(int argc, char** argv) {
   std::string bank = "http://127.0.0.1:8090";
   understudy::service_options options{.own = {{"bank", &bank, "URL of the payment service"}}};
   options.admin.api = understudy::describe<orders::shop, orders::order>();
-  options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel"};
+  options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
   const auto start = [&](understudy::service<orders::shop>& here) { orders::start(here, bank); };
   return understudy::run_service<orders::shop>(argc, argv, start, options);
 }

@@ -19,7 +19,7 @@ namespace orders {
 namespace structures = understudy::structures;
 using namespace std::chrono_literals;
 
-enum class phase : std::uint8_t { unknown, reserved, paid, canceled, in_doubt };
+enum class phase : std::uint8_t { unknown, reserved, paying, paid, canceled, in_doubt };
 
 struct order {
   static constexpr std::string_view kind_name = "order";
@@ -30,20 +30,27 @@ struct order {
     template <class Archive> void serialize(Archive& archive) { archive(article, count); }
   };
   struct pay {
-    using reply = phase; ///< `reserved`: the bank has declined the card
+    using reply = phase;
     std::string card = {};
     template <class Archive> void serialize(Archive& archive) { archive(card); }
   };
   struct cancel {
     using reply = phase;
   };
-  struct report {}; ///< makes the order report its end to the shop
-  using messages = understudy::commands<open, pay, cancel, report>;
+  struct get_status {
+    using reply = phase; ///< `reserved` after `pay`: the bank has declined the card
+  };
+  struct collect {}; ///< makes the order call the bank
+  struct report {};  ///< makes the order report its end to the shop
+  using messages = understudy::commands<open, pay, cancel, get_status, collect, report>;
 
   open goods = {};
   phase status = phase::unknown;
+  std::string card = {};
   std::uint64_t payment = 0; ///< the key under which the bank knows the newest charge
-  template <class Archive> void serialize(Archive& archive) { archive(goods, status, payment); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(goods, status, card, payment);
+  }
 };
 
 using counters = structures::counters<>;
@@ -112,33 +119,48 @@ namespace orders {
 
 inline constexpr std::int64_t cents_per_item = 250;
 
-inline void finish(const structures::named<order>& me, phase how) {
-  me.state().status = how;
-  me.cancel_timer("unpaid");
-  if (how != phase::in_doubt) // its stock stays reserved, until a clerk has asked the bank
+inline void enter(const structures::named<order>& me, phase next) {
+  me.state().status = next;
+  if (next == phase::reserved)
+    me.set_timer("unpaid", order::cancel{}, 15min);
+  else
+    me.cancel_timer("unpaid");
+  if (next == phase::paid || next == phase::canceled)
     me.send(me.name(), order::report{});
 }
 
-inline caf::result<phase> pay(caf::event_based_actor* self, const structures::named<order>& me,
-                              const caf::actor& bank, const order::pay& what) {
-  if (me.state().status != phase::reserved)
-    return me.state().status;
-  auto done = self->make_response_promise<phase>();
+/// Commits the key before the bank receives it. Even if `collect` is set aside after the charge, a
+/// repeated `pay` then uses the same key, and the order cannot be canceled.
+inline phase pay(const structures::named<order>& me, const order::pay& what) {
+  if (me.state().status == phase::reserved) {
+    me.state().card = what.card;
+    me.state().payment = me.message_id().value;
+    enter(me, phase::paying);
+  }
+  if (me.state().status == phase::paying)
+    me.send(me.name(), order::collect{});
+  return me.state().status;
+}
+
+inline caf::result<void> collect(caf::event_based_actor* self, const structures::named<order>& me,
+                                 const caf::actor& bank) {
+  const auto& own = me.state();
+  if (own.status != phase::paying)
+    return caf::unit;
+  auto done = self->make_response_promise();
   const auto on_reply = [=](bool is_charged) mutable {
-    if (is_charged)
-      finish(me, phase::paid);
-    done.deliver(me.state().status);
+    enter(me, is_charged ? phase::paid : phase::reserved);
+    done.deliver(caf::unit);
   };
   const auto on_error = [=](const caf::error&) mutable {
     if (me.age() < 10min) {
       done.deliver(me.retry_later(1s));
     } else {
-      finish(me, phase::in_doubt);
-      done.deliver(phase::in_doubt);
+      enter(me, phase::in_doubt); // its stock stays reserved, until a clerk has asked the bank
+      done.deliver(caf::unit);
     }
   };
-  const auto key = me.state().payment = me.message_id().value; // equal in all runs of this message
-  self->request(bank, 10s, charge{key, what.card, me.state().goods.count * cents_per_item})
+  self->request(bank, 10s, charge{own.payment, own.card, own.goods.count * cents_per_item})
       .then(on_reply, on_error);
   return done;
 }
@@ -148,13 +170,15 @@ inline structures::hosted_kind order_kind(const understudy::machine_actor<shop>&
                                           const caf::actor& bank) {
   const auto serve = [=](caf::event_based_actor* self, const structures::named<order>& me) {
     const auto on_open = [=](const order::open& what) {
-      me.state() = {what, phase::reserved};
-      me.set_timer("unpaid", order::cancel{}, 15min);
+      me.state().goods = what;
+      enter(me, phase::reserved);
     };
-    const auto on_pay = [=](const order::pay& what) { return pay(self, me, bank, what); };
+    const auto on_pay = [=](const order::pay& what) { return pay(me, what); };
+    const auto on_collect = [=](order::collect) { return collect(self, me, bank); };
+    const auto on_get_status = [=](order::get_status) { return me.state().status; };
     const auto on_cancel = [=](order::cancel) {
       if (me.state().status == phase::reserved)
-        finish(me, phase::canceled);
+        enter(me, phase::canceled);
       return me.state().status;
     };
     const auto on_report = [=](order::report) {
@@ -166,7 +190,7 @@ inline structures::hosted_kind order_kind(const understudy::machine_actor<shop>&
                 [=](const caf::error&) mutable { done.deliver(me.retry_later(1s)); });
       return done;
     };
-    return me.behavior(on_open, on_pay, on_cancel, on_report);
+    return me.behavior(on_open, on_pay, on_collect, on_get_status, on_cancel, on_report);
   };
   return structures::kind<order>(serve);
 }

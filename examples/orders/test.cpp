@@ -56,7 +56,8 @@ struct scene {
   }
 
   phase pay_with(const std::string& card) {
-    return must(bench.request<order>("42", order::pay{card}));
+    must(bench.request<order>("42", order::pay{card}));
+    return must(bench.request<order>("42", order::get_status{}));
   }
 
   void expect_next_day(phase status, int charges) {
