@@ -39,6 +39,16 @@ TEST_CASE("a written time wins over its profile, even if it equals its default")
   CHECK(options.node.core.suspect_after == core_options{}.suspect_after);
 }
 
+TEST_CASE("offers raise the default number of connections, and a written number wins") {
+  const auto most = [](const parsed& config, const service_options& defaults) {
+    return service_options_from(config, defaults).value().admin.probe_limits.connections_max;
+  };
+  const service_options offering{.admin = {.offers = {"place"}}};
+  CHECK(most(parsed{{"found"}}, {}) == 256);
+  CHECK(most(parsed{{"found"}}, offering) == 10'000);
+  CHECK(most(parsed{{"found", "drain=1s", "probes-connections=256"}}, offering) == 256);
+}
+
 TEST_CASE("invalid options of a service are named") {
   const auto complaint = [](const char* word) {
     return service_options_from(parsed{{"found", word}}).error().detail;

@@ -63,10 +63,6 @@ UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defau
                                     const application& what) {
   networked_config config;
   config.share_work();
-  if (auto& limits = defaults.admin.probe_limits;
-      !defaults.admin.offers.empty()
-      && limits.connections_max == admin_options{}.probe_limits.connections_max)
-    limits.connections_max = web::http_limits{}.connections_max; // the default is for probes
   auto options = service_options_from(config, argc, argv, std::move(defaults));
   if (!options && options.error().code == errc::stopped)
     return 0;

@@ -32,6 +32,9 @@ class service_option_table : public node_option_table {
 public:
   explicit service_option_table(service_options& o) : node_option_table{o.node, o.tcp}, o_{o} {
     o.node.rejoin = o.rejoin;
+    if (auto& most = o.admin.probe_limits.connections_max;
+        !o.admin.offers.empty() && most == admin_options{}.probe_limits.connections_max)
+      most = web::http_limits{}.connections_max; // the default is for probes
     summary = o.summary.empty() ? "Runs one node of a replicated service." : o.summary;
     footer = o.examples + service_footer;
     version = o.version.empty() ? version : o.version;
