@@ -13,8 +13,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace us = understudy;
-namespace st = understudy::structures;
+namespace structures = understudy::structures;
 
 struct order {
   static constexpr std::string_view kind_name = "order";
@@ -26,21 +25,21 @@ struct order {
     std::string text;
     int tip = 0;
     template <class Archive> void serialize(Archive& archive) {
-      archive(cents, text, us::added_in<2>(tip));
+      archive(cents, text, understudy::added_in<2>(tip));
     }
   };
   struct stall {
     template <class Archive> void serialize(Archive&) {}
   };
-  using messages = us::commands<pay, stall>;
+  using messages = understudy::commands<pay, stall>;
 
   std::int64_t paid = 0;
   template <class Archive> void serialize(Archive& archive) { archive(paid); }
 };
 
 struct folder {
-  std::map<std::string, std::optional<us::interval>> files;
-  std::variant<int, std::pair<std::string, us::log_index>> owner;
+  std::map<std::string, std::optional<understudy::interval>> files;
+  std::variant<int, std::pair<std::string, understudy::log_index>> owner;
   std::vector<folder> folders;
   template <class Archive> void serialize(Archive& archive) { archive(files, owner, folders); }
 };
@@ -51,23 +50,23 @@ struct echo {
   template <class Archive> void serialize(Archive& archive) { archive(top); }
 };
 
-struct stock : us::as_member<1, st::counters<>, 2> {};
-struct mails : us::as_member<2, st::queue<>, 3> {};
-struct orders : us::as_member<3, st::mailboxes, 2> {};
+struct stock : understudy::as_member<1, structures::counters<>, 2> {};
+struct mails : understudy::as_member<2, structures::queue<>, 3> {};
+struct orders : understudy::as_member<3, structures::mailboxes, 2> {};
 
-struct shop : us::combined<shop, stock, mails, orders> {
-  using queries = us::queries<echo>;
+struct shop : understudy::combined<shop, stock, mails, orders> {
+  using queries = understudy::queries<echo>;
   [[nodiscard]] static folder query(const echo& what) { return what.top; }
 };
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop, order)
 
-void add_routes(us::service<shop>& here) {
+void add_routes(understudy::service<shop>& here) {
   const auto calls = here.node().member<stock>().async({});
-  here.route("GET", "/stock/*", [calls](const auto& asked, us::web::http_reply reply) {
-    calls.query(st::counters<>::get{asked.path.substr(7)}, [reply](const auto& got) {
-      reply(got ? us::web::http_answer{.body = std::to_string(*got)}
-                : us::web::failure_response(got.error()));
+  here.route("GET", "/stock/*", [calls](const auto& asked, understudy::web::http_reply reply) {
+    calls.query(structures::counters<>::get{asked.path.substr(7)}, [reply](const auto& got) {
+      reply(got ? understudy::web::http_answer{.body = std::to_string(*got)}
+                : understudy::web::failure_response(got.error()));
     });
   });
   here.route("GET", "/throws", [](const auto&, auto) { throw std::runtime_error{"on purpose"}; });
@@ -78,7 +77,7 @@ void add_routes(us::service<shop>& here) {
 int main(int argc, char** argv) {
   std::string broken;
   bool is_newer = false;
-  const auto serve = [&](caf::event_based_actor*, const st::named<order>& me) {
+  const auto serve = [&](caf::event_based_actor*, const structures::named<order>& me) {
     const auto on_pay = [&broken, me](const order::pay& what) {
       if (std::filesystem::exists(broken))
         throw std::runtime_error{"cannot book " + what.text};
@@ -88,16 +87,17 @@ int main(int argc, char** argv) {
     return me.behavior(
         on_pay, [me](order::stall) { static_cast<void>(me.retry_later(std::chrono::hours{1})); });
   };
-  const auto start = [&](us::service<shop>& here) {
-    auto hosted = st::kind<order>(serve, {.attempts = 1});
+  const auto start = [&](understudy::service<shop>& here) {
+    auto hosted = structures::kind<order>(serve, {.attempts = 1});
     hosted.version = is_newer ? 2 : 1;
-    here.keep(st::spawn_host(here.system(), here.node().member<orders>(), {hosted}).value());
+    here.keep(
+        structures::spawn_host(here.system(), here.node().member<orders>(), {hosted}).value());
     add_routes(here);
   };
-  us::service_options options{.own
-                              = {{"broken", &broken, "a file"}, {"newer", &is_newer, "a flag"}}};
-  options.admin.api = us::describe<shop, order>();
+  understudy::service_options options{
+      .own = {{"broken", &broken, "a file"}, {"newer", &is_newer, "a flag"}}};
+  options.admin.api = understudy::describe<shop, order>();
   options.admin.offers
       = {"echo", "stock.add", "stock.get", "mails.push", "order/pay", "order/stall"};
-  return us::run_service<shop>(argc, argv, start, options);
+  return understudy::run_service<shop>(argc, argv, start, options);
 }

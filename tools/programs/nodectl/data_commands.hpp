@@ -78,11 +78,30 @@ private:
     const auto member = data_client::member_in(entry["name"].text);
     const auto own_name = entry["structure"].text + '.' + entry["name"].text.substr(member.size());
     const auto given = understudy::web::detail::parse_json_tree(body).value_or(json_tree{});
+    const bool has_steps = own_name == "queue.purge" || own_name == "queue.revive_all";
+    if (has_steps && given.is != json_tree::kind::object)
+      service_.refuse("the fields of " + data_.request + " must be a JSON object",
+                      exit_code::bad_options);
     if (own_name == "queue.purge")
       confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
     if (own_name == "mailboxes.erase_names")
       service_.refuse("use erase-actors, which counts the actors first");
-    out_ << value_text(service_.call(data_.request, body), "reply") << '\n';
+    auto got = call_and_print(body);
+    while (has_steps && got["cursor"].text != "0")
+      got = call_and_print(with_field(given, got["cursor"]).dump());
+  }
+
+  /// Returns the reply. It is printed at once, because a further step can fail.
+  json_tree call_and_print(const std::string& body) {
+    const auto got = service_.call(data_.request, body);
+    out_ << value_text(got, "reply") << std::endl;
+    return got["reply"];
+  }
+
+  [[nodiscard]] static json_tree with_field(json_tree object, const json_tree& field) {
+    std::erase_if(object.items, [&](const json_tree& one) { return one.name == field.name; });
+    object.items.push_back(field);
+    return object;
   }
 
   void send() {
@@ -249,8 +268,6 @@ private:
 
   /// Returns the number of jobs that `purge` concerns.
   [[nodiscard]] std::uint64_t count_jobs(const std::string& member, const json_tree& purge) {
-    if (purge.is != json_tree::kind::object)
-      service_.refuse("the fields of purge must be a JSON object", exit_code::bad_options);
     const auto counts = service_.reply_to(member + "count", key_field("key", purge));
     const bool names_state = !counts[purge["state"].text].text.empty();
     std::uint64_t sum = 0;

@@ -34,6 +34,8 @@ public:
       complain(at, got);
       if (is_for_others(got, what.method == "GET" || what.only_reads))
         continue;
+      if (text_in(got.body, "error") == "no_such_route" && &at != &places.back())
+        continue; // the next node may have a newer build
       if (is_certain(got))
         return tl::unexpected{show_complaints(is_unmet(got) ? exit_code::unmet : exit_code::no)};
       complaints_ += "nodectl: the outcome is unknown; the request may still be executed\n";
