@@ -253,7 +253,7 @@ TEST_CASE_FIXTURE(hosting, "a message that runs again later keeps its id and its
                            if (me.tries() < 4)
                              return me.retry_later(0s);
                            if (me.tries() == 4)
-                             me.retry_later(0s);
+                             static_cast<void>(me.retry_later(0s));
                            return std::string{me.age() >= 400ms ? "old" : "young"};
                          }));
   auto slow = names.request<diary>("a", append{"!"});
