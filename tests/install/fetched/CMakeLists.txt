@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 5c0a72833ac79f43ca2f2ec0f95e16f961f3c5ee) # 0.4.0
+  GIT_TAG 1ca6968ed610da5297b848183aba03ddf82cf366) # 0.5.0
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
