@@ -17,7 +17,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 7;
+inline constexpr std::uint32_t protocol_newest = 8;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -37,6 +37,10 @@ inline constexpr std::uint32_t dated_backups_since = 6;
 inline constexpr std::uint32_t stored_digests_since = 7;
 /// The first version whose configurations tell lasting pins from temporary pins.
 inline constexpr std::uint32_t lasting_pins_since = 7;
+/// The first version whose configurations mark the members that have announced a stop.
+inline constexpr std::uint32_t stop_marks_since = 8;
+/// The first version whose members all load a state that is nested deeper than a request may be.
+inline constexpr std::uint32_t deep_states_since = 8;
 
 /// The first version whose sources take `pull_more`. Other members need not know it.
 inline constexpr std::uint32_t pull_streams_since = 6;
