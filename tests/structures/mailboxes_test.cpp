@@ -152,6 +152,8 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
   const auto turn = [&](std::uint64_t number) { return mail::attempt{"cart/42", slot, {number}}; };
   const auto moved = [](std::uint64_t number) { return mail::attempt{"cart/42", {262}, {number}}; };
   const mail::letter one{"cart/42", text("one")};
+  const mail::result last{
+      {"cart/42", {523 + mail::slot_of("cart/42")}, {31}}, {}, bytes{"yes"}, text("new")};
   const auto checked = testing::check_compatibility<mailboxes>(
       std::filesystem::path{__FILE__}.parent_path() / "golden" / "mailboxes", mail::join{{1}, 1h},
       mail::send{{7}, 0, 1h, {{one, {1}, true}, {one, {2}, true}, {{}, {3}}}},
@@ -174,7 +176,12 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
                           {{moved(23), mail::ending::crashed}, {}, {2h, 4, true}}}},
       mail::list_names{"cart", "4", "b", 7}, mail::list_oldest{3},
       mail::describe_name{"cart", "42"}, mail::report_end{{5}, {99}, {8}, true},
-      mail::erase_names{"cart", "4", true, false, "c"});
+      mail::erase_names{"cart", "4", true, false, "c"}, mail::set_key_limits{{2h, 9'000}},
+      mail::send_keyed{{{7}, 0, 1h, {{one, {4}, true}, {one, {5}, true}}}, {"k", "k"}},
+      mail::join{{3}, 1h, 2}, mail::take_timed{{{521}, {778}}},
+      mail::claim{{521}, 1, true, {last.of.turn}},
+      mail::finish_submitting{{{{last, {}, {}, bytes{"command"}}}, {{last}}}},
+      mail::get_key_usage{}, mail::read_changes{{20}});
   REQUIRE_MESSAGE(checked, checked.error());
   CHECK_MESSAGE(!checked->wrote, "commit the new lines");
 }

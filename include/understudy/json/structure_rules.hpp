@@ -42,9 +42,9 @@ namespace understudy::web::detail {
 /// here.
 [[nodiscard]] inline bool suits_operators(std::string_view structure, std::string_view request) {
   if (structure == "mailboxes")
-    return is_among(request,
-                    {"revive", "erase", "raise_version", "set_limits", "erase_names", "read_states",
-                     "list_aside", "get_usage", "list_names", "list_oldest", "describe_name"});
+    return is_among(request, {"revive", "erase", "raise_version", "set_limits", "erase_names",
+                              "read_states", "list_aside", "get_usage", "list_names", "list_oldest",
+                              "describe_name", "set_key_limits", "get_key_usage"});
   if (structure == "queue")
     return ignores_payload(request)
            || is_among(request,

@@ -28,6 +28,7 @@
 #include <understudy/replica/waiting_queries.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -298,7 +299,7 @@ private:
       publish(change, c.body);
     } else {
       applied_command reported{e.index, e.stamp, c.session, c.number, {}, std::move(report)};
-      publish(reported, c.body);
+      publish(reported, wire::reported_command(c.body));
     }
     const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply), e.index);
     return answers_ ? stored.result() : bytes{};

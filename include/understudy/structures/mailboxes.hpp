@@ -10,6 +10,8 @@
 #include <understudy/machine.hpp>
 #include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
+#include <understudy/structures/combined/carrier.hpp>
+#include <understudy/structures/mailboxes/caller_requests.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
@@ -33,17 +35,21 @@ public:
   using list_oldest = mail::list_oldest;
   using describe_name = mail::describe_name;
   using erase_names = mail::erase_names;
+  using set_key_limits = mail::set_key_limits;
+  using get_key_usage = mail::get_key_usage;
 
   using commands
       = understudy::commands<mail::letter, mail::send, mail::join, mail::renew, mail::leave,
                              mail::hand_over, mail::begin, mail::finish, revive, erase,
                              raise_version, set_limits, mail::finish_timed, mail::introduce,
-                             mail::report_end, erase_names>;
-  using queries
-      = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
-                            get_usage, mail::take_timed, list_names, list_oldest, describe_name>;
+                             mail::report_end, erase_names, mail::send_keyed,
+                             mail::finish_submitting, set_key_limits, mail::claim>;
+  using queries = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
+                                      get_usage, mail::take_timed, list_names, list_oldest,
+                                      describe_name, get_key_usage, mail::read_changes>;
+  using carrier = mail::finish_submitting;
 
-  static constexpr structure_version machine_version{2};
+  static constexpr structure_version machine_version{3};
   using structure_for_strings = mailboxes; ///< every service describes that type
 
   void use_version(std::uint32_t version);
@@ -52,6 +58,8 @@ public:
 
   mail::message_number apply(const mail::letter& c, const applied_at& at);
   mail::send::reply apply(const mail::send& c, const applied_at& at);
+  mail::send::reply apply(const mail::send_keyed& c, const applied_at& at);
+  [[nodiscard]] mail::read_changes::reply query(const mail::read_changes& q) const;
   [[nodiscard]] mail::read_answers::reply query(const mail::read_answers& q) const;
   [[nodiscard]] mail::read_states::reply query(const mail::read_states& q) const;
 
@@ -63,9 +71,14 @@ public:
   bool apply(const mail::hand_over& c, const applied_at& at);
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
+  bool apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::begin& c, const applied_at&);
   mail::finish::reply apply(const mail::finish& c, const applied_at& at);
   mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);
+  /// Refuses the commands of the results, because only a combined machine can apply them.
+  carrier::reply apply(const carrier& c, const applied_at& at);
+  carrier::reply apply_carrier(const carrier& c, const applied_at& at,
+                               const understudy::detail::carried_applier& apply_carried);
   [[nodiscard]] mail::take::reply query(const mail::take& q) const;
   [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
 
@@ -75,12 +88,14 @@ public:
   bool apply(const erase& c, const applied_at&);
   mail::usage apply(const raise_version& c, const applied_at&);
   mail::usage apply(const set_limits& c, const applied_at&);
+  mail::key_usage apply(const set_key_limits& c, const applied_at&);
   erase_names::reply apply(const erase_names& c, const applied_at& at);
   [[nodiscard]] mail::name_page query(const list_names& q, const read_at& at) const;
   [[nodiscard]] mail::name_page query(const list_oldest& q, const read_at& at) const;
   [[nodiscard]] describe_name::reply query(const describe_name& q, const read_at& at) const;
   [[nodiscard]] list_aside::reply query(const list_aside& q) const;
   [[nodiscard]] mail::usage query(const get_usage&) const;
+  [[nodiscard]] mail::key_usage query(const get_key_usage&) const;
   void measure(usage_meter& to) const noexcept;
 
   // -- deadlines and snapshots --------------------------------------------------------------------
@@ -107,7 +122,7 @@ public:
 
 private:
   /// A type that derives from `mailboxes` can stay at version 1 in any version of its cluster.
-  void require_version_2() const;
+  void require_version(std::uint32_t needed) const;
   void note_renewal(holder_id host, const applied_at& at);
   template <class Result>
   mail::finish::reply apply_results(const std::vector<Result>& results, const applied_at& at);

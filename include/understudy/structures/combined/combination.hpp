@@ -9,6 +9,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/structures/combined/carrier.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/requirements.hpp>
 #include <understudy/structures/combined/transaction.hpp>
@@ -19,6 +20,7 @@
 #include <algorithm>
 #include <concepts>
 #include <cstdint>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -90,16 +92,14 @@ template <class M> struct combination {
   }
 
   [[nodiscard]] static expected<void> check(const bytes& command) {
-    const auto part = wire::split_address(command);
-    if (part.member == wire::whole_machine)
-      return check_in_list<M>(part.body);
-    return route<void>(part.member, errc::version_not_in_use,
-                       [&]<class Tag>(Tag) { return check_for<Tag>(part.body, code<Tag>::check); });
+    return check_part(wire::split_address(command), false);
   }
 
   template <class C> [[nodiscard]] static expected<void> check_as(const bytes& command) {
     const auto body = wire::split_address(command).body;
-    if constexpr (is_member_command<C, M>)
+    if constexpr (requires(C what) { what.request.carried(); })
+      return check(command);
+    else if constexpr (is_member_command<C, M>)
       return check_for<typename C::tag>(
           body, check_in_list<typename C::tag::machine, decltype(C::request)>);
     else
@@ -116,22 +116,16 @@ template <class M> struct combination {
     return with_member<std::string>(part.member, name).value_or("a command of an unknown member");
   }
 
-  /// Sets `report` after a command of `M` itself: see `machine_port::take_report`.
+  /// Sets `report` if the command may have changed several members: see
+  /// `machine_port::take_report`.
   [[nodiscard]] static expected<bytes> apply(M& machine, const bytes& command, const applied_at& at,
                                              std::uint32_t version, bytes_pool* pool,
                                              bytes& report) {
-    const auto part = wire::split_address(command);
-    if (part.member == wire::whole_machine) {
-      transaction<M> all{machine, at, version};
-      return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", version,
-                             [&](const auto& what) { return transact(all, what, report); });
-    }
-    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
-      return require<Tag>(1, version).and_then([&] {
-        return code<Tag>::apply(machine.template member<Tag>(), part.body, at,
-                                versions<Tag>::in(version), pool);
-      });
-    });
+    entry_run run{machine, at, version, pool};
+    auto reply = apply_part(run, wire::split_address(command));
+    if (!run.steps.empty())
+      report = wire::encode_report(run.steps);
+    return reply;
   }
 
   [[nodiscard]] static expected<bytes> answer(const M& machine, const bytes& query,
@@ -187,6 +181,89 @@ template <class M> struct combination {
   }
 
 private:
+  /// The application of one entry.
+  struct entry_run {
+    M& machine;
+    const applied_at& at;
+    std::uint32_t version;
+    bytes_pool* pool;
+    std::vector<wire::member_part> steps = {}; ///< for the report
+    bool is_in_carrier = false;                ///< a carried command cannot carry further commands
+  };
+
+  [[nodiscard]] static expected<bytes> apply_part(entry_run& run, const wire::member_part& part) {
+    if (part.member == wire::whole_machine)
+      return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", run.version,
+                             [&](const auto& what) { return transact(run, what); });
+    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      return require<Tag>(1, run.version).and_then([&] {
+        return apply_to_member<Tag>(run, part.body);
+      });
+    });
+  }
+
+  template <class Tag>
+  [[nodiscard]] static expected<bytes> apply_to_member(entry_run& run, const bytes& body) {
+    if constexpr (has_carrier<typename Tag::machine>)
+      if (is_carrier<typename Tag::machine>(body) && !std::exchange(run.is_in_carrier, true))
+        return apply_carrier<Tag>(run, body);
+    return code<Tag>::apply(run.machine.template member<Tag>(), body, run.at,
+                            versions<Tag>::in(run.version), run.pool);
+  }
+
+  template <class Tag>
+  [[nodiscard]] static expected<bytes> apply_carrier(entry_run& run, const bytes& body) {
+    const carried_applier each = [&run](const bytes& one) { return apply_carried(run, one); };
+    return with_carrier<typename Tag::machine, bytes>(
+        body, [&](const auto& what) -> expected<bytes> {
+          try {
+            auto reply = wire::encode(
+                run.machine.template member<Tag>().apply_carrier(what, run.at, each));
+            run.steps.push_back({Tag::number, body, reply});
+            return reply;
+          } catch (const refusal& refused) {
+            return fail(errc::rejected, refused.what());
+          }
+        });
+  }
+
+  /// Builds with and without a newer command give the same reason for its refusal.
+  [[nodiscard]] static expected<void> apply_carried(entry_run& run, const bytes& command) {
+    if (since_in(command) > run.version)
+      return fail(errc::version_not_in_use, "it needs a newer version of the state machine than "
+                                                + std::to_string(run.version));
+    const auto part = wire::split_address(command);
+    return apply_part(run, part).map([&](bytes reply) {
+      if (part.member == wire::whole_machine)
+        run.steps.back().body = part.body;
+      else
+        run.steps.push_back({part.member, part.body, std::move(reply)});
+    });
+  }
+
+  template <class Tag>
+  [[nodiscard]] static expected<void> check_carried([[maybe_unused]] const bytes& body) {
+    using machine = typename Tag::machine;
+    if constexpr (has_carrier<machine>)
+      if (is_carrier<machine>(body))
+        return with_carrier<machine, void>(body, [](const auto& what) -> expected<void> {
+          for (const auto& one : what.carried())
+            if (auto good = check_part(wire::split_address(one), true); !good)
+              return good;
+          return {};
+        });
+    return {};
+  }
+
+  [[nodiscard]] static expected<void> check_part(const wire::member_part& part, bool is_carried) {
+    if (part.member == wire::whole_machine)
+      return check_in_list<M>(part.body);
+    return route<void>(part.member, errc::version_not_in_use, [&]<class Tag>(Tag) {
+      auto good = check_for<Tag>(part.body, code<Tag>::check);
+      return good && !is_carried ? check_carried<Tag>(part.body) : good;
+    });
+  }
+
   template <class Tag>
   [[nodiscard]] static expected<void> check_for(const bytes& body,
                                                 expected<void> (&own_check)(const bytes&)) {
@@ -218,13 +295,13 @@ private:
   }
 
   /// Applies a command of `M` itself.
-  template <class C>
-  [[nodiscard]] static expected<bytes> transact(transaction<M>& all, const C& what, bytes& report) {
+  template <class C> [[nodiscard]] static expected<bytes> transact(entry_run& run, const C& what) {
+    transaction<M> all{run.machine, run.at, run.version};
     try {
       const typename C::reply result = M::apply(what, all);
       auto reply = wire::encode_layered(result, {all.version(), version_of<M>});
-      all.steps_.push_back({.member = wire::whole_machine, .reply = reply});
-      report = wire::encode_report(all.steps_);
+      std::ranges::move(all.steps_, std::back_inserter(run.steps));
+      run.steps.push_back({.member = wire::whole_machine, .reply = reply});
       return reply;
     } catch (const refusal& refused) {
       all.undo(refused);

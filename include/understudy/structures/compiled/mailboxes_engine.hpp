@@ -11,6 +11,7 @@
 #include <understudy/structures/mailboxes/message_rules.hpp>
 #include <understudy/structures/mailboxes/name_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
+#include <understudy/structures/mailboxes/send_rules.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -30,9 +31,9 @@ UNDERSTUDY_SEAM mailboxes& mailboxes::operator=(const mailboxes&) = default;
 UNDERSTUDY_SEAM mailboxes& mailboxes::operator=(mailboxes&&) noexcept = default;
 UNDERSTUDY_SEAM mailboxes::~mailboxes() = default;
 
-UNDERSTUDY_SEAM void mailboxes::require_version_2() const {
-  if (all_.format < 2)
-    refuse("the command needs version 2 of mailboxes");
+UNDERSTUDY_SEAM void mailboxes::require_version(std::uint32_t needed) const {
+  if (all_.format < needed)
+    refuse("the command needs version " + std::to_string(needed) + " of mailboxes");
 }
 
 UNDERSTUDY_SEAM void mailboxes::note_renewal(holder_id host, const applied_at& at) {
@@ -41,6 +42,8 @@ UNDERSTUDY_SEAM void mailboxes::note_renewal(holder_id host, const applied_at& a
   all_.takeovers.change(host).renewed = at.index;
   all_.first_renewal = all_.first_renewal.value_or(at.stamp);
   all_.last_renewal = at.stamp;
+  if (all_.format >= 3)
+    all_.changes.begin(at.index);
 }
 
 template <class Result>
@@ -66,22 +69,17 @@ UNDERSTUDY_SEAM mail::message_number mailboxes::apply(const mail::letter& c, con
 }
 
 UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send& c, const applied_at& at) {
-  detail::refuse_if(detail::check_holder("caller", c.caller));
-  detail::refuse_if(detail::check_duration("keep", c.keep));
-  all_.answers.drop_seen(c.caller, c.seen);
-  mail::send::reply reply;
-  bool expects = false;
-  for (const auto& [what, request, wants_answer] : c.items) {
-    if (const auto id
-        = detail::accept_message(all_, {what, wants_answer ? c.caller : holder_id{}, request}, at);
-        !id)
-      reply.refused.push_back({request, id.error().code, bytes{id.error().detail}});
-    else
-      expects = expects || wants_answer;
-  }
-  if (expects)
-    all_.answers.expect(c.caller, at.stamp + c.keep);
-  return reply;
+  return detail::accept_batch(all_, c, {}, at);
+}
+
+UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_keyed& c,
+                                                   const applied_at& at) {
+  require_version(3);
+  return detail::accept_batch(all_, c.batch, c.keys, at);
+}
+
+UNDERSTUDY_SEAM mail::read_changes::reply mailboxes::query(const mail::read_changes& q) const {
+  return all_.changes.read(q.after);
 }
 
 UNDERSTUDY_SEAM mail::read_answers::reply mailboxes::query(const mail::read_answers& q) const {
@@ -134,7 +132,7 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::hand_over& c, const applied_at
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::introduce& c, const applied_at& at) {
-  require_version_2();
+  require_version(2);
   const auto host = all_.slots.host_with(c.host);
   if (!host)
     return false;
@@ -144,10 +142,18 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::introduce& c, const applied_at
 }
 
 UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end& c, const applied_at& at) {
-  require_version_2();
+  require_version(2);
   const auto ended = all_.takeovers.take(c, all_.slots, at);
   detail::take_over(all_, ended, c.defers_trials, at);
   return ended.size();
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::claim& c, const applied_at&) {
+  require_version(3);
+  const auto host = all_.slots.host_with(c.host);
+  if (host)
+    detail::record_claim(all_, host, c);
+  return static_cast<bool>(host);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {
@@ -163,8 +169,34 @@ UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish& c, cons
 
 UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish_timed& c,
                                                      const applied_at& at) {
-  require_version_2();
+  require_version(2);
   return apply_results(c.results, at);
+}
+
+UNDERSTUDY_SEAM mailboxes::carrier::reply mailboxes::apply(const carrier& c, const applied_at& at) {
+  return apply_carrier(c, at, [](const bytes&) -> expected<void> {
+    return fail(errc::rejected, "the mailboxes must be a member of a combined machine");
+  });
+}
+
+UNDERSTUDY_SEAM mailboxes::carrier::reply
+mailboxes::apply_carrier(const carrier& c, const applied_at& at,
+                         const understudy::detail::carried_applier& apply_carried) {
+  require_version(3);
+  carrier::reply reply;
+  const detail::result_submitter submit = [&](const bytes& submitted) {
+    const auto done = apply_carried(submitted);
+    if (!done)
+      reply.refusals.back() = done.error().detail.substr(0, mail::reason_bytes_max);
+    return done.has_value();
+  };
+  for (const auto& one : c.results) {
+    reply.refusals.emplace_back();
+    reply.verdicts.push_back(
+        detail::apply_result(all_, one, at, one.command.empty() ? nullptr : submit));
+    all_.messages.offer_space(all_.free_bytes(), at);
+  }
+  return reply;
 }
 
 UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
@@ -186,7 +218,10 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const revive& c, const applied_at& at) {
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const erase& c, const applied_at&) {
-  return all_.messages.take_aside(c.id).has_value();
+  if (!all_.messages.take_aside(c.id))
+    return false;
+  all_.keys.erase_open(c.id);
+  return true;
 }
 
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
@@ -207,9 +242,20 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const set_limits& c, const applied_
   return query(get_usage{});
 }
 
+UNDERSTUDY_SEAM mail::key_usage mailboxes::apply(const set_key_limits& c, const applied_at&) {
+  require_version(3);
+  detail::refuse_if(detail::check_duration("keep", c.limits.keep, std::chrono::seconds{1}));
+  all_.keys.set_limits(c.limits);
+  return all_.keys.usage();
+}
+
+UNDERSTUDY_SEAM mail::key_usage mailboxes::query(const get_key_usage&) const {
+  return all_.keys.usage();
+}
+
 UNDERSTUDY_SEAM mail::erase_names::reply mailboxes::apply(const erase_names& c,
                                                           const applied_at& at) {
-  require_version_2();
+  require_version(2);
   return detail::erase_some(all_, c, at);
 }
 
@@ -267,12 +313,16 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
     known = std::min(known, host.version);
   to.add("mailboxes", "kinds_version", now.version);
   to.add("mailboxes", "kinds_version_of_hosts", known);
+  if (const auto keys = all_.keys.usage(); all_.format >= 3) {
+    to.add("mailboxes", "keys", keys.keys);
+    to.add("mailboxes", "key_bytes", keys.bytes, keys.limits.bytes_max);
+  }
 }
 
 UNDERSTUDY_SEAM std::optional<log_time> mailboxes::due() const {
   std::optional<log_time> earliest;
   for (const auto one : {all_.slots.due(), all_.messages.due(), all_.answers.due(),
-                         all_.messages.pause_due(), all_.takeovers.due()})
+                         all_.messages.pause_due(), all_.takeovers.due(), all_.keys.due()})
     if (one && (!earliest || one < earliest))
       earliest = one;
   return earliest;
@@ -289,6 +339,8 @@ UNDERSTUDY_SEAM holder_id mailboxes::expire(const applied_at& at) {
     all_.answers.expire();
   } else if (all_.messages.pause_due() == next) {
     all_.messages.end_pause(at);
+  } else if (all_.keys.due() == next) {
+    all_.keys.expire();
   } else {
     all_.takeovers.expire();
     all_.slots.change_placement(at);

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Defines the requests by which hosts use version 2 of `mailboxes`: timers, pauses and takeovers.
+/// Defines the requests of hosts that later versions of `mailboxes` have added.
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
@@ -78,6 +78,7 @@ struct retry_terms {
 struct timed_result : result {
   std::vector<timer_change> timers = {}; ///< apply in their order, and after `erases`
   retry_terms again = {};
+  bytes command = {}; ///< for the combined machine; only a `submitting_result` encodes it
 
   /// Returns the bytes that the new timers count for.
   [[nodiscard]] std::uint64_t timer_bytes() const {
@@ -103,6 +104,38 @@ struct finish_timed {
   template <class Archive> void serialize(Archive& archive) { archive(results); }
 };
 
+struct submitting_result : timed_result {
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<timed_result&>(*this), command);
+  }
+};
+
+/// A `finish_timed` whose results can have commands. Each command is applied after its result is
+/// validated, and before that is stored.
+struct finish_submitting {
+  static constexpr structure_version since{3};
+  struct reply : finish::reply {
+    /// For each result, the reason for which its command was refused. The verdict is then
+    /// `outdated`, but the attempt stays open until its host reports the failure. So the state
+    /// never depends on the wording of a reason.
+    std::vector<std::optional<std::string>> refusals = {};
+    template <class Archive> void serialize(Archive& archive) { archive(verdicts, refusals); }
+  };
+  std::vector<submitting_result> results = {};
+
+  [[nodiscard]] std::vector<bytes> carried() const {
+    std::vector<bytes> all;
+    for (const auto& one : results)
+      if (!one.command.empty())
+        all.push_back(one.command);
+    return all;
+  }
+  [[nodiscard]] std::pair<finish, finish::reply> as_older(const reply& got) const {
+    return {finish{{results.begin(), results.end()}}, {got.verdicts}};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(results); }
+};
+
 // -- processes ------------------------------------------------------------------------------------
 
 /// The process of a host.
@@ -124,6 +157,20 @@ struct introduce {
   fencing_token host = {};
   host_origin origin = {};
   template <class Archive> void serialize(Archive& archive) { archive(host, origin); }
+};
+
+/// Records messages that a host may begin. If it dies while its claims are complete, no other
+/// message is suspect.
+struct claim {
+  static constexpr structure_version since{3};
+  using reply = bool; ///< false: the lease has ended
+  fencing_token host = {};
+  std::uint64_t number = 0; ///< rises with each claim of the host
+  bool is_complete = false; ///< the host has claimed all that it has begun, and begins nothing else
+  std::vector<turn_number> turns = {};
+  template <class Archive> void serialize(Archive& archive) {
+    archive(host, number, is_complete, turns);
+  }
 };
 
 /// Ends the hosts of a node after the event `process_ended`, but only once for each start.

@@ -4,8 +4,9 @@
 /// \file
 /// Gives the hosts of `mailboxes` their work, and finds the message that has ended a host.
 ///
-/// The first messages of a dead host are suspect. The next host records each of them as a trial
-/// before it runs. If that host dies too, its open trials are set aside.
+/// The first messages of a dead host are suspect, or only those that it has claimed. The next host
+/// records each of them as a trial before it runs. If that host dies too, its open trials are set
+/// aside.
 
 #include <understudy/core/refusal.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
@@ -84,11 +85,25 @@ inline void begin_trial(mail_store& in, const mail::attempt& of) {
   in.slots.set_trial(of);
 }
 
+inline void record_claim(mail_store& in, holder_id host, const mail::claim& c) {
+  for (const auto turn : c.turns)
+    in.messages.claim(turn);
+  if (auto& newest = in.claims[host]; c.number > newest.number)
+    newest = {c.number, c.is_complete};
+}
+
+inline void suspect_claims_of(mail_store& in, holder_id host) {
+  for (const auto turn : in.messages.claimed())
+    if (in.slots.of(in.messages.first().at(turn).what.to).owner == host)
+      in.messages.mark_suspect(turn);
+}
+
 /// The turns up to `suspect_through` in the host's slots may have ended it.
 inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspect_through,
                         const applied_at& at) {
   in.slots.remove(host, suspect_through, at);
   in.takeovers.forget(host);
+  in.claims.erase(host);
 }
 
 /// With `defers_trials`, the successors of its trials are suspect too. They may be just as fatal,
@@ -105,7 +120,13 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
       why += ", probably because of " + mail_store::label_of(in.messages.first().at(last));
     in.set_aside(one.turn, why, at);
   }
-  remove_host(in, host, defers_trials ? in.messages.newest_turn() : newest, at);
+  if (const auto* claim = in.claims.find_value(host); !claim || !claim->is_complete)
+    return remove_host(in, host, defers_trials ? in.messages.newest_turn() : newest, at);
+  for (const auto& one : trials)
+    if (const auto box = in.messages.mailbox_of(one.name); defers_trials && box.size > 0)
+      in.messages.mark_suspect(box.turn);
+  suspect_claims_of(in, host);
+  remove_host(in, host, {}, at);
 }
 
 /// Removes hosts before the deadlines of their leases.

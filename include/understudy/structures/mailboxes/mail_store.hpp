@@ -9,6 +9,8 @@
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/structures/mailboxes/answer_table.hpp>
+#include <understudy/structures/mailboxes/change_table.hpp>
+#include <understudy/structures/mailboxes/idempotency_table.hpp>
 #include <understudy/structures/mailboxes/message_table.hpp>
 #include <understudy/structures/mailboxes/slot_table.hpp>
 #include <understudy/structures/mailboxes/takeover_table.hpp>
@@ -21,6 +23,13 @@
 
 namespace understudy::structures::detail {
 
+/// The newest `mail::claim` of a host.
+struct newest_claim {
+  std::uint64_t number = 0;
+  bool is_complete = false;
+  template <class Archive> void serialize(Archive& archive) { archive(number, is_complete); }
+};
+
 template <class = void> struct lazy_mail_store {
   std::uint32_t format = 1;  ///< the version of `mailboxes` that is in use
   std::uint32_t version = 1; ///< of the kinds
@@ -31,10 +40,15 @@ template <class = void> struct lazy_mail_store {
   mail::message_table messages;
   mail::answer_table answers;
 
-  // Only version 2 sets the next fields.
+  // Version 2 has added the next fields.
   takeover_table takeovers;
   std::optional<log_time> first_renewal; ///< counts as the arrival of the messages of version 1
   log_time last_renewal;                 ///< the present time for metrics
+
+  // Version 3 has added the next fields.
+  idempotency_table keys;
+  change_table changes;
+  cow_map<holder_id, newest_claim> claims;
 
   void use_format(std::uint32_t next) {
     format = next;
@@ -56,7 +70,7 @@ template <class = void> struct lazy_mail_store {
   /// Returns the space for handlers, which must drain their mailboxes when senders are refused.
   [[nodiscard]] std::uint64_t free_bytes() const {
     const auto most = 2 * std::min<std::uint64_t>(limits.bytes_max, UINT64_MAX / 2);
-    return most - std::min(most, total_bytes());
+    return most - std::min(most, total_bytes() + keys.excess());
   }
 
   /// Returns the time that a message has spent in its mailbox.
@@ -73,19 +87,38 @@ template <class = void> struct lazy_mail_store {
     return holds_slot && is_first;
   }
 
-  void answer(const mail::stored_message& to, errc error, bytes body, const applied_at& at) {
-    answers.add(to.caller, {to.request, error, std::move(body)}, at);
+  void note_change(const mail::address& name, const applied_at& at) {
+    if (format >= 3)
+      changes.add(name, at.index);
+  }
+
+  /// Answers the callers that wait for a message now.
+  void answer(const mail::stored_message& to, errc error, const bytes& body, const applied_at& at) {
+    answers.add(to.caller, {to.request, error, body}, at);
+    for (const auto& one : keys.take_waiting(to.id))
+      answers.add(one.caller, {one.request, error, body}, at);
+  }
+
+  /// Answers the callers of a consumed message, and keeps its outcome for later repetitions.
+  void conclude(const mail::stored_message& ended, errc error, const bytes& body,
+                const applied_at& at) {
+    answers.add(ended.caller, {ended.request, error, body}, at);
+    for (const auto& one : keys.end(ended.id, error, body, at.stamp))
+      answers.add(one.caller, {one.request, error, body}, at);
   }
 
   [[nodiscard]] static std::string label_of(const mail::stored_message& one) {
     return "message " + std::to_string(one.id.value) + " to " + one.what.to;
   }
 
+  [[nodiscard]] static bytes aside_text(const mail::stored_message& one, const std::string& why) {
+    return bytes{label_of(one) + " is set aside, because " + why};
+  }
+
   /// The outcome is unknown, because an operator may revive the message.
   mail::verdict set_aside(mail::turn_number turn, const std::string& why, const applied_at& at) {
     auto message = messages.consume(turn, at);
-    answer(message, errc::outcome_unknown,
-           bytes{label_of(message) + " is set aside, because " + why}, at);
+    answer(message, errc::outcome_unknown, aside_text(message, why), at);
     message.caller = {};
     messages.put_aside({message, why});
     return mail::verdict::set_aside;
@@ -93,14 +126,21 @@ template <class = void> struct lazy_mail_store {
 
   /// The bytes show their own format, because an application's type may contain `mailboxes`.
   template <class Archive> void serialize(Archive& archive) {
-    constexpr auto more_follows = std::uint64_t{1} << 63;
-    auto marked = state_bytes | (format >= 2 ? more_follows : 0);
+    constexpr auto has_version_2 = std::uint64_t{1} << 63;
+    constexpr auto has_version_3 = std::uint64_t{1} << 62;
+    auto marked
+        = state_bytes | (format >= 2 ? has_version_2 : 0) | (format >= 3 ? has_version_3 : 0);
     archive(limits, version, slots, states, marked, messages, answers);
-    if (marked & more_follows)
+    if (marked & has_version_2)
       archive(takeovers, first_renewal, last_renewal);
+    if (marked & has_version_3) {
+      archive(keys, changes, claims);
+      messages.serialize_claims(archive);
+    }
     if constexpr (Archive::is_loading::value) {
-      state_bytes = marked & ~more_follows;
-      use_format(std::max(format, marked & more_follows ? 2U : 1U));
+      state_bytes = marked & ~(has_version_2 | has_version_3);
+      use_format(
+          std::max({format, marked & has_version_2 ? 2U : 1U, marked & has_version_3 ? 3U : 1U}));
     }
   }
 };

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -94,7 +95,7 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
                                       + std::to_string(in.limits.mailbox_max));
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
-    return fail(errc::overloaded, std::move(*bad));
+    return fail(errc::overloaded, (in.format >= 3 ? "the mailboxes are full: " : "") + *bad);
   return in.messages.add(std::move(added), at);
 }
 
@@ -108,47 +109,60 @@ inline void change_timers(mail_store& in, const mail::timed_result& r, const app
   }
 }
 
+/// Applies the command of a result. Returns false if it is refused.
+using result_submitter = std::function<bool(const bytes& command)>;
+
 inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
-                                   const applied_at& at) {
+                                   const applied_at& at, const result_submitter& submit) {
   if (const auto good = check_result(in, r); !good)
     return in.set_aside(r.of.turn, good.error().detail, at);
-  const auto space = in.free_bytes();
-  const auto message = in.messages.consume(r.of.turn, at);
+  const auto& first = in.messages.first().at(r.of.turn);
   const auto& name = r.of.name;
   const auto before = mail_store::size_of(name, in.states.find_value(name));
   const auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
-  const auto freed = message.size() + before;
-  auto added = after + r.timer_bytes() + (message.caller ? mail::item_bytes + r.reply.size() : 0);
+  const auto freed = first.size() + before;
+  const bool stores_reply = first.caller || in.keys.is_open(first.id);
+  auto added = after + r.timer_bytes() + (stores_reply ? mail::item_bytes + r.reply.size() : 0);
   for (const auto& one : r.letters)
     added += one.size();
-  if (added > freed && added - freed > space) {
-    in.messages.put_aside({message, "it waits for space below twice bytes_max", added - freed});
+  if (added > freed && added - freed > in.free_bytes()) {
+    in.messages.put_aside({in.messages.consume(r.of.turn, at),
+                           "it waits for space below twice bytes_max", added - freed});
     return mail::verdict::set_aside;
   }
+  // The command can change `in`, and even erase this name with its message.
+  if (submit && (!submit(r.command) || !in.messages.first().contains(r.of.turn)))
+    return mail::verdict::outdated;
+  const auto message = in.messages.consume(r.of.turn, at);
   in.state_bytes = in.state_bytes - before + after;
   if (r.erases)
     in.states.erase(name);
   else if (r.state)
     in.states.insert_or_assign(name, *r.state);
-  in.answer(message, errc::none, r.reply, at);
+  if (r.erases || r.state)
+    in.note_change(name, at);
+  in.conclude(message, errc::none, r.reply, at);
   for (const auto& one : r.letters)
     in.messages.add({one}, at);
   change_timers(in, r, at);
   return mail::verdict::done;
 }
 
-inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r,
-                                  const applied_at& at) {
+/// `submit` is set if the result has a command.
+inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, const applied_at& at,
+                                  const result_submitter& submit = {}) {
   if (!in.is_open(r.of))
     return mail::verdict::outdated;
   if (r.how == mail::ending::handled)
-    return commit_result(in, r, at);
+    return commit_result(in, r, at, submit);
   const auto turn = r.of.turn;
   const std::string reason{r.reply.text().substr(0, mail::reason_bytes_max)};
   if (r.how == mail::ending::refused) {
-    in.answer(in.messages.consume(turn, at), errc::rejected, bytes{reason}, at);
+    in.conclude(in.messages.consume(turn, at), errc::rejected, bytes{reason}, at);
     return mail::verdict::done;
   }
+  if (in.format >= 3)
+    in.messages.mark_suspect(turn, false); // its host has survived it
   if (r.how == mail::ending::too_large)
     return in.set_aside(turn, reason, at);
   const auto attempts = std::min(r.again.attempts, mail::stored_message::more_follows);

@@ -116,7 +116,15 @@ public:
   /// Moves the message with the time `due()` to its mailbox.
   void end_delay(const applied_at& at) { append(take_delayed(delayed_.cbegin()->first), at); }
 
-  void mark_suspect(turn_number turn) { first_.at(turn).is_suspect = true; }
+  void mark_suspect(turn_number turn, bool is = true) { first_.at(turn).is_suspect = is; }
+
+  /// Marks a first message until its turn ends. Ignores any other turn.
+  void claim(turn_number turn) {
+    if (first_.contains(turn))
+      claimed_.insert(turn);
+  }
+
+  [[nodiscard]] const cow_set<turn_number>& claimed() const { return claimed_; }
 
   /// Counts a failed attempt or a deferral of a first message, and gives it a new turn.
   void repeat(turn_number turn, bool is_deferral, interval pause, const applied_at& at) {
@@ -262,6 +270,14 @@ public:
     }
   }
 
+  /// Version 3 has added the claims. They follow the other data.
+  template <class Archive> void serialize_claims(Archive& archive) {
+    archive(claimed_);
+    if constexpr (Archive::is_loading::value)
+      for (const auto turn : claimed())
+        require(first_.contains(turn));
+  }
+
 private:
   struct timer {
     message_number id = {};
@@ -305,6 +321,7 @@ private:
     const auto found = first_.find(turn);
     auto message = std::move(found->second);
     first_.erase(found);
+    claimed_.erase(turn);
     arrivals_.erase({message.arrived, turn});
     if (message.pauses())
       pauses_.move(turn, std::exchange(message.resumes, {}), std::nullopt);
@@ -370,6 +387,7 @@ private:
   cow_map<std::pair<address, std::uint64_t>, stored_message> later_; ///< by name and place
   cow_map<std::pair<log_time, message_number>, stored_message> delayed_;
   cow_map<message_number, aside_message> aside_;
+  cow_set<turn_number> claimed_;
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message

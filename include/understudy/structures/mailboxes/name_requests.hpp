@@ -4,8 +4,9 @@
 /// \file
 /// Defines the requests of `mailboxes` that list, describe and erase names without their handlers.
 ///
-/// A name exists while it has a state or any message. Without a `kind`, a request's name or prefix
-/// is that of an address, such as "cart/42". Ages are in log time, and are 0 in version 1.
+/// A name exists while it has a state, a message or an idempotency key. Without a `kind`, a
+/// request's name or prefix is that of an address, such as "cart/42". Ages are in log time, and are
+/// 0 in version 1.
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
@@ -91,7 +92,7 @@ struct describe_name {
   template <class Archive> void serialize(Archive& archive) { archive(kind, name); }
 };
 
-/// Erases names with their states and all their messages, at most `batch_max` of each in one step.
+/// Erases names with their states, messages and keys, at most `batch_max` of each in one step.
 /// A state goes in the same step as its name's last message. Open callers get `rejected`.
 struct erase_names {
   static constexpr structure_version since{2};

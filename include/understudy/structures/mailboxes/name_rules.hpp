@@ -27,6 +27,8 @@ next_name(const mail_store& in, const std::string& prefix, const mail::address& 
   if (const auto state = in.states.lower_bound(least);
       state != in.states.end() && (!found || state->first < *found))
     found = state->first;
+  if (const auto key = in.keys.next(least); key && (!found || key->first < *found))
+    found = key->first;
   return found && found->starts_with(prefix) ? found : std::nullopt;
 }
 
@@ -104,6 +106,7 @@ inline bool erase_state(mail_store& in, const mail::address& name, const applied
     return false;
   in.state_bytes -= mail_store::size_of(name, state);
   in.states.erase(name);
+  in.note_change(name, at);
   if (const auto host = in.slots.of(name).owner;
       host && in.takeovers.of(host).introduced == log_index{})
     in.slots.replace_token(name, at);
@@ -117,9 +120,10 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
   if (c.is_prefix && !c.allows_all && (slash == std::string::npos || slash + 1 == target.size()))
     refuse("the prefix '" + target + "' covers a whole kind: set allows_all to erase it");
   mail::erase_names::reply done;
+  std::uint64_t keys = 0;
   for (auto name = next_name(in, target, c.from); name && (c.is_prefix || *name == target);
        name = next_name(in, target, *name)) {
-    if (std::max(done.states, done.messages) >= mail::batch_max)
+    if (std::max({done.states, done.messages, keys}) >= mail::batch_max)
       return {done.states, done.messages, name};
     const bool has_mail = in.messages.mailbox_of(*name).size > 0;
     if (const auto last = in.messages.take_last(*name, at)) {
@@ -128,6 +132,10 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
       const bool was_first = has_mail && in.messages.mailbox_of(*name).size == 0;
       in.answer(*last, was_first ? errc::outcome_unknown : errc::rejected,
                 bytes{*name + " was erased with its messages"}, at);
+      in.keys.erase_open(last->id);
+    } else if (const auto key = in.keys.next(*name); key && key->first == *name) {
+      ++keys;
+      in.keys.erase(*key);
     }
     if (in.messages.next_name(*name) != name && erase_state(in, *name, at))
       ++done.states;

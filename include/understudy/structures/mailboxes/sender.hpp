@@ -47,17 +47,22 @@ public:
     return open_.empty() || open_.begin()->first > last;
   }
 
-  void add(letter what, bool wants_answer, instant deadline, taker then) {
+  /// An empty `key` stands for a message without an idempotency key.
+  void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {}) {
+    if (auto bad
+        = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
+      return then(fail(errc::rejected, std::move(*bad)));
     if (what.size() >= open_bytes_max)
       return then(fail(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
     if (bytes_ >= open_bytes_max)
       return then(fail(errc::overloaded, "this process has 64 MiB of open messages"));
     ++newest_.value;
-    bytes_ += what.size();
+    bytes_ += what.size() + key.size();
     deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
     unsent_.insert(unsent_.end(), newest_);
-    open_.emplace_hint(open_.end(), newest_,
-                       request{std::move(what), wants_answer, deadline, std::move(then)});
+    open_.emplace_hint(
+        open_.end(), newest_,
+        request{std::move(what), wants_answer, deadline, std::move(then), std::move(key)});
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -83,6 +88,7 @@ private:
     bool wants_answer = false;
     instant deadline;
     taker then;
+    std::string key;
     bool is_awaited = false; ///< its `send` has ended
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
   };
@@ -91,6 +97,7 @@ private:
   struct flight {
     std::vector<ticket> requests;
     std::bitset<buckets> names;
+    bool has_keys = false;
   };
 
   [[nodiscard]] static bool is_final(errc code) {
@@ -104,6 +111,7 @@ private:
 
   void send_batch(instant now) {
     send batch{id_, seen_};
+    std::vector<std::string> keys;
     flight sent;
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
@@ -112,15 +120,24 @@ private:
         break;
       batch.items.push_back({one.what, *i, one.wants_answer});
       batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
-      space.add(one.what.size());
+      if (!one.key.empty()) {
+        keys.resize(batch.items.size());
+        keys.back() = one.key;
+        sent.has_keys = true;
+      }
+      space.add(one.what.size() + one.key.size());
       sent.requests.push_back(*i);
       sent.names.set(one.bucket);
     }
     const auto own = flights_.insert(flights_.end(), std::move(sent));
-    sending_.submit(batch, batch.keep, [this, own](const auto& got, instant) {
-      got ? on_sent(own->requests, *got) : on_failure(own->requests, got.error());
+    const auto then = [this, own](const expected<send::reply>& got, instant) {
+      got ? on_sent(own->requests, *got) : on_failure(*own, got.error());
       flights_.erase(own);
-    });
+    };
+    if (const auto limit = batch.keep; own->has_keys)
+      sending_.submit(send_keyed{std::move(batch), std::move(keys)}, limit, then);
+    else
+      sending_.submit(batch, limit, then);
   }
 
   void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
@@ -130,16 +147,23 @@ private:
     settle(sent, bytes{});
   }
 
-  void on_failure(const std::vector<ticket>& sent, const failure& why) {
+  /// A cluster without version 3 refuses a batch with keys. Its other messages are sent again.
+  void on_failure(const flight& failed, failure why) {
+    const auto& sent = failed.requests;
+    if (failed.has_keys && why.code == errc::version_not_in_use)
+      why.detail = "an idempotency key needs version 3 of mailboxes: " + why.detail;
     if (contender::may_have_effect(why.code))
       return settle(sent, fail(errc::outcome_unknown, why.detail));
     const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
     if (!gives_up)
       obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
     for (const auto number : sent) {
-      if (gives_up)
+      const auto one = open_.find(number);
+      if (one == open_.end())
+        continue;
+      if (gives_up && (!failed.has_keys || !one->second.key.empty()))
         end(number, tl::unexpected{why});
-      else if (open_.contains(number))
+      else
         unsent_.insert(number);
     }
   }
@@ -195,7 +219,7 @@ private:
     const auto ended = open_.extract(number);
     if (!ended)
       return;
-    bytes_ -= ended.mapped().what.size();
+    bytes_ -= ended.mapped().what.size() + ended.mapped().key.size();
     awaited_ -= ended.mapped().is_awaited ? 1 : 0;
     unsent_.erase(number);
     deadlines_.erase({ended.mapped().deadline, number});

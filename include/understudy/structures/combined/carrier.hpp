@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lets a command of one member carry commands for the whole combined machine.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/machine.hpp>
+
+#include <functional>
+
+namespace understudy::detail {
+
+/// Applies a carried command. After a failure nothing has changed. The command may also change the
+/// member that carries it.
+using carried_applier = std::function<expected<void>(const bytes& command)>;
+
+/// The command `M::carrier` has a function `carried()`, which returns its encoded commands.
+template <class M>
+concept has_carrier
+    = requires(M machine, typename M::carrier what, applied_at at, carried_applier apply) {
+        machine.apply_carrier(what, at, apply);
+      } && command_of<typename M::carrier, M>;
+
+template <has_carrier M> [[nodiscard]] bool is_carrier(const bytes& command) {
+  const auto parts = wire::split_request(command.view());
+  return parts && parts->tag == commands_traits<M>::template position<typename M::carrier>;
+}
+
+/// Decodes a command for which `is_carrier` holds, and returns `use(carrier)`.
+template <has_carrier M, class Result, class Use>
+[[nodiscard]] expected<Result> with_carrier(const bytes& command, Use use) {
+  return read_and_use<Result, typename M::carrier>(*wire::split_request(command.view()), "command",
+                                                   use);
+}
+
+} // namespace understudy::detail

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Defines the requests by which callers use version 3 of `mailboxes`: keys, and waits for changes.
+
+#include <understudy/core/digest.hpp>
+#include <understudy/core/machine_version.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::mail {
+
+// -- idempotency keys -----------------------------------------------------------------------------
+
+// Stored commands depend on these constants, so they never change.
+inline constexpr std::size_t key_bytes_max = 256;
+inline constexpr std::size_t repetitions_max = 256; ///< that wait for one message
+
+/// A `send` whose items can have keys. An item with a known key gets the first message's answer.
+struct send_keyed {
+  static constexpr structure_version since{3};
+  using reply = send::reply;
+  send batch = {};
+  std::vector<std::string> keys = {}; ///< of the first items; empty: the item has no key
+
+  [[nodiscard]] std::pair<send, reply> as_older(const reply& got) const { return {batch, got}; }
+  template <class Archive> void serialize(Archive& archive) { archive(batch, keys); }
+};
+
+struct key_limits {
+  interval keep = std::chrono::hours{1}; ///< time for which a key outlasts its message
+  std::uint64_t bytes_max = 1 << 30;     ///< of all keys and their replies
+  template <class Archive> void serialize(Archive& archive) { archive(keep, bytes_max); }
+};
+
+struct key_usage {
+  std::uint64_t keys = 0;
+  std::uint64_t bytes = 0;
+  key_limits limits = {};
+  template <class Archive> void serialize(Archive& archive) { archive(keys, bytes, limits); }
+};
+
+/// A new `keep` also applies to the stored keys.
+struct set_key_limits {
+  static constexpr structure_version since{3};
+  using reply = key_usage;
+  key_limits limits = {};
+  template <class Archive> void serialize(Archive& archive) { archive(limits); }
+};
+
+struct get_key_usage {
+  static constexpr structure_version since{3};
+  using reply = key_usage;
+  template <class Archive> void serialize(Archive&) {}
+};
+
+// -- changes --------------------------------------------------------------------------------------
+
+/// Stands for a name in `read_changes`. Several names can have the same hash.
+using name_hash = std::uint32_t;
+
+[[nodiscard]] inline name_hash hash_of(std::string_view name) {
+  return static_cast<name_hash>(digest_of(std::as_bytes(std::span{name})));
+}
+
+/// Returns the names whose states have changed in the entries after `after`.
+struct read_changes {
+  static constexpr structure_version since{3};
+  struct reply {
+    std::vector<name_hash> names = {};
+    bool is_complete = false; ///< false: any name may have changed
+    template <class Archive> void serialize(Archive& archive) { archive(names, is_complete); }
+  };
+  log_index after = {};
+  template <class Archive> void serialize(Archive& archive) { archive(after); }
+};
+
+} // namespace understudy::structures::mail

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Stores the idempotency keys of messages, with their waiting repetitions and their outcomes.
+
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/structures/deadline_index.hpp>
+#include <understudy/structures/mailboxes/caller_requests.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+template <class = void> class lazy_idempotency_table {
+public:
+  using key = std::pair<mail::address, std::string>;
+
+  /// A request that waits for the message of an earlier request.
+  struct repetition {
+    holder_id caller = {};
+    ticket request = {};
+    template <class Archive> void serialize(Archive& archive) { archive(caller, request); }
+  };
+
+  struct record {
+    mail::message_number id = {};
+    std::uint64_t digest = 0;             ///< of the message
+    std::vector<repetition> waiting = {}; ///< oldest first
+    std::optional<log_time> ended = {};
+    errc error = errc::none;
+    bytes reply = {}; ///< or the text of the error
+    template <class Archive> void serialize(Archive& archive) {
+      archive(id, digest, waiting, ended, error, reply);
+    }
+  };
+
+  /// An index has a second copy of each key.
+  [[nodiscard]] static std::uint64_t size_of(const key& which) {
+    return 2 * (mail::item_bytes + which.first.size() + which.second.size());
+  }
+
+  [[nodiscard]] mail::key_usage usage() const { return {records_.size(), bytes_, limits_}; }
+  void set_limits(const mail::key_limits& next) { limits_ = next; }
+
+  /// Returns the bytes by which the replies of accepted messages have exceeded the limit.
+  [[nodiscard]] std::uint64_t excess() const {
+    return bytes_ > limits_.bytes_max ? bytes_ - limits_.bytes_max : 0;
+  }
+
+  [[nodiscard]] const record* find(const key& which) const { return records_.find_value(which); }
+
+  /// Returns true if the message has a key, and has not ended.
+  [[nodiscard]] bool is_open(mail::message_number id) const { return open_.contains(id); }
+
+  /// Returns the lowest key whose name is not below `from`.
+  [[nodiscard]] std::optional<key> next(const mail::address& from) const {
+    const auto found = records_.lower_bound({from, {}});
+    return found != records_.end() ? std::optional{found->first} : std::nullopt;
+  }
+
+  void add(key which, record added) {
+    count(which, added);
+    records_.insert_or_assign(std::move(which), std::move(added));
+  }
+
+  /// Returns the oldest repetition if it has to make space.
+  std::optional<repetition> add_waiting(const key& which, repetition added) {
+    auto& all = records_.at(which).waiting;
+    all.push_back(added);
+    if (all.size() <= mail::repetitions_max) {
+      bytes_ += repetition_bytes;
+      return std::nullopt;
+    }
+    const auto oldest = all.front();
+    all.erase(all.begin());
+    return oldest;
+  }
+
+  std::vector<repetition> take_waiting(mail::message_number id) {
+    const auto* which = open_.find_value(id);
+    if (!which)
+      return {};
+    auto all = std::exchange(records_.at(*which).waiting, {});
+    bytes_ -= repetition_bytes * all.size();
+    return all;
+  }
+
+  /// Stores the outcome of a message if it has a key. Returns the repetitions that have waited.
+  std::vector<repetition> end(mail::message_number id, errc error, const bytes& reply,
+                              log_time now) {
+    const auto* which = open_.find_value(id);
+    if (!which)
+      return {};
+    auto& one = records_.at(*which);
+    one.ended = now;
+    one.error = error;
+    one.reply = reply;
+    bytes_ = bytes_ + reply.size() - repetition_bytes * one.waiting.size();
+    ends_.move(*which, std::nullopt, now);
+    open_.erase(id);
+    return std::exchange(one.waiting, {});
+  }
+
+  /// Removes the key of a message that has not ended, if it has one.
+  void erase_open(mail::message_number id) {
+    if (const auto* which = open_.find_value(id))
+      erase(key{*which});
+  }
+
+  void erase(const key& which) {
+    const auto& one = *find(which);
+    bytes_ -= size_of(which, one);
+    ends_.move(which, one.ended, std::nullopt);
+    open_.erase(one.id);
+    records_.erase(which);
+  }
+
+  /// Rounds up, so that a stream of keys needs few ticks.
+  [[nodiscard]] std::optional<log_time> due() const {
+    const auto ended = ends_.due();
+    if (!ended)
+      return std::nullopt;
+    return log_time{} + std::chrono::ceil<std::chrono::seconds>(*ended - log_time{} + limits_.keep);
+  }
+
+  /// Removes the key with the deadline `due()`.
+  void expire() { erase(ends_.earliest()); }
+
+  template <class Archive> void save(Archive& archive) const { archive(limits_, records_); }
+
+  template <class Archive> void load(Archive& archive) {
+    *this = {};
+    archive(limits_, records_);
+    for (const auto& [which, one] : std::as_const(records_))
+      count(which, one);
+  }
+
+private:
+  static constexpr std::uint64_t repetition_bytes = 32;
+
+  [[nodiscard]] static std::uint64_t size_of(const key& which, const record& one) {
+    return size_of(which) + one.reply.size() + repetition_bytes * one.waiting.size();
+  }
+
+  void count(const key& which, const record& added) {
+    bytes_ += size_of(which, added);
+    if (added.ended)
+      ends_.move(which, std::nullopt, added.ended);
+    else
+      open_.insert_or_assign(added.id, which);
+  }
+
+  mail::key_limits limits_;
+  cow_map<key, record> records_;
+
+  // Derived from the records.
+  cow_map<mail::message_number, key> open_;
+  deadline_index<key> ends_;
+  std::uint64_t bytes_ = 0;
+};
+
+using idempotency_table = lazy_idempotency_table<>;
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/mailboxes.hpp>
+#include <understudy/structures/mailboxes/submission.hpp>
+
+#include <doctest/doctest.h>
+
+#include "structures/support/post_office.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace mailboxes_callers_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+namespace mail = structures::mail;
+using mail::verdict;
+using structure_support::text;
+using structures::mailboxes;
+using structures::detail::submission_of;
+
+struct keyed_office : structure_support::updated_office {
+  keyed_office() {
+    use_version(3);
+    apply(mail::renew{{1}, 100h});
+  }
+
+  /// Sends a message as a new caller. Returns the error of its refusal.
+  errc send(const std::string& key, const mail::letter& what = {"k/a", text("one")}) {
+    const auto got = apply(mail::send_keyed{{{++callers}, 0, 10h, {{what, {1}, true}}}, {key}});
+    return got.refused.empty() ? errc::none : got.refused[0].error;
+  }
+
+  [[nodiscard]] std::string answer_of(std::uint64_t caller) const {
+    const auto all = ask(mail::read_answers{{caller}}).answers;
+    REQUIRE(all.size() <= 1);
+    return all.empty()
+               ? ""
+               : std::string{to_string(all[0].error)}.append(": ").append(all[0].body.text());
+  }
+
+  [[nodiscard]] mail::key_usage keys() const { return ask(mail::get_key_usage{}); }
+
+  std::uint64_t callers = 0;
+};
+
+TEST_CASE_FIXTURE(keyed_office, "a repetition waits for the first message, or gets its outcome") {
+  mail::result ended{.reply = bytes{"yes"}, .erases = true};
+  SUBCASE("a reply") {}
+  SUBCASE("a refusal") {
+    ended.how = mail::ending::refused;
+  }
+  send("key");
+  send("key");
+  reload();
+  CHECK(answer_of(2).empty());
+  CHECK(finish_first({ended}) == verdict::done);
+  send("key");
+  CHECK(usage().waiting == 0);
+  CHECK(answer_of(1).ends_with(": yes"));
+  CHECK(answer_of(2) == answer_of(1));
+  CHECK(answer_of(3) == answer_of(1));
+  CHECK(send("key", {"k/a", text("two")}) == errc::rejected);
+  CHECK(send("key", {"k/b", text("two")}) == errc::none);
+}
+
+TEST_CASE_FIXTURE(keyed_office, "a key lasts while its message does, and for an hour afterwards") {
+  send("key", {"k/a", text("one"), 2h});
+  wait(2h);
+  send("key");
+  const auto id = work().at(0).id;
+  CHECK(finish_first({{.how = mail::ending::too_large}}) == verdict::set_aside);
+  wait(2h);
+  send("key");
+  CHECK(answer_of(2).starts_with("outcome_unknown"));
+  CHECK(answer_of(3) == answer_of(2));
+  apply(mailboxes::revive{id});
+  finish_first({{.reply = bytes{"late"}}});
+  wait(1h - 1ms);
+  send("key");
+  CHECK(answer_of(4) == "none: late");
+  wait(1s);
+  CHECK(keys().bytes == 0);
+  send("key");
+  finish_first();
+  apply(mailboxes::set_key_limits{{.keep = 1min}});
+  wait(61s);
+  CHECK(keys().keys == 0);
+  CHECK(is_refused_for("keep", mailboxes::set_key_limits{{.keep = 0s}}));
+}
+
+TEST_CASE_FIXTURE(keyed_office,
+                  "limits refuse only new keys, and a refused message stores no key") {
+  apply(mailboxes::set_limits{{.mailbox_max = 1}});
+  send("first");
+  CHECK(send("second") == errc::overloaded);
+  CHECK(send(std::string(257, 'x'), {"k/b"}) == errc::rejected);
+  CHECK(keys().keys == 1);
+  apply(mailboxes::set_key_limits{{.bytes_max = keys().bytes}});
+  CHECK(send("first") == errc::none);
+  CHECK(send("third", {"k/b"}) == errc::overloaded);
+  CHECK(send("", {"k/b"}) == errc::none);
+  CHECK(finish_first({{.reply = bytes{"beyond the limit"}}}) == verdict::done);
+}
+
+TEST_CASE_FIXTURE(keyed_office, "the oldest of too many waiting repetitions ends") {
+  while (callers < mail::repetitions_max + 2)
+    send("key");
+  const auto before = keys().bytes;
+  reload();
+  CHECK(keys().bytes == before);
+  finish_first();
+  CHECK(answer_of(2).starts_with("outcome_unknown"));
+  CHECK(answer_of(callers) == answer_of(1));
+}
+
+TEST_CASE_FIXTURE(keyed_office, "an operator's erasure removes keys") {
+  send("aside");
+  const auto id = work().at(0).id;
+  finish_first({{.how = mail::ending::too_large}});
+  apply(mailboxes::erase{id});
+  CHECK(keys().bytes == 0);
+  send("ended");
+  finish_first();
+  CHECK(ask(mailboxes::list_names{}).items.size() == 1);
+  send("open");
+  send("open");
+  send("stays", {"k/ab"});
+  CHECK(apply(mailboxes::erase_names{"k", "a"}).messages == 1);
+  CHECK(answer_of(4).starts_with("outcome_unknown"));
+  CHECK(keys().keys == 1);
+}
+
+TEST_CASE("the table of changes admits that it has forgotten some") {
+  structures::detail::change_table table;
+  CHECK_FALSE(table.read({1}).is_complete);
+  table.begin({1});
+  const std::uint64_t last = structures::detail::change_table::changes_max + 2;
+  for (std::uint64_t index = 2; index <= last; ++index)
+    table.add("a", {index});
+  CHECK_FALSE(table.read({1}).is_complete);
+  CHECK(table.read({2}).is_complete);
+  CHECK(table.read({last - 1}).names == std::vector{mail::hash_of("a")});
+}
+
+// -- submitted commands ---------------------------------------------------------------------------
+
+struct till {
+  struct add {
+    using reply = int;
+    int by = 0;
+    template <class Archive> void serialize(Archive& archive) { archive(by); }
+  };
+  using commands = understudy::commands<add>;
+  static std::optional<std::string> check(const add& what) {
+    return what.by == 0 ? std::optional<std::string>{"adds nothing"} : std::nullopt;
+  }
+  int apply(const add& what) {
+    if (sum + what.by < 0)
+      refuse("the till holds less");
+    return sum += what.by;
+  }
+  int sum = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(sum); }
+};
+
+struct cash : as_member<1, till> {};
+struct boxes : as_member<2, mailboxes, 3> {};
+
+struct store : combined<store, cash, boxes> {
+  struct sell : till::add {};
+  using commands = understudy::commands<sell>;
+  static int apply(const sell& what, transaction& all) {
+    all.apply<boxes>(mail::letter{"k/a"});
+    return all.apply_last<cash>(till::add{what.by});
+  }
+};
+
+/// Has one result for each of three names.
+struct open_store {
+  open_store() {
+    const auto host = apply(mail::join{{1}, 1h});
+    for (const auto* name : {"k/a", "k/b", "k/c"})
+      apply(mail::letter{name});
+    for (const auto& one : port.get().member<boxes>().query(mail::take{host}).first)
+      batch.results.push_back({{{.of = one.of, .state = text("new")}}});
+  }
+
+  template <class C> typename C::reply apply(const C& what) {
+    last = encode_command<store>(to_member<boxes>(what));
+    return port.apply(last, {++index}, nullptr).and_then(decode_reply<C>).value();
+  }
+  [[nodiscard]] mail::usage usage() const {
+    return port.get().member<boxes>().query(mail::get_usage{});
+  }
+  [[nodiscard]] int sum() const { return port.get().member<cash>().sum; }
+
+  typed_machine<store> port{{}};
+  mail::finish_submitting batch;
+  log_index index;
+  bytes last;
+};
+
+TEST_CASE_FIXTURE(open_store,
+                  "a command commits once with its result, and a refusal spares the batch") {
+  batch.results[0].command = submission_of<store>(store::sell{{5}}).value();
+  batch.results[1].command = submission_of<store>(store::sell{{-100}}).value();
+  batch.results[2].command = submission_of<void>(to_member<cash>(till::add{2})).value();
+  const auto got = apply(batch);
+  CHECK(got.verdicts == std::vector{verdict::done, verdict::outdated, verdict::done});
+  CHECK(got.refusals.at(1) == "the till holds less");
+  const auto seen
+      = decode_change<store>({.body = wire::reported_command(last), .reply = port.take_report()})
+            .value();
+  CHECK(seen.as<store::sell>()->command.by == 5);
+  CHECK(seen.of<cash>().size() == 2);
+  CHECK(seen.of<boxes>().at(1).as<mail::finish_submitting>());
+  apply(batch);
+  CHECK(sum() == 7);
+  CHECK(usage().states == 2);
+  CHECK(usage().waiting == 2);
+}
+
+TEST_CASE_FIXTURE(open_store, "a result that cannot be stored applies no command") {
+  apply(mailboxes::set_limits{{.state_bytes_max = 2'000, .bytes_max = 500}});
+  batch.results[0].state = text(std::string(3'000, 'x'));
+  batch.results[1].state = text(std::string(1'500, 'x'));
+  batch.results[2].how = mail::ending::refused;
+  for (auto& one : batch.results)
+    one.command = submission_of<cash>(till::add{1}).value();
+  CHECK(apply(batch).verdicts
+        == std::vector{verdict::set_aside, verdict::set_aside, verdict::done});
+  CHECK(sum() == 0);
+}
+
+TEST_CASE_FIXTURE(open_store, "a command can erase the name that submits it") {
+  batch.results[0].command = submission_of<boxes>(mailboxes::erase_names{"k", "a"}).value();
+  CHECK(apply(batch).verdicts.at(0) == verdict::outdated);
+  CHECK(usage().states == 2);
+  CHECK(usage().waiting == 0);
+}
+
+TEST_CASE_FIXTURE(open_store, "a submitted command passes the gate, and cannot stop the machine") {
+  const auto passes = [&](const bytes& submitted) {
+    batch.results[0].command = submitted;
+    return check_command<store>(encode_command<store>(to_member<boxes>(batch))).has_value();
+  };
+  const auto good = submission_of<cash>(till::add{1}).value();
+  CHECK(passes(good));
+  CHECK_FALSE(submission_of<cash>(till::add{0}));
+  CHECK_FALSE(passes(encode_command<store>(to_member<cash>(till::add{0}))));
+  for (const auto& bad : {good.part(0, good.size() - 1), wire::address_request(9, good)}) {
+    CHECK_FALSE(passes(bad));
+    CHECK(apply(batch).refusals.at(0));
+  }
+}
+
+} // namespace mailboxes_callers_test
