@@ -84,9 +84,13 @@ if(TARGET nodectl AND UNDERSTUDY_CAF)
   target_link_libraries(json_service PRIVATE understudy::compiled_service)
   set_target_properties(json_service PROPERTIES EXCLUDE_FROM_ALL ON)
   add_dependencies(test_service json_service nodectl)
+  target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="$<TARGET_FILE:nodectl>")
   add_test(NAME service.json COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/service/json_service"
     $<TARGET_FILE:json_service> $<TARGET_FILE:nodectl>)
   set_tests_properties(service.json PROPERTIES LABELS service TIMEOUT 600 SKIP_RETURN_CODE 77)
+elseif(UNDERSTUDY_CAF)
+  target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="")
+  set_tests_properties(service.gate PROPERTIES DISABLED ON)
 endif()
 
 # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.

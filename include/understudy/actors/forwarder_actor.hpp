@@ -4,6 +4,10 @@
 /// \file
 /// Provides the request forwarder's actor. It takes an application's commands and queries for a
 /// node or client, and returns the results.
+///
+/// It is the gate to the log: a command reaches a node's forwarder only after this process has
+/// decoded it and called the state machine's `check`. An undecodable entry would stop every state
+/// machine.
 
 #include <understudy/actors/member_handles.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
@@ -16,11 +20,13 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/forwarding/forwarder.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -166,6 +172,8 @@ private:
 
   /// Begins the arrived calls. Commands queue behind the waiting requests, to keep their order.
   void begin_in_order() {
+    if constexpr (std::derived_from<Component, forwarder>) // a client leaves this to its node
+      screen_arrived();
     if (waiting_.size() > 0 || lacks_reserved_space())
       for (auto& one : std::exchange(arrived_, {})) {
         const auto* written = std::get_if<command>(&one.body);
@@ -240,8 +248,24 @@ private:
     }
   }
 
-  /// Refuses a peer's commands that fail the check. An undecodable command in the log would stop
-  /// every state machine. A node or client of another version can send such a command.
+  [[nodiscard]] expected<void> check(const request_body& body) const {
+    const auto* written = std::get_if<command>(&body);
+    return written ? machine_.kind->check(written->body) : expected<void>{};
+  }
+
+  /// Refuses the commands of this process that fail the check, before they take a place in line.
+  void screen_arrived() {
+    std::erase_if(arrived_, [this](outside_call& one) {
+      if (one.checked == detail::checked::yes)
+        return false;
+      auto good = check(one.body);
+      if (!good)
+        refuse(one.slot, std::move(good.error()));
+      return !good;
+    });
+  }
+
+  /// Refuses a peer's commands that fail the check. The peer may run another build.
   void screen(member_id from, peer_message& letter) override {
     if (auto* what = letter.as<requests>())
       screen_batch(from, what->batch, !what->forwarded);
@@ -253,8 +277,7 @@ private:
   void screen_batch(member_id from, std::vector<understudy::request>& batch, bool enters_here) {
     answers refused;
     std::erase_if(batch, [&](const understudy::request& r) {
-      const auto* written = std::get_if<command>(&r.body);
-      auto good = written ? machine_.kind->check(written->body) : expected<void>{};
+      auto good = check(r.body);
       if (!good && enters_here)
         this->shared().board.count_refused(good.error().code);
       if (!good)

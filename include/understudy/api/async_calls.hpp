@@ -103,6 +103,7 @@ protected:
     });
   }
 
+  /// A command in `what` must come from `detail::command_request`.
   template <class Reply, class Result = Reply>
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
     if (route_)
@@ -110,7 +111,8 @@ protected:
     return defer<expected<Result>>(
         [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
           body.call(std::move(what), deadline,
-                    detail::slot_for<Reply, Result>(changes_data, std::move(then)));
+                    detail::slot_for<Reply, Result>(changes_data, std::move(then)),
+                    detail::checked::yes);
         });
   }
 

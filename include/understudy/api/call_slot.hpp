@@ -120,6 +120,10 @@ private:
 
 namespace detail {
 
+/// Tells whether a command has passed the state machine's `check`. Only the typed calls pass `yes`,
+/// for the result of `command_request`. The forwarder's actor checks every other command.
+enum class checked : bool { no, yes };
+
 /// Returns the error for a reply that the caller cannot decode. The command has been applied, so
 /// its error must not be one that means "not applied".
 [[nodiscard]] inline failure unreadable_reply(failure why, bool changes_data) {
@@ -136,6 +140,7 @@ struct outside_call {
   request_body body = {};
   call_slot slot = {};
   instant deadline = {}; ///< none: the default of the options
+  detail::checked checked = detail::checked::no;
 };
 
 /// An `outside_call` as a message to `node.actor()`, for programs that encode their own requests.

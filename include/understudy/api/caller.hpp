@@ -135,6 +135,7 @@ public:
   [[nodiscard]] detail::member_route route() const { return route_; }
 
 protected:
+  /// A command in `what` must come from `detail::command_request`.
   template <class Reply, class Result = Reply>
   [[nodiscard]] std::future<expected<Result>> call(expected<request_body>&& what, bool changes_data,
                                                    interval deadline) const {
@@ -142,7 +143,7 @@ protected:
     auto result = slot.future();
     if (route_)
       detail::address_to(*route_, what);
-    body_->call(std::move(what), deadline, std::move(slot));
+    body_->call(std::move(what), deadline, std::move(slot), detail::checked::yes);
     return result;
   }
 

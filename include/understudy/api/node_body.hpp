@@ -72,7 +72,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   /// Begins `calls` together. Each ends by `deadline`, where 0 selects the options' default.
   void call(std::span<outside_call> calls, interval deadline) const;
   /// Begins one call, or passes the error to `slot`.
-  void call(expected<request_body>&& what, interval deadline, call_slot&& slot) const;
+  void call(expected<request_body>&& what, interval deadline, call_slot&& slot,
+            detail::checked checked = detail::checked::no) const;
   /// Begins a call for one of `endings`, even while a stop waits for them.
   void call_for_ending(request_body&& what, interval deadline, call_slot&& slot) const;
   void reserve(std::size_t count, result_taker<reservation> then) const;

@@ -54,8 +54,8 @@ template <class Result> [[nodiscard]] auto fulfiller_of(std::future<Result>& fut
   };
 }
 
-/// Returns the calls for all commands that could be encoded. `then` receives the results of all
-/// `commands` at once, in their order.
+/// Returns the calls for the commands that `command_requests` has accepted. `then` receives the
+/// results of all `commands` at once, in their order.
 template <class Reply, class Then>
 [[nodiscard]] std::vector<outside_call>
 calls_for(const node_body& body, std::vector<expected<request_body>> commands, Then then) {
@@ -80,7 +80,7 @@ calls_for(const node_body& body, std::vector<expected<request_body>> commands, T
         to->then(std::move(to->results));
     });
     if (commands[i])
-      calls.push_back({std::move(*commands[i]), std::move(slot)});
+      calls.push_back({std::move(*commands[i]), std::move(slot), {}, checked::yes});
     else // counts the error, and passes it to the slot
       body.call(std::move(commands[i]), {}, std::move(slot));
   }

@@ -29,6 +29,8 @@ struct catalog_entry {
   wire::detail::shared_description reply = nullptr; ///< null: a message without a reply
   std::string structure = {}; ///< `mailboxes`, `queue` or `locks`, if the request is theirs
   bool for_operators = true;  ///< false: only the holder of a lease may send it
+  /// Set for a message, because `mailboxes` accepts any bytes.
+  expected<void> (*check)(const bytes& message) = nullptr;
 
   /// Returns the name that a request of the adopted member has had before it became a member.
   [[nodiscard]] std::string alias() const {

@@ -75,7 +75,10 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
     for (const auto& row : service.kinds) {
       auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
       add_entries(one.messages,
-                  {.name = one.name + '/', .is = catalog_entry::sort::message, .since = row.since},
+                  {.name = one.name + '/',
+                   .is = catalog_entry::sort::message,
+                   .since = row.since,
+                   .check = row.check},
                   row.messages);
     }
     return made;
@@ -185,17 +188,9 @@ UNDERSTUDY_SEAM expected<converted_value> catalog_entry::encode(const std::strin
   auto made = bytes_from_json(*fields, json.empty() ? "{}" : json);
   if (!made)
     return made;
-  if (is == sort::message && fields->copy) { // no node decodes a message before it is accepted
-    const auto valid
-        = wire::read_all(made->data.view(), "the message", [&](wire::input_archive& from) {
-            wire::output_archive ignored;
-            from.select({.used = made->version});
-            fields->copy(from, ignored);
-          });
-    if (!valid)
-      return tl::unexpected{valid.error()};
-  }
   made->data = wire::join_request({tag, made->data.view(), made->version});
+  if (auto good = check ? check(made->data) : expected<void>{}; !good)
+    return tl::unexpected{std::move(good.error())};
   return made;
 }
 

@@ -108,17 +108,24 @@ template <combined_machine M, bool Described>
 inline constexpr auto member_rows<M, Described>
     = combined_rows<M, Described>(typename M::combined_tags{});
 
+/// Fails unless a host of `Kind` can decode the message.
+template <class Kind> [[nodiscard]] expected<void> check_message(const bytes& encoded) {
+  return dispatch<void>(typename Kind::messages{}, encoded.view(), "the message", version_of<Kind>,
+                        [](const auto&) { return expected<void>{}; });
+}
+
 struct kind_row {
   std::string_view name = {};
   std::uint32_t since = 1;
   type_describer state = nullptr;
   std::span<const request_row> messages = {};
+  expected<void> (*check)(const bytes& message) = nullptr;
 };
 
 template <class... Kinds>
 inline constexpr std::array<kind_row, sizeof...(Kinds)> kind_rows{
     kind_row{Kinds::kind_name, since_of<Kinds>, describe_initial<Kinds>,
-             request_rows<typename Kinds::messages>}...};
+             request_rows<typename Kinds::messages>, check_message<Kinds>}...};
 
 } // namespace detail
 

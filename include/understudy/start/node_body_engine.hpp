@@ -159,12 +159,12 @@ UNDERSTUDY_SEAM void node_body::call_for_ending(request_body&& what, interval de
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
-                                     call_slot&& slot) const {
+                                     call_slot&& slot, detail::checked checked) const {
   if (!what) {
     shared->board.count_refused(what.error().code);
     return slot.answer(tl::unexpected<failure>{std::move(what.error())});
   }
-  outside_call one{std::move(*what), std::move(slot)};
+  outside_call one{std::move(*what), std::move(slot), {}, checked};
   call({&one, 1}, deadline);
 }
 
