@@ -94,14 +94,19 @@ public:
 
   /// Returns the archive for the fields of `version`, or null to skip them.
   [[nodiscard]] Archive* archive_for(std::uint32_t version) {
-    if (versions_.includes(version))
+    if (versions_.includes(version)) {
+      newest_ = std::max(newest_, version);
       return static_cast<Archive*>(this);
+    }
     skipped_ = true;
     return later_ ? later_->archive_for(version) : nullptr;
   }
 
   /// Returns true if a value had fields that are not in this archive.
   [[nodiscard]] bool skipped_fields() const { return skipped_; }
+
+  /// Returns the version of the newest field that has passed through this archive.
+  [[nodiscard]] std::uint32_t newest_field() const { return newest_; }
 
 protected:
   ~field_selector() = default;
@@ -110,6 +115,7 @@ private:
   field_versions versions_;
   layers<Archive>* later_ = nullptr;
   bool skipped_ = false;
+  std::uint32_t newest_ = 1;
 };
 
 /// Tracks the nesting depth of an archive, and throws beyond `depth_max`.
@@ -478,12 +484,8 @@ template <number T> void load(input_archive& archive, T& value) {
   archive.read_numbers(value);
 }
 
-/// Writes a bool as one byte. Reading refuses all values except 0 and 1, because a bool with
-/// another value is undefined behavior.
-inline void save(output_archive& archive, const bool& value) {
-  const std::uint8_t byte = value ? 1 : 0;
-  archive.write(&byte, 1);
-}
+/// Refuses all values except 0 and 1, because a bool with another value is undefined behavior.
+/// `save` has no overload for bool, because plain enums and arrays would convert to it.
 inline void load(input_archive& archive, bool& value) {
   const auto byte = std::to_integer<unsigned>(archive.take(1).front());
   if (byte > 1)

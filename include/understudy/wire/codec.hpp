@@ -10,6 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/containers.hpp>
+#include <understudy/wire/polymorphic.hpp>
 
 #include <cereal/types/array.hpp>
 #include <cereal/types/chrono.hpp>
