@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <any>
 #include <map>
 #include <optional>
 #include <string>
@@ -17,8 +18,8 @@ using wire::detail::description_of;
 using wire::detail::form;
 using texts = std::vector<std::string>;
 
-template <class T> std::string fields_of() {
-  const auto type = description_of(T{});
+template <class T> std::string fields_of(json_form shown = json_form::compatible) {
+  const auto type = description_of(T{}, {}, shown);
   std::string names;
   for (const auto& part : type->parts)
     names += " " + part.name;
@@ -124,6 +125,32 @@ TEST_CASE("fields that no binding reaches go by position") {
   CHECK(fields_of<tagged>() == "0");
   CHECK(fields_of<with_bits>() == "0");
   CHECK(fields_of<hidden>() == "0 1");
+}
+
+struct strict {
+  explicit strict(int = 0, int = 0) {}
+  int value = 0;
+};
+
+struct mixed {
+  char code[40] = {};
+  strict one = strict{};
+  strict two[2] = {strict{}, strict{}};
+  couple<int, int> grid[2][3] = {};
+  std::optional<int> maybe;
+  std::any anything;
+  int last = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(code, grid, last); }
+};
+
+struct with_anything : couple<int, int> {
+  std::any anything;
+};
+
+TEST_CASE("arrays and explicit constructors leave the names of the other fields alone") {
+  CHECK(fields_of<mixed>(json_form::readable) == "code grid last");
+  CHECK(description_of(mixed{})->omitted == texts{"one", "two", "maybe", "anything"});
+  CHECK(fields_of<with_anything>(json_form::readable) == "left right");
 }
 
 struct counted {

@@ -22,6 +22,16 @@ struct converted_value {
   bytes data = {};           ///< with the fields up to `version` in place
   std::uint32_t version = 1; ///< the oldest version that has all given fields
   std::string newest = {};   ///< the path of a given field of that version, unless it is 1
+  std::string varying = {};  ///< the path of a missing field whose initial value is not constant
+
+  /// Fails if the same body can give other bytes. Its retry would then count as another request.
+  [[nodiscard]] expected<void> check_repeatable() const {
+    if (varying.empty())
+      return {};
+    return fail(errc::undecodable,
+                "'" + varying
+                    + "' is missing, and would have another initial value in a retry: set it");
+  }
 };
 
 /// Fails with `undecodable` or `too_large`, and names the path of the offending value.
@@ -35,6 +45,10 @@ bytes_from_json(const wire::detail::description& type, const std::string& text);
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::string>
 json_field(std::string_view name, const wire::detail::description& type,
            std::span<const std::byte> data, std::optional<std::uint32_t> version = {});
+
+/// Returns the JSON of a value, with all its added fields. Throws what its `serialize` throws.
+[[nodiscard]] UNDERSTUDY_SEAM expected<std::string> json_of(const wire::detail::description& type,
+                                                            wire::detail::value_writer value);
 
 } // namespace understudy::web::detail
 

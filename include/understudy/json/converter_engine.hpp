@@ -27,6 +27,7 @@ UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& typ
     for (converted_value made;;) {
       json_reader reader{made.version};
       made.data = reader.read(type, *given);
+      made.varying = std::move(reader.varying);
       if (reader.needed <= made.version)
         return made;
       made = {.version = reader.needed, .newest = reader.newest};
@@ -85,6 +86,21 @@ UNDERSTUDY_SEAM expected<std::string> json_field(std::string_view name, const de
   } catch (conversion_failure& failed) {
     return tl::unexpected{std::move(failed.why)};
   }
+}
+
+UNDERSTUDY_SEAM expected<std::string> json_of(const description& type,
+                                              wire::detail::value_writer value) {
+  wire::output_archive to;
+  value(to);
+  auto field = json_field("", type, to.flush(), UINT32_MAX);
+  if (!field)
+    return field;
+  if (field->starts_with("\"_base64"))
+    return fail(errc::undecodable, "a string is not UTF-8: make it a field of a struct");
+  if (field->starts_with("\"_bytes") && type.form != form::record)
+    return fail(errc::undecodable,
+                "the value does not fit its description: declare is_opaque in its type");
+  return field->substr(field->find(':') + 1);
 }
 
 } // namespace understudy::web::detail

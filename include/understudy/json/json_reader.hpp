@@ -7,27 +7,23 @@
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/conversion.hpp>
+#include <understudy/json/initial_values.hpp>
 #include <understudy/json/json_tree.hpp>
-#include <understudy/json/json_writer.hpp>
 #include <understudy/json/numbers.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <list>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 namespace understudy::web::detail {
-
-/// Returns the initial value of a field, under the name that it has in its record.
-[[nodiscard]] inline json_tree initial_value(const description& field) {
-  for (json_writer writer;;)
-    if (wire::input_archive from{field.initial.view()}; writer.pass(field.name, field, from))
-      return parse_json_tree('{' + writer.text + '}').value().items.front();
-}
 
 /// Encodes one value in one version. Throws `conversion_failure`.
 class json_reader {
@@ -42,7 +38,8 @@ public:
   }
 
   std::uint32_t needed = 1;
-  std::string newest; ///< the path of a field that needs that version
+  std::string newest;  ///< the path of a field that needs that version
+  std::string varying; ///< the path of a missing field whose initial value is not constant
 
 private:
   using kind = json_tree::kind;
@@ -55,7 +52,52 @@ private:
       throw conversion_failure{
           {errc::too_large, "with the initial values of its missing fields, the body has more than "
                                 + std::to_string(values_max) + " values"}};
-    switch (const auto& type = part.resolved(); type.form) {
+    const auto& type = part.resolved();
+    if (has_bytes(type, given))
+      return opaque(type, given);
+    type.codes ? coded_enum(type, given) : content(type, given);
+  }
+
+  /// The bytes of a number end with padding. A text can look like base64, so it has only one form.
+  [[nodiscard]] static bool has_bytes(const description& type, const json_tree& given) {
+    if (!type.takes_bytes || given.is != kind::string || value_named(type, given))
+      return false;
+    return type.form == form::text ? type.shows_bytes
+                                   : type.form == form::record || given.text.ends_with('=');
+  }
+
+  [[nodiscard]] static std::optional<std::size_t> value_named(const description& type,
+                                                              const json_tree& given) {
+    const auto found = std::ranges::find(type.values, given.text);
+    if (found == type.values.end() || found->empty())
+      return std::nullopt;
+    return static_cast<std::size_t>(found - type.values.begin());
+  }
+
+  /// Takes a name or a stored code. `load_minimal` often turns an unknown code into a default.
+  void coded_enum(const description& type, const json_tree& given) {
+    const auto named = value_named(type, given);
+    json_reader code{version_};
+    code.path_ = path_;
+    code.is_coded_ = is_coded_;
+    try {
+      named ? type.codes->save(code.to_, *named) : code.content(type, given);
+      const auto data = code.to_.flush();
+      wire::input_archive from{data};
+      const auto loaded = type.codes->load(from);
+      wire::output_archive again;
+      type.codes->save(again, loaded);
+      if (loaded == named.value_or(loaded) && std::ranges::equal(data, again.flush()))
+        return to_.write(data.data(), data.size());
+    } catch (const std::exception& e) {
+      refuse(std::string{"is not a value of its enum: "} + e.what());
+    }
+    refuse_value(given, named || type.values.empty() ? "a value that its enum can store"
+                                                     : range_text(type, {}));
+  }
+
+  void content(const description& type, const json_tree& given) {
+    switch (type.form) {
     case form::boolean:
       require(given, given.is == kind::boolean, "true or false");
       return write(given.text == "true");
@@ -90,9 +132,8 @@ private:
   void integer(const description& type, const json_tree& given) {
     const auto unit = type.unit.value_or(time_unit{});
     auto number = parse_integer(given.text, unit);
-    if (const auto named = std::ranges::find(type.values, given.text);
-        named != type.values.end() && !named->empty())
-      number = named - type.values.begin();
+    if (const auto named = value_named(type, given))
+      number = *named;
     if (!number || *number < smallest_of(type) || *number > largest_of(type))
       refuse_value(given, range_text(type, unit));
     for (std::size_t i = 0; i < type.size; ++i)
@@ -159,7 +200,7 @@ private:
     std::vector<const json_tree*> values(type.parts.size());
     for (const auto& item : given.items) {
       const auto part = part_for(type, item);
-      if (item.is == kind::null && (part->form != form::optional || item.name != part->name))
+      if (item.is == kind::null && (part->form != form::optional || !is_name_of(*part, item.name)))
         continue;
       if (std::exchange(values[static_cast<std::size_t>(std::distance(type.parts.begin(), part))],
                         &item))
@@ -168,22 +209,34 @@ private:
     }
     if (versions_.is_due(type, &to_))
       write(*type.class_version);
-    for (auto next = values.begin(); const auto& part : type.parts)
+    initial_values own{type, type.extent > 0 ? initials_ : nullptr};
+    auto* const outer = std::exchange(initials_, &own);
+    for (auto next = values.begin(); const auto& part : type.parts) {
       if (const auto* found = *next++; part.since <= version_)
-        found ? field(part, *found) : initial(part);
+        found ? field(part, *found) : initial(part, own.fresh_field());
+      own.next_field();
+    }
+    initials_ = outer;
+  }
+
+  [[nodiscard]] static bool is_name_of(const description& part, std::string_view name) {
+    return name == part.name || (!name.empty() && name == part.alias);
   }
 
   void field(const description& part, const json_tree& given) {
-    const bool outer = std::exchange(is_coded_, given.name != part.name);
+    const bool outer = std::exchange(is_coded_, !is_name_of(part, given.name));
     value_at(step_to(given), part, given);
     is_coded_ = outer;
   }
 
-  void initial(const description& part) {
-    if (has_one_encoding(part))
+  void initial(const description& part, const json_tree* fresh) {
+    if (!fresh && has_one_encoding(part))
       return to_.write(part.initial.view().data(), part.initial.size());
+    const auto first = tree_of(part, part.initial.view());
+    if (fresh && fresh->dump() != first.dump())
+      varying = path_ + step_to(first);
     const auto before = std::pair{needed, newest};
-    field(part, initial_value(part));
+    field(part, fresh ? *fresh : first);
     std::tie(needed, newest) = before;
   }
 
@@ -197,7 +250,8 @@ private:
 
   void opaque(const description& type, const json_tree& given) {
     require(given, given.is == kind::string, "a string in base64");
-    const bytes data{decoded(given.text)};
+    const auto* hint = type.form == form::text ? "; plain text needs json_form::readable" : "";
+    const bytes data{decoded(given.text, hint)};
     const auto copy = [&](const bytes& source, std::uint32_t version, wire::output_archive& to) {
       const auto done
           = wire::read_all(source.view(), "has invalid bytes", [&](wire::input_archive& from) {
@@ -205,7 +259,7 @@ private:
               copy_opaque(type, from, to);
             });
       if (!done)
-        refuse(done.error().detail);
+        refuse(done.error().detail + hint);
     };
     copy(data, UINT32_MAX, to_);
     // Only a copy can show whether the value has lost added fields.
@@ -222,10 +276,13 @@ private:
   /// Returns the field or the alternative that `item` names.
   [[nodiscard]] std::list<description>::const_iterator part_for(const description& type,
                                                                 const json_tree& item) {
-    auto found = std::ranges::find(type.parts, item.name, &description::name);
-    if (found == type.parts.end())
+    const std::string_view name = item.name;
+    auto found = std::ranges::find_if(
+        type.parts, [&](const description& part) { return is_name_of(part, name); });
+    if (found == type.parts.end() && name.ends_with(coded_suffix))
       found = std::ranges::find_if(type.parts, [&](const description& part) {
-        return has_own_texts(part) && item.name == std::string{part.name}.append(coded_suffix);
+        return has_own_texts(part)
+               && is_name_of(part, name.substr(0, name.size() - coded_suffix.size()));
       });
     if (found != type.parts.end())
       return found;
@@ -251,10 +308,10 @@ private:
       std::tie(needed, newest) = std::pair{version, path_ + step};
   }
 
-  [[nodiscard]] std::string decoded(const std::string& text) const {
+  [[nodiscard]] std::string decoded(const std::string& text, const char* hint = "") const {
     auto data = from_base64(text);
     if (!data)
-      refuse("must be base64 with padding");
+      refuse(std::string{"must be base64 with padding"} + hint);
     return std::move(*data);
   }
 
@@ -280,6 +337,7 @@ private:
   std::size_t values_ = 0;
   bool is_coded_ = false; ///< the texts of the current field are in base64
   class_versions versions_;
+  initial_values* initials_ = nullptr; ///< of the innermost record
 };
 
 } // namespace understudy::web::detail

@@ -35,6 +35,7 @@ public:
   }
 
   std::string text;
+  bool opens_records = false; ///< a record is an object in each `json_form`
 
 private:
   struct open_field {
@@ -54,7 +55,13 @@ private:
   void value(const description& part, wire::input_archive& from) {
     if (++depth_ > json_depth_max)
       throw wire::malformed{"values are nested too deeply"};
-    content(part.resolved(), from);
+    if (const auto& type = part.resolved();
+        type.shows_bytes && !(opens_records && type.form == form::record))
+      opaque(type, from);
+    else if (type.codes)
+      coded_enum(type, from);
+    else
+      content(type, from);
     check_converted_size(text.size());
     --depth_;
   }
@@ -104,9 +111,26 @@ private:
     const auto digits = integer_text(number, type.unit.value_or(time_unit{}));
     if (type.form != form::id && type.values.empty())
       return add(digits);
-    const auto index = static_cast<std::size_t>(number);
-    const bool has_name = index < type.values.size() && !type.values[index].empty();
-    add_json_string(text, has_name ? type.values[index] : digits);
+    if (type.codes || !add_name(type, static_cast<std::size_t>(number)))
+      add_json_string(text, digits);
+  }
+
+  /// Writes the name of the value, or else its stored code.
+  void coded_enum(const description& type, wire::input_archive& from) {
+    const auto value = type.codes->load(from);
+    if (add_name(type, value))
+      return;
+    wire::output_archive to;
+    type.codes->save(to, value);
+    wire::input_archive code{to.flush()};
+    content(type, code);
+  }
+
+  bool add_name(const description& type, std::size_t value) {
+    const bool has_name = value < type.values.size() && !type.values[value].empty();
+    if (has_name)
+      add_json_string(text, type.values[value]);
+    return has_name;
   }
 
   void string(std::string_view data) {

@@ -15,6 +15,8 @@ namespace understudy::web::detail {
 
 /// Returns a text such as `{lines: [{sku: string, count: i32}], note: string?}`.
 [[nodiscard]] inline std::string type_text(const description& type) {
+  if (type.shown_form() == form::opaque)
+    return "base64";
   const bool is_choice = type.form == form::variant || type.form == form::result;
   std::string parts;
   for (const auto& name : type.values)
@@ -27,8 +29,6 @@ namespace understudy::web::detail {
   if (type.unit || !type.values.empty())
     return type.unit ? "seconds" : parts;
   switch (type.form) {
-  case form::opaque:
-    return "base64";
   case form::boolean:
     return "bool";
   case form::id:
@@ -85,7 +85,9 @@ public:
 
 private:
   [[nodiscard]] json content_of(const description& type) {
-    switch (type.form) {
+    if (!type.values.empty() && !type.shows_bytes)
+      return number_of(type);
+    switch (type.shown_form()) {
     case form::opaque:
       return openapi::schema_of("base64");
     case form::boolean:
@@ -116,7 +118,7 @@ private:
 
   /// An enum is any string, because a later version may add values.
   [[nodiscard]] static json number_of(const description& type) {
-    const bool is_real = type.unit || type.form == form::real;
+    const bool is_real = type.unit || (type.form == form::real && type.values.empty());
     auto made = openapi::schema_of(is_real ? "number" : type.values.empty() ? "integer" : "string");
     if (made.contains("format") && !is_real && largest_of(type) > INT64_MAX)
       made["format"] = "uint64";

@@ -8,6 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/wire/added_in.hpp>
+#include <understudy/wire/cereal_choice.hpp>
 #include <understudy/wire/description.hpp>
 #include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/spelling.hpp>
@@ -17,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <memory>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -32,25 +34,29 @@ template <class T> void copy_value(input_archive& from, output_archive& to) {
   to(value);
 }
 
-/// `T` has a public `serialize` or `save` for `Archive`, which also takes `Version`.
-template <class Archive, class T, class... Version>
-concept has_lister
-    = requires(Archive& to, T& value, Version... v) { value.serialize(to, v...); }
-      || requires(Archive& to, T& value, Version... v) { value.save(to, v...); }
-      || requires(Archive& to, T& value, Version... v) { serialize(to, value, v...); }
-      || requires(Archive& to, T& value, Version... v) { save(to, value, v...); };
+template <class T> void write_fresh(output_archive& to) {
+  to(T{});
+}
 
-template <class T>
-concept encodes_itself = cereal::traits::has_member_serialize<T, output_archive>::value
-                         || cereal::traits::has_member_save<T, output_archive>::value;
+template <class Enum>
+inline constexpr enum_codes codes_of{
+    [](output_archive& to, std::size_t value) { to(static_cast<Enum>(value)); },
+    [](input_archive& from) {
+      Enum value{};
+      from(value);
+      return static_cast<std::size_t>(value);
+    }};
 
-/// cereal may choose another function for `T` than the walk would.
-template <class T>
-concept hides_fields = T::is_opaque || cereal::traits::is_specialized<T, output_archive>::value;
+template <class T, class... Ts>
+concept takes_initializers = requires { T{std::declval<Ts>()...}; };
+
+/// As a base of an archive, it lets calls find the functions in the namespace `cereal`.
+template <bool Wanted> struct cereal_lookup {};
+template <> struct cereal_lookup<true> : cereal::access {};
 
 /// Takes the place of an archive. Without `Named`, it finds only what a recorded layout shows, and
 /// that must never change. With `Named`, it finds all that is needed to read and write the bytes.
-template <bool Named> class describing_archive : public description_builder {
+template <bool Named> class describing_archive : public description_builder, cereal_lookup<Named> {
 public:
   using is_loading = std::false_type;
   using is_saving = std::true_type;
@@ -64,13 +70,28 @@ public:
   template <class T> describing_archive& operator&(const T& one) { return (*this)(one); }
   template <class T> describing_archive& operator<<(const T& one) { return (*this)(one); }
 
+  /// Describes a value that is not a field of a record.
+  template <class T> void walk_whole(const T& value) {
+    walk(value);
+    if constexpr (requires {
+                    requires Named && lists_fields<T>()
+                                 && std::default_initializable<T>&& codable<T>;
+                  })
+      current().write_fresh = write_fresh<T>;
+  }
+
+private:
   template <class T> void walk([[maybe_unused]] const T& value) {
-    if constexpr (requires { requires Named && hides_fields<T>; }) {
+    if constexpr (hides_fields<T>()) {
       set_with_copy<T>(form::opaque).type = &typeid(T);
+    } else if constexpr (requires { requires Named && saves_minimal<T>; }) {
+      minimal<T>();
     } else if constexpr (std::is_enum_v<T>) {
       walk(std::underlying_type_t<T>{});
-      if constexpr (Named && requires { T{named_values_end - 1}; }) // it has all those values
-        name_values(typeid(T), spelled_values<T>(std::make_index_sequence<named_values_end>{}));
+      name_values_of<T>();
+    } else if constexpr (std::is_array_v<T>) {
+      set(form::array, std::extent_v<T>);
+      add_part(value[0]);
     } else if constexpr (std::same_as<T, bool>) {
       set(form::boolean, 1);
     } else if constexpr (std::same_as<T, char>) { // its sign depends on the platform
@@ -88,7 +109,22 @@ public:
     }
   }
 
-private:
+  template <class T> void minimal() {
+    walk(minimal_type<T>{});
+    auto& own = set_copy<T>();
+    own.type = &typeid(T);
+    own.takes_bytes = std::is_class_v<T> || is_specialized<T>;
+    if constexpr (std::is_enum_v<T>) {
+      own.codes = codes_of<T>;
+      name_values_of<T>();
+    }
+  }
+
+  template <class Enum> void name_values_of() {
+    if constexpr (Named && requires { Enum{named_values_end - 1}; }) // it has all those values
+      name_values(typeid(Enum), spelled_values<Enum>(std::make_index_sequence<named_values_end>{}));
+  }
+
   template <class T> void add(const T& value) {
     open_field(__builtin_addressof(value), std::is_empty_v<T> ? 0 : sizeof(T));
     walk(value);
@@ -122,7 +158,22 @@ private:
   /// Describes a whole whose parts are the default values of `Ts`.
   template <class... Ts> void consists_of(form how, std::size_t size = 0) {
     set(how, size);
-    ((open_part(), walk(Ts{}), close_part()), ...);
+    (add_part(Ts{}), ...);
+  }
+
+  template <class T> void add_part(const T& value) {
+    open_part();
+    walk_whole(value);
+    close_part();
+  }
+
+  /// Notices an application's function for a type that the walk knows without its function.
+  template <class T, class Described>
+  void confirm_with([[maybe_unused]] const T& sample, [[maybe_unused]] Described described) {
+    if constexpr (requires { requires Named && codable<T>; }) {
+      set_copy<T>();
+      confirm(value_writer{__builtin_addressof(sample)}, value_writer{&described});
+    }
   }
 
   template <class T> void compound(const std::optional<T>&) { consists_of<T>(form::optional); }
@@ -143,8 +194,17 @@ private:
   template <class R, class P> void compound(const std::chrono::duration<R, P>&) {
     walk(R{});
     set_unit({P::num, P::den});
+    confirm_with(std::chrono::duration<R, P>{R{101}}, R{101});
   }
-  template <class C, class D> void compound(const std::chrono::time_point<C, D>&) { walk(D{}); }
+  template <class C, class D> void compound(const std::chrono::time_point<C, D>&) {
+    walk(D{});
+    confirm_with(std::chrono::time_point<C, D>{D{101}}, D{101});
+  }
+  template <class T, class D>
+    requires(!Named && polymorphic_pointer<T, D>)
+  void compound(const std::unique_ptr<T, D>&) {
+    check_pointer<T>();
+  }
   template <class Tag>
     requires Named
   void compound(const counter<Tag>&) {
@@ -157,21 +217,70 @@ private:
   }
 
   template <class T> void compound(const T& value) {
-    constexpr bool is_array = !lists_fields<T> && requires { std::tuple_size<T>::value; };
+    constexpr bool is_array = !lists_fields<T>() && requires { std::tuple_size<T>::value; };
     if (!is_array && !begin_object(typeid(T), __builtin_addressof(value), sizeof(T), Named))
       return;
-    if constexpr (lists_fields<T>) {
-      set_with_copy<T>(form::record);
-      add_fields_of(const_cast<T&>(value)); // `serialize` only reads when it saves
-      if constexpr (Named)
-        finish_record(declared_in<typename decltype(lister_of<T>())::type>());
+    if constexpr (lists_fields<T>()) {
+      record(value);
     } else if constexpr (std::ranges::range<T>
                          && !requires { requires Named && encodes_itself<T>; }) {
       container<T, std::iter_value_t<std::ranges::iterator_t<T>>>(value);
+      if constexpr (requires {
+                      requires Named && !is_array && !is_standard_type<T>();
+                      T{}.empty();
+                    })
+        if (const T none{}; none.empty())
+          confirm_with(none, std::uint8_t{0});
     } else {
       set_with_copy<T>(form::opaque);
     }
   }
+
+  template <class T> void record(const T& value) {
+    set_with_copy<T>(form::record);
+    add_fields_of(const_cast<T&>(value)); // `serialize` only reads when it saves
+    if constexpr (Named) {
+      using lister = typename decltype(lister_of<T>())::type;
+      current().takes_bytes = is_specialized<T> || !lists_fields_itself<T>;
+      if constexpr (codable<T>)
+        confirm_fields(value_writer{__builtin_addressof(value)});
+      if constexpr (derived_aggregate<T> && !names_fields<lister>)
+        visit_bases(value);
+      finish_record(declared_in<lister>());
+    }
+  }
+
+  /// Learns the type of a base of `Whole` by initializing it, and names its fields.
+  template <class Whole> struct base_visitor {
+    describing_archive& archive;
+    const Whole& whole;
+
+    template <class Base>
+      requires(std::derived_from<Whole, Base> && !std::same_as<Whole, Base>
+               && std::default_initializable<Base>)
+    operator Base() const&& {
+      const Base& base = whole;
+      if (archive.name_inherited(typeid(Base), __builtin_addressof(base), declared_in<Base>()))
+        if constexpr (derived_aggregate<Base>)
+          archive.visit_bases(base);
+      return Base{};
+    }
+    template <class Field> operator Field() const&& = delete;
+  };
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+  template <class T, class... Visitors> void visit_bases([[maybe_unused]] const T& whole) {
+    struct inert {}; // a field such as std::any takes each initializer
+    if constexpr (requires {
+                    requires !takes_initializers<T, Visitors..., inert>
+                                 && takes_initializers<T, Visitors..., base_visitor<T>>;
+                  })
+      visit_bases<T, Visitors..., base_visitor<T>>(whole);
+    else if constexpr (sizeof...(Visitors) > 0)
+      static_cast<void>(T{Visitors{*this, whole}...});
+  }
+#pragma GCC diagnostic pop
 
   template <class T, class Item> void container([[maybe_unused]] const T& value) {
     if constexpr (requires { std::tuple_size<T>::value; })
@@ -189,7 +298,12 @@ private:
   }
 
   template <class T> description& set_with_copy(form how) {
-    auto& own = set(how);
+    set(how);
+    return set_copy<T>();
+  }
+
+  template <class T> description& set_copy() {
+    auto& own = current();
     if constexpr (requires { requires Named && std::default_initializable<T> && codable<T>; })
       own.copy = copy_value<T>;
     return own;
@@ -213,37 +327,69 @@ private:
   template <class T> static consteval declared_fields declared_in() {
     if constexpr (names_fields<T>)
       return {&specimen<T>, field_places<T>,
-              spelled_fields<T>(std::make_index_sequence<field_places<T>.size()>{})};
+              spelled_fields<T>(std::make_index_sequence<field_places<T>.size()>{}),
+              count_simple_fields<T>() > 0};
     else
       return {.has_base = derived_aggregate<T, true>};
   }
 
+  /// The type needs no function in the namespace `cereal`.
   template <class T>
-  static constexpr bool lists_fields = std::is_empty_v<T> || has_lister<describing_archive, T>
-                                       || has_lister<describing_archive, T, unsigned>;
+  static constexpr bool lists_fields_itself
+      = std::is_empty_v<T> || has_lister<describing_archive<false>, T>;
+
+  /// The fields of containers and of standard types depend on their values.
+  template <class T> static consteval bool lists_fields() {
+    if constexpr (!Named || !std::is_class_v<T> || lists_fields_itself<T>)
+      return lists_fields_itself<T>;
+    else if constexpr (is_standard_type<T>() || std::ranges::range<T>)
+      return false;
+    else
+      return has_lister<describing_archive, T>;
+  }
+
+  template <class T> static consteval bool hides_fields() {
+    if constexpr (!Named || requires { requires T::is_opaque; })
+      return Named;
+    else if constexpr (is_specialized<T>)
+      return !saves_minimal<T>
+             && (!std::is_class_v<T> || is_standard_type<T>() || !lists_fields<T>());
+    else
+      return false;
+  }
+
+  template <class T, cereal::specialization Sort>
+  static constexpr bool may_call = !Named || considers<T, Sort>;
 
   template <class T, class... Version>
   void add_fields_of([[maybe_unused]] T& value, [[maybe_unused]] Version... version) {
-    if constexpr (requires { value.serialize(*this, version...); })
+    using sort = cereal::specialization;
+    if constexpr (may_call<T, sort::member_serialize>
+                  && requires { value.serialize(*this, version...); })
       value.serialize(*this, version...);
-    else if constexpr (requires { value.save(*this, version...); })
+    else if constexpr (may_call<T, sort::member_load_save>
+                       && requires { value.save(*this, version...); })
       value.save(*this, version...);
-    else if constexpr (requires { serialize(*this, value, version...); })
+    else if constexpr (may_call<T, sort::non_member_serialize>
+                       && requires { serialize(*this, value, version...); })
       serialize(*this, value, version...);
-    else if constexpr (requires { save(*this, value, version...); })
+    else if constexpr (may_call<T, sort::non_member_load_save>
+                       && requires { save(*this, value, version...); })
       save(*this, value, version...);
-    else if constexpr (has_lister<describing_archive, T, unsigned>)
-      add_fields_of(value,
-                    set(form::record).class_version.emplace(+cereal::detail::Version<T>::version));
+    else if constexpr (sizeof...(Version) == 0 && has_lister_with<describing_archive, T, unsigned>)
+      add_fields_of(value, current().class_version.emplace(+cereal::detail::Version<T>::version));
+    else if constexpr (!std::is_empty_v<T>)
+      set(form::opaque);
   }
 };
 
 /// Returns the description of `value`, whose fields are the initial values. Throws what its
 /// `serialize` throws.
 template <bool Named = true, class T>
-[[nodiscard]] shared_description description_of(const T& value, field_versions versions = {}) {
-  describing_archive<Named> archive{versions};
-  archive.walk(value);
+[[nodiscard]] shared_description description_of(const T& value, field_versions versions = {},
+                                                json_form shown = json_form::compatible) {
+  describing_archive<Named> archive{versions, shown};
+  archive.walk_whole(value);
   return archive.result();
 }
 

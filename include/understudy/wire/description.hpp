@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/wire/archive.hpp>
+#include <understudy/wire/json_form.hpp>
 #include <understudy/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -48,6 +49,12 @@ struct time_unit {
   std::int64_t den = 1;
 };
 
+/// Converts between the values of an enum and the bytes of its own `save_minimal`.
+struct enum_codes {
+  void (*save)(output_archive& to, std::size_t value) = nullptr;
+  std::size_t (*load)(input_archive& from) = nullptr;
+};
+
 /// A type, at its place in another type. Parts refer to their wholes, so it cannot be copied.
 struct description {
   description() = default;
@@ -58,6 +65,7 @@ struct description {
   std::size_t size = 0; ///< bytes of a number, or elements of an array
   std::optional<time_unit> unit;
   std::vector<std::string> values; ///< the names of an enum, by value; some may be empty
+  std::optional<enum_codes> codes; ///< if set, `form` and `size` are those of the stored code
   std::list<description> parts;
   const description* enclosing = nullptr;
   bool recurs = false; ///< it is the `enclosing` of one of its parts
@@ -68,17 +76,28 @@ struct description {
   std::vector<std::string> omitted;
   /// Decodes a record or an opaque value with its own functions, and encodes it again. May be null.
   void (*copy)(input_archive&, output_archive&) = nullptr;
+  /// Constructs a record, and encodes it. Null for a field, which its record initializes.
+  void (*write_fresh)(output_archive&) = nullptr;
+
+  bool takes_bytes = false;   ///< `json_form::compatible` has it in base64, although it is known
+  bool shows_bytes = false;   ///< `takes_bytes`, and that form is in use
+  bool is_renumbered = false; ///< its fields have other positions in `json_form::compatible`
 
   // A field or an alternative has these properties too.
 
   std::string name;                  ///< its position, if it has no unique name
+  std::string alias;                 ///< its name in the other `json_form`, if that differs
   std::uint32_t since = 1;           ///< from `added_in`
-  bytes initial;                     ///< with its added fields in place
+  bytes initial;                     ///< with its added fields in place; each record has it
   std::optional<std::size_t> offset; ///< in its record; none: `serialize` passes a temporary
   std::size_t extent = 0;            ///< bytes in memory
   bool is_base = false;
 
   [[nodiscard]] const description& resolved() const { return enclosing ? *enclosing : *this; }
+  [[nodiscard]] detail::form shown_form() const { return shows_bytes ? form::opaque : form; }
+
+  /// Returns true if the bytes of a value can depend on earlier values in its archive.
+  [[nodiscard]] bool may_have_class_version() const;
 };
 
 using shared_description = std::shared_ptr<const description>;
@@ -91,6 +110,7 @@ struct declared_fields {
   const void* object = nullptr; ///< in which `places` lie
   std::span<const field_place> places = {};
   const char* spelling = nullptr;
+  bool is_simple = true; ///< false: `json_form::compatible` has positions instead of the names
   bool has_base = false;
 };
 
@@ -98,14 +118,15 @@ struct declared_fields {
 /// innermost open description.
 class description_builder {
 public:
-  explicit description_builder(field_versions versions);
+  description_builder(field_versions versions, json_form shown);
   description_builder(const description_builder&) = delete;
   description_builder& operator=(const description_builder&) = delete;
   ~description_builder();
 
-  [[nodiscard]] shared_description result() const;
+  [[nodiscard]] shared_description result();
 
 protected:
+  [[nodiscard]] description& current();
   description& set(form how, std::size_t size = 0);
   void set_unit(time_unit unit);
   void name_values(const std::type_info& type, const char* spelling);
@@ -123,6 +144,16 @@ protected:
                                   std::size_t extent, bool needs_default);
   void excuse(std::span<const void* const> unstored);
 
+  /// Makes the type opaque unless `value` has the same bytes as `described`.
+  void confirm(value_writer value, value_writer described);
+
+  /// Makes the record opaque unless `value` has the bytes of its fields.
+  void confirm_fields(value_writer value);
+
+  /// Names the fields of a base. Returns false if `serialize` has passed the base as a whole.
+  bool name_inherited(const std::type_info& base, const void* address,
+                      const declared_fields& declared);
+
   /// Names the fields. Makes the record opaque if its fields may depend on its value.
   void finish_record(const declared_fields& declared);
 
@@ -136,8 +167,11 @@ private:
     std::vector<std::size_t> unstored = {}; ///< offsets
   };
 
-  void name_fields(const declared_fields& declared);
+  /// Returns the names of the omitted fields. The aggregate begins `start` bytes into the record.
+  std::vector<std::string> name_fields(const declared_fields& declared, std::size_t start);
+  [[nodiscard]] bytes encoded(value_writer value) const;
 
+  const json_form shown_;
   std::shared_ptr<description> root_;
   std::vector<level> open_;
 };

@@ -97,10 +97,16 @@ inline void name_by_position(description& whole) {
 }
 
 /// Replaces each base class with its fields.
-inline void flatten_bases(description& record) {
+inline void flatten_bases(description& record, json_form shown) {
   for (auto at = record.parts.begin(); at != record.parts.end();) {
-    if (!at->is_base || at->form != form::record || at->class_version || at->recurs
-        || at->since > 1) {
+    bool flattens = at->is_base && at->form == form::record && !at->class_version && !at->recurs
+                    && at->since == 1;
+    // A part with an alias is the first field of a base. The compatible form takes it for the base.
+    const bool if_compatible = flattens && !at->takes_bytes;
+    flattens = shown == json_form::readable ? flattens && at->alias.empty() : if_compatible;
+    if (flattens != if_compatible || (flattens && at->is_renumbered))
+      record.is_renumbered = true;
+    if (!flattens) {
       ++at;
       continue;
     }
@@ -113,13 +119,43 @@ inline void flatten_bases(description& record) {
   }
 }
 
-UNDERSTUDY_SEAM description_builder::description_builder(field_versions versions)
-    : versions_{versions}, root_{std::make_shared<description>()}, open_{level{root_.get()}} {}
+/// Completes a description, whose names are those of the compatible form until then.
+inline void show_as(json_form shown, description& type) {
+  if (type.takes_bytes && type.may_have_class_version()) // a body with both forms would repeat it
+    type.form = form::opaque;
+  type.takes_bytes = type.takes_bytes && type.copy && type.form != form::opaque;
+  type.shows_bytes = type.takes_bytes && shown == json_form::compatible;
+  for (auto& part : type.parts) {
+    show_as(shown, part);
+    if (std::ranges::any_of(type.parts, [&](const description& other) {
+          return &other != &part && (other.name == part.alias || other.alias == part.alias);
+        }))
+      part.alias.clear();
+    if (shown == json_form::readable && !part.alias.empty())
+      part.name.swap(part.alias);
+    if (type.is_renumbered)
+      part.alias.clear();
+  }
+}
+
+UNDERSTUDY_SEAM bool description::may_have_class_version() const {
+  return form == form::opaque || enclosing || class_version
+         || std::ranges::any_of(parts, &description::may_have_class_version);
+}
+
+UNDERSTUDY_SEAM description_builder::description_builder(field_versions versions, json_form shown)
+    : versions_{versions}, shown_{shown}, root_{std::make_shared<description>()},
+      open_{level{root_.get()}} {}
 
 UNDERSTUDY_SEAM description_builder::~description_builder() = default;
 
-UNDERSTUDY_SEAM shared_description description_builder::result() const {
-  return root_;
+UNDERSTUDY_SEAM shared_description description_builder::result() {
+  show_as(shown_, *root_);
+  return std::move(root_);
+}
+
+UNDERSTUDY_SEAM description& description_builder::current() {
+  return *open_.back().of;
 }
 
 UNDERSTUDY_SEAM description& description_builder::set(form how, std::size_t size) {
@@ -147,7 +183,8 @@ UNDERSTUDY_SEAM void description_builder::name_alternatives() {
     if (own.form == form::result)
       part.name = &part == &own.parts.front() ? "value" : "error";
     else if (part.type
-             && (part.form == form::record || part.form == form::opaque || part.enclosing))
+             && (part.form == form::record || part.form == form::opaque || part.enclosing
+                 || part.takes_bytes))
       part.name = plain_name(*part.type);
   name_by_position(own);
 }
@@ -173,11 +210,33 @@ UNDERSTUDY_SEAM description& description_builder::last_part() {
   return open_.back().of->parts.back();
 }
 
-UNDERSTUDY_SEAM void description_builder::set_initial(value_writer value) {
+UNDERSTUDY_SEAM bytes description_builder::encoded(value_writer value) const {
   output_archive to;
   to.select(versions_);
   value(to);
-  last_part().initial = to.take();
+  return to.take();
+}
+
+UNDERSTUDY_SEAM void description_builder::set_initial(value_writer value) {
+  last_part().initial = encoded(value);
+}
+
+UNDERSTUDY_SEAM void description_builder::confirm(value_writer value, value_writer described) {
+  if (encoded(value) != encoded(described))
+    set(form::opaque).unit.reset();
+}
+
+UNDERSTUDY_SEAM void description_builder::confirm_fields(value_writer value) {
+  auto& own = current();
+  own.initial = encoded(value);
+  std::string fields;
+  for (const auto& part : own.parts) {
+    if (!part.offset && part.initial.size() == 0) // a wrapper that only saves has no initial value
+      return;
+    fields += part.initial.text();
+  }
+  if (fields != own.initial.text() && !own.may_have_class_version())
+    own.form = form::opaque;
 }
 
 UNDERSTUDY_SEAM bool description_builder::begin_object(const std::type_info& type,
@@ -202,41 +261,64 @@ UNDERSTUDY_SEAM void description_builder::excuse(std::span<const void* const> un
     open_.back().unstored.push_back(offset_in(open_.back().address, address));
 }
 
-UNDERSTUDY_SEAM void description_builder::name_fields(const declared_fields& declared) {
+UNDERSTUDY_SEAM std::vector<std::string>
+description_builder::name_fields(const declared_fields& declared, std::size_t start) {
   const auto& own = open_.back();
   const auto names = names_in(declared.spelling);
+  std::vector<std::string> omitted;
+  bool is_doubtful = false;
   for (std::size_t i = 0; i < std::min(names.size(), declared.places.size()); ++i) {
     const auto size = declared.places[i].size;
-    const auto offset = offset_in(declared.object, declared.places[i].address);
+    const auto offset = start + offset_in(declared.object, declared.places[i].address);
     bool is_covered = size == 0 || std::ranges::count(own.unstored, offset) > 0;
     for (auto& part : own.of->parts) {
       is_covered = is_covered || !part.offset || *part.offset - offset < size;
       if (part.name.empty() && part.offset == offset && part.extent == size)
-        part.name = names[i];
+        (declared.is_simple ? part.name : part.alias) = names[i];
     }
     if (is_covered)
       continue;
-    own.of->omitted.push_back(names[i]);
-    if (may_replace_a_field(*own.of, size))
-      own.of->form = form::opaque;
+    omitted.push_back(names[i]);
+    is_doubtful = is_doubtful || may_replace_a_field(*own.of, size);
   }
+  if (is_doubtful && declared.is_simple)
+    own.of->form = form::opaque;
+  else if (is_doubtful) // the positions are right for each value
+    for (auto& part : own.of->parts)
+      part.alias.clear();
+  return omitted;
+}
+
+UNDERSTUDY_SEAM bool description_builder::name_inherited(const std::type_info& base,
+                                                         const void* address,
+                                                         const declared_fields& declared) {
+  const auto start = offset_in(open_.back().address, address);
+  for (const auto& part : current().parts)
+    if (part.offset == start && part.type && *part.type == base)
+      return false;
+  if (declared.spelling)
+    name_fields({declared.object, declared.places, declared.spelling, false}, start);
+  return true;
 }
 
 UNDERSTUDY_SEAM void description_builder::finish_record(const declared_fields& declared) {
-  auto& own = *open_.back().of;
+  auto& own = current();
   // A temporary is typically a count, or a flag that decides about further fields.
-  const auto is_obscure = [](const description& part) {
-    return (!part.offset && part.name.empty()) || (part.form == form::opaque && !part.copy);
+  const auto is_obscure = [&](const description& part) {
+    return (!part.offset && (part.name.empty() || own.takes_bytes))
+           || (part.form == form::opaque && !part.copy);
   };
-  if (std::ranges::any_of(own.parts, is_obscure)) {
+  if (own.form == form::opaque || std::ranges::any_of(own.parts, is_obscure)) {
     own.form = form::opaque;
     return;
   }
+  for (const auto& part : own.parts)
+    own.takes_bytes = own.takes_bytes || (part.takes_bytes && !part.copy);
   if (declared.spelling)
-    name_fields(declared);
+    own.omitted = name_fields(declared, 0);
   for (auto& part : own.parts)
     part.is_base = part.name.empty() && (part.is_base || (declared.has_base && part.offset == 0U));
-  flatten_bases(own);
+  flatten_bases(own, shown_);
   name_by_position(own);
 }
 

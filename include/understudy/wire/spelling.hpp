@@ -10,6 +10,7 @@
 #include <array>
 #include <concepts>
 #include <cstddef>
+#include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -18,6 +19,8 @@ namespace understudy::wire::detail {
 
 /// An aggregate with more fields has no names.
 inline constexpr std::size_t named_fields_max = 32;
+/// An aggregate whose fields and array elements exceed this number has no names.
+inline constexpr std::size_t named_elements_max = 300;
 /// The values of an enum from 0 up to this number, without it, have names.
 inline constexpr std::size_t named_values_end = 128;
 
@@ -28,6 +31,10 @@ template <auto... Arguments> consteval const char* spelled() {
 template <class Enum, std::size_t... I>
 consteval const char* spelled_values(std::index_sequence<I...>) {
   return spelled<static_cast<Enum>(I)...>();
+}
+
+template <class T> consteval bool is_standard_type() {
+  return std::string_view{__PRETTY_FUNCTION__}.find("T = std::") != std::string_view::npos;
 }
 
 // -- counting the fields --------------------------------------------------------------------------
@@ -57,28 +64,72 @@ template <class Whole, bool HasData> struct any_base {
 template <class T, bool BaseHasData = false>
 concept derived_aggregate = std::is_aggregate_v<T> && requires { T{any_base<T, BaseHasData>{}}; };
 
-/// Returns true if `T` takes `{}` between two runs of other initializers.
-template <class T, std::size_t... Before, std::size_t... After>
-consteval bool takes_braces(std::index_sequence<Before...>, std::index_sequence<After...>) {
-  return requires { T{any_field{Before}..., {}, any_field{After}...}; };
+template <class T, std::size_t... Before, std::size_t... Within, std::size_t... After>
+consteval bool takes(std::index_sequence<Before...>, std::index_sequence<Within...>,
+                     std::index_sequence<After...>) {
+  return requires { T{any_field{Before}..., {any_field{Within}...}, any_field{After}...}; };
 }
 
-/// Returns the number of fields, or 0 if it is uncertain. A built-in array takes one initializer
-/// for each element, but only one pair of braces.
-template <class T, std::size_t... I> consteval std::size_t count_fields() {
+template <class T, std::size_t... I> consteval bool takes(std::index_sequence<I...>) {
+  return requires { T{any_field{I}...}; };
+}
+
+/// `T` takes three runs of initializers, with braces around the second run.
+template <class T, std::size_t Before, std::size_t Within, std::size_t After>
+concept takes_braces
+    = takes<T>(std::make_index_sequence<Before>{}, std::make_index_sequence<Within>{},
+               std::make_index_sequence<After>{});
+
+/// Returns the number of fields if each takes one initializer and also `{}`, and otherwise 0.
+template <class T, std::size_t... I> consteval std::size_t count_simple_fields() {
   constexpr auto count = sizeof...(I);
-  using std::make_index_sequence;
   if constexpr (count > named_fields_max)
     return 0;
   else if constexpr (requires { T{any_field{I}..., any_field{count}}; })
-    return count_fields<T, I..., count>();
+    return count_simple_fields<T, I..., count>();
   else
-    return !takes_braces<T>(make_index_sequence<count>{}, make_index_sequence<0>{})
-                   && (takes_braces<T>(make_index_sequence<I>{},
-                                       make_index_sequence<count - I - 1>{})
-                       && ...)
-               ? count
-               : 0;
+    return !takes_braces<T, count, 0, 0> && (takes_braces<T, I, 0, count - I - 1> && ...) ? count
+                                                                                          : 0;
+}
+
+/// Returns the largest number of initializers that `T` takes, from `Least` to `Most`. With
+/// `Runs`, they follow the first two runs of `takes_braces`.
+template <class T, std::size_t Least, std::size_t Most, std::size_t... Runs>
+consteval std::size_t most_initializers() {
+  constexpr auto middle = (Least + Most + 1) / 2;
+  if constexpr (Least == Most)
+    return Least;
+  else if constexpr (takes<T>(std::make_index_sequence<Runs>{}...,
+                              std::make_index_sequence<middle>{}))
+    return most_initializers<T, middle, Most, Runs...>();
+  else
+    return most_initializers<T, Least, middle - 1, Runs...>();
+}
+
+/// Counts the fields from the initializer `At` to `End`. A built-in array takes one initializer for
+/// each element, but only one pair of braces. An explicit constructor refuses braces.
+template <class T, std::size_t At, std::size_t End, std::size_t Within = 0>
+consteval std::size_t count_fields_from() {
+  if constexpr (At == End)
+    return 0;
+  else if constexpr (takes_braces<T, At, Within, 0>)
+    return 1
+           + count_fields_from<T, End - most_initializers<T, 0, End - At - 1, At, Within>(), End>();
+  else if constexpr (At + Within < End)
+    return count_fields_from<T, At, End, Within + 1>();
+  else
+    return 1 + count_fields_from<T, At + 1, End>();
+}
+
+/// Returns the number of fields, or 0 if it is uncertain.
+template <class T> consteval std::size_t count_fields() {
+  if constexpr (count_simple_fields<T>() > 0 || std::is_empty_v<T> || !requires { T{}; })
+    return count_simple_fields<T>();
+  else if constexpr (constexpr auto end = most_initializers<T, 0, named_elements_max + 1>();
+                     end > named_elements_max || takes_braces<T, end, 0, 0>)
+    return 0;
+  else
+    return count_fields_from<T, 0, end>() <= named_fields_max ? count_fields_from<T, 0, end>() : 0;
 }
 
 // -- reaching the fields --------------------------------------------------------------------------

@@ -76,6 +76,8 @@ void add_kind_layouts(commands<Ms...>, std::uint32_t version, release_lines& to)
 /// A layout shows neither. Skips the library's enums, which an application cannot change.
 inline void add_choices(const wire::detail::description& type, const std::string& path,
                         std::string_view kind, release_lines& to) {
+  if (type.shows_bytes) // released files have no lines for it
+    return;
   const auto add = [&](const std::string& name, std::size_t number) {
     if (const auto key = kind_key("choice", name, kind);
         !find_line(to, key) && !name.starts_with("understudy::"))

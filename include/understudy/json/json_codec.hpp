@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Converts values from and to JSON, for an application's own routes. Any thread may call it.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/json/converter.hpp>
+#include <understudy/wire/describe.hpp>
+#include <understudy/wire/json_form.hpp>
+
+#include <concepts>
+#include <exception>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace understudy {
+
+namespace detail {
+
+template <class T> [[nodiscard]] const wire::detail::description& description_in(json_form shown) {
+  static const auto compatible = wire::detail::description_of(T{}, {}, json_form::compatible);
+  static const auto readable = wire::detail::description_of(T{}, {}, json_form::readable);
+  return shown == json_form::readable ? *readable : *compatible;
+}
+
+/// Returns the exception that is being handled as an error.
+[[nodiscard]] inline auto failed_conversion() {
+  try {
+    throw;
+  } catch (const std::exception& e) {
+    return fail(errc::undecodable, std::string{"cannot convert the value: "} + e.what());
+  } catch (...) {
+    return fail(errc::undecodable, "cannot convert the value: its serialize has thrown");
+  }
+}
+
+} // namespace detail
+
+/// Reads a `T` by the rules and limits of an offered request, so an empty text stands for `{}`.
+/// Fails with `undecodable` or `too_large`, and names the offending field.
+template <wire::codable T>
+  requires std::default_initializable<T>
+[[nodiscard]] expected<T> decode_json(const std::string& text,
+                                      json_form shown = json_form::readable) {
+  try {
+    auto made = web::detail::bytes_from_json(detail::description_in<T>(shown),
+                                             text.empty() ? "{}" : text);
+    if (!made)
+      return tl::unexpected{std::move(made.error())};
+    expected<T> result{tl::in_place};
+    if (auto read = wire::decode_in(made->version, made->data.view(), "the body", *result); !read)
+      return tl::unexpected{std::move(read.error())};
+    return result;
+  } catch (...) {
+    return detail::failed_conversion();
+  }
+}
+
+/// Returns `value` as JSON on one line. Fails with `too_large`, or with `undecodable` if a string
+/// outside any struct is not UTF-8.
+template <wire::codable T>
+  requires std::default_initializable<T>
+[[nodiscard]] expected<std::string> encode_json(const T& value,
+                                                json_form shown = json_form::readable) {
+  try {
+    return web::detail::json_of(detail::description_in<T>(shown),
+                                wire::detail::value_writer{std::addressof(value)});
+  } catch (...) {
+    return detail::failed_conversion();
+  }
+}
+
+} // namespace understudy

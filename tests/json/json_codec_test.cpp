@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: BSL-1.0
+
+#include <understudy/json/json_codec.hpp>
+#include <understudy/json/obscure_parts.hpp>
+
+#include <doctest/doctest.h>
+
+#include "json/support/cereal_forms.hpp"
+
+#include <chrono>
+#include <set>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+namespace json_codec_test {
+
+using namespace cereal_forms;
+using understudy::decode_json;
+using understudy::encode_json;
+using understudy::detail::description_in;
+using enum understudy::json_form;
+namespace wire = understudy::wire;
+
+template <class T> std::string refusal_of(const std::string& text) {
+  const auto made = decode_json<T>(text);
+  return made ? "accepted" : made.error().detail;
+}
+
+/// `released` is the JSON of release 0.5.0.
+template <class T>
+void check_forms(const T& value, const std::string& released, const std::string& named) {
+  CHECK(encode_json(value, compatible).value() == released);
+  CHECK(encode_json(value).value() == named);
+  for (const auto shown : {compatible, readable})
+    for (const auto& text : {released, named})
+      CHECK(wire::encode(decode_json<T>(text, shown).value()) == wire::encode(value));
+}
+
+TEST_CASE("a reply keeps its released form by default, and a body may have either form") {
+  check_forms(id<int>{7}, R"("BwAAAA==")", "7");
+  check_forms(std::variant<int, id<int>>{id<int>{7}}, R"({"id":"BwAAAA=="})", R"({"id":7})");
+  check_forms(std::vector{point{3}}, R"(["AwAAAA=="])", R"([{"x":3}])");
+  check_forms(trader{{"ann"}, 2}, R"({"0":"ann","desk":2})", R"({"name":"ann","desk":2})");
+  check_forms(guest{{"a"}, 2}, R"("AgAAAAFh")", R"({"room":2,"name":"a"})");
+  check_forms(sale{"\xff", money{5}}, R"({"0_base64":"/w==","1":{"cents":5},"2":{"cents":0}})",
+              R"({"article_base64":"/w==","price":{"cents":5},"tax":{"cents":0}})");
+  CHECK(refusal_of<sale>(R"({"0":"a","article":"b"})") == "the body has the field 'article' twice");
+}
+
+TEST_CASE("an id that is a text has one form at a time, because it can look like base64") {
+  using login = id<std::string>;
+  CHECK(decode_json<login>(R"("AmFi")").value().value == "AmFi");
+  CHECK(decode_json<login>(R"("AmFi")", compatible).value().value == "ab");
+  CHECK(decode_json<login>(R"("ann")", compatible).error().detail.ends_with("json_form::readable"));
+}
+
+struct owned {
+  trader owner;
+  int year = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(owner, year); }
+};
+
+struct stall : owned, point {
+  template <class Archive> void serialize(Archive& archive) { archive(owner, year, x); }
+};
+
+} // namespace json_codec_test
+
+CEREAL_SPECIALIZE_FOR_ALL_ARCHIVES(json_codec_test::stall, cereal::specialization::member_serialize)
+
+namespace json_codec_test {
+
+struct kiosk : owned {
+  template <class Archive> void serialize(Archive& archive) { owned::serialize(archive); }
+};
+
+TEST_CASE("each base keeps its names, and a position that has moved is refused") {
+  CHECK(encode_json(stall{}).value() == R"({"owner":{"name":"","desk":0},"year":0,"x":0})");
+  CHECK(encode_json(kiosk{}, compatible).value() == R"({"0":"","desk":0,"2":0})");
+  CHECK(refusal_of<kiosk>(R"({"1":5})").starts_with("'1' is an unknown field"));
+}
+
+TEST_CASE("an enum with save_minimal arrives as it was named") {
+  check_forms(side::buy, R"("buy")", R"("buy")");
+  check_forms(tier::gold, R"("gold")", R"("gold")");
+  check_forms(tier::secret, R"("S")", R"("S")");
+  CHECK(decode_json<side>("1").value() == side::buy);
+  CHECK(refusal_of<side>("0").starts_with("the body must be one of buy, sell"));
+  CHECK(refusal_of<side>(R"("count")").starts_with("the body must be a value that its enum can"));
+  CHECK(refusal_of<tier>(R"("glod")").starts_with("the body must be one of basic, gold"));
+}
+
+struct overloaded {
+  std::uint8_t low = 1;
+  template <class Archive> void serialize(Archive& archive) { archive(low); }
+  void serialize(wire::output_archive& to) { to(low, low); }
+  void serialize(wire::input_archive& from) { from(low, low); }
+};
+
+struct wall_clock : std::chrono::system_clock {};
+using moment = std::chrono::time_point<wall_clock, std::chrono::milliseconds>;
+
+template <class Archive> void save(Archive& archive, const moment& at) {
+  archive(std::chrono::floor<std::chrono::seconds>(at.time_since_epoch()));
+}
+template <class Archive> void load(Archive& archive, moment& at) {
+  std::chrono::seconds since{};
+  archive(since);
+  at = moment{since};
+}
+
+TEST_CASE("a type is opaque if cereal calls a function that the description has not seen") {
+  CHECK(encode_json(overloaded{}).value() == R"("AQE=")");
+  CHECK(encode_json(moment{std::chrono::seconds{1}}).value() == R"("AQAAAAAAAAA=")");
+}
+
+TEST_CASE("the parts without names or values are listed with their paths") {
+  using understudy::web::detail::obscure_parts;
+  CHECK(obscure_parts(description_in<owned>(compatible), "body")
+        == "body.owner.0 has no name without json_form::readable");
+  CHECK(obscure_parts(description_in<owned>(readable), "body").empty());
+  CHECK(obscure_parts(description_in<vault>(readable), "reply") == "reply is opaque");
+}
+
+int drawn = 0;
+
+struct ticket {
+  int number = ++drawn;
+  int twin = number;
+  int seats = 1;
+  template <class Archive> void serialize(Archive& archive) { archive(number, twin, seats); }
+};
+
+struct booking {
+  ticket first = {.seats = 4};
+  std::vector<ticket> more;
+  template <class Archive> void serialize(Archive& archive) { archive(first, more); }
+};
+
+TEST_CASE("each object takes its missing fields from one fresh value") {
+  std::set<int> numbers;
+  for (const char* text : {R"({"more":[{},{}]})", R"({"first":{},"more":[{},{"seats":1}]})"}) {
+    const auto got = decode_json<booking>(text).value();
+    CHECK(got.first.seats == 4);
+    for (const auto& one : {got.first, got.more.at(0), got.more.at(1)}) {
+      CHECK(numbers.insert(one.number).second);
+      CHECK(one.twin == one.number);
+    }
+  }
+}
+
+TEST_CASE("a body is repeatable if it has each field whose initial value varies") {
+  const auto checked = [](const char* text) {
+    return understudy::web::detail::bytes_from_json(description_in<booking>(readable), text)
+        .value()
+        .check_repeatable();
+  };
+  CHECK(checked(R"({"first":{"number":1,"twin":1}})"));
+  CHECK(checked(R"({"first":{"twin":1}})").error().detail.starts_with("'first.number' is missing"));
+}
+
+struct throwing {
+  int value = 0;
+  template <class Archive> void serialize(Archive&) { throw std::runtime_error{"on purpose"}; }
+};
+
+TEST_CASE("both functions return errors instead of wrong values and exceptions") {
+  CHECK(refusal_of<std::set<int>>("[1,1]") == "the body: a set or map contains a key twice");
+  CHECK(refusal_of<person>("") == "accepted");
+  CHECK(refusal_of<throwing>("{}").ends_with("on purpose"));
+  CHECK_FALSE(encode_json(throwing{}));
+  CHECK_FALSE(encode_json(std::string{"\xff"}));
+}
+
+} // namespace json_codec_test
