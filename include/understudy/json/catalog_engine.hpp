@@ -25,7 +25,7 @@ namespace understudy::web::detail {
 
 /// Appends a list of requests. `common.name` begins each name. A repeated name gets a number.
 inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& common,
-                        std::span<const understudy::detail::request_row> rows,
+                        std::span<const understudy::detail::request_row> rows, json_form shown,
                         bool lacks_payload = false) {
   for (std::size_t tag = 0; tag < rows.size(); ++tag) {
     const auto& row = rows[tag];
@@ -38,8 +38,8 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
       made.name = common.name + name + '_' + std::to_string(rank);
     made.tag = tag;
     made.since = std::max(common.since, row.since);
-    made.fields = row.fields();
-    made.reply = row.reply ? row.reply() : nullptr;
+    made.fields = row.fields(shown);
+    made.reply = row.reply ? row.reply(shown) : nullptr;
     made.structure = structure_of(*row.type);
     made.for_operators = suits_operators(made.structure, name);
     to.push_back(std::move(made));
@@ -47,7 +47,7 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
 }
 
 /// A member whose tag repeats the name of an earlier tag ends with its number.
-inline void add_member(catalog& to, const understudy::detail::member_row& member,
+inline void add_member(catalog& to, const understudy::detail::member_row& member, json_form shown,
                        std::set<std::string>& names) {
   using sort = catalog_entry::sort;
   auto name = member.tag ? wire::detail::plain_name(*member.tag) : "";
@@ -57,9 +57,9 @@ inline void add_member(catalog& to, const understudy::detail::member_row& member
     return;
   const auto prefix = name.empty() ? name : name + '.';
   const auto lists = member.requests();
-  add_entries(to.requests, {prefix, sort::command, member.number}, lists.commands,
+  add_entries(to.requests, {prefix, sort::command, member.number}, lists.commands, shown,
               member.lacks_payload);
-  add_entries(to.requests, {prefix, sort::query, member.number}, lists.queries,
+  add_entries(to.requests, {prefix, sort::query, member.number}, lists.queries, shown,
               member.lacks_payload);
   if (std::ranges::any_of(to.requests, [&](const auto& one) {
         return one.name == prefix + "send" && one.structure == "mailboxes";
@@ -71,15 +71,15 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
   try {
     catalog made;
     for (std::set<std::string> names; const auto& member : service.members)
-      add_member(made, member, names);
+      add_member(made, member, service.shown, names);
     for (const auto& row : service.kinds) {
-      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
+      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state(service.shown)});
       add_entries(one.messages,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,
                    .since = row.since,
                    .check = row.check},
-                  row.messages);
+                  row.messages, service.shown);
     }
     return made;
   } catch (const std::exception& e) {

@@ -28,10 +28,11 @@ namespace understudy {
 // All these tables are constants. So the compiler generates only the walks through the types.
 namespace detail {
 
-using type_describer = wire::detail::shared_description (*)();
+using type_describer = wire::detail::shared_description (*)(json_form);
 
-template <class T> [[nodiscard]] wire::detail::shared_description describe_initial() {
-  return wire::detail::description_of(T{});
+template <class T>
+[[nodiscard]] wire::detail::shared_description describe_initial(json_form shown) {
+  return wire::detail::description_of(T{}, {}, shown);
 }
 
 struct request_row {
@@ -135,15 +136,17 @@ struct service_description {
   std::span<const detail::member_row> members = {};
   std::span<const detail::kind_row> kinds = {};
   detail::letter_port_opener open_letter_port = nullptr; ///< null: the program lacks named.hpp
+  json_form shown = json_form::compatible;
 };
 
 /// Describes the commands and queries of `M`, and the states and messages of its kinds of named
-/// actors, for `admin_options::api`.
-template <state_machine M, class... Kinds> [[nodiscard]] service_description describe() {
+/// actors, for `admin_options::api`. A new service should pass `json_form::readable`.
+template <state_machine M, class... Kinds>
+[[nodiscard]] service_description describe(json_form shown = json_form::compatible) {
   static_assert((requires { Kinds::kind_name; } && ...),
                 "describe takes the state machine, and then only kinds of named actors");
   return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<Kinds...>,
-          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>};
+          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>, shown};
 }
 
 namespace detail {
