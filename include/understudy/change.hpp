@@ -115,7 +115,7 @@ template <single_machine M>
   };
   if (from.cause == change_cause::command)
     return detail::dispatch<change<M>>(
-        typename M::commands{}, from.body.view(), "command", version_of<M>,
+        typename M::commands{}, from.body.view(), "command", detail::newest_fields<M>,
         [&]<class C>(const C& what) {
           return finish(to.what.template emplace<applied<C>>(applied<C>{what}).reply);
         });

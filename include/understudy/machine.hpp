@@ -289,7 +289,7 @@ template <state_machine M, command_of<M> C>
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else
-    return wire::encode_request(tag, what, version_of<M>, pool);
+    return wire::encode_request(tag, what, detail::newest_fields<M>, pool);
 }
 
 /// Encodes a query, as its position in the list and its bytes.
@@ -298,7 +298,7 @@ template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else
-    return wire::encode_request(tag, what, version_of<M>);
+    return wire::encode_request(tag, what, detail::newest_fields<M>);
 }
 
 /// Decodes a reply. All commands and queries with this type of reply share the function.
@@ -314,11 +314,21 @@ template <asked_and_answered R>
 
 namespace detail {
 
+[[nodiscard, gnu::cold]] inline auto unknown_fields(std::string_view what, std::uint32_t version) {
+  return fail(errc::version_not_in_use, "the " + std::string{what} + " sets fields of version "
+                                            + std::to_string(version) + ", which this build lacks");
+}
+
+/// With `any_fields`, only `R` can show whether this build knows the version of the request.
 template <class Result, class R, class Use>
 [[nodiscard]] expected<Result> read_and_use(const wire::request_parts& parts, std::string_view what,
-                                            Use& use) {
+                                            Use& use, std::uint32_t version = 1) {
   R asked{};
-  if (auto read = wire::decode_in(parts.version, parts.body, what, asked); !read)
+  std::uint32_t newest = 1;
+  auto read = wire::decode_in(parts.version, parts.body, what, asked, &newest);
+  if (version == any_fields && newest < parts.version)
+    return unknown_fields(what, parts.version);
+  if (!read)
     return tl::unexpected<failure>{std::move(read.error())};
   return use(std::as_const(asked));
 }
@@ -336,11 +346,12 @@ template <class Result, template <class...> class List, class... Rs, class Use>
         errc::version_not_in_use,
         "the " + std::string{what} + " sets fields of version " + std::to_string(parts->version)
             + " of the state machine, but its receiver uses version " + std::to_string(version));
-  static constexpr std::array<
-      expected<Result> (*)(const wire::request_parts&, std::string_view, Use&), sizeof...(Rs)>
+  static constexpr std::array<expected<Result> (*)(const wire::request_parts&, std::string_view,
+                                                   Use&, std::uint32_t),
+                              sizeof...(Rs)>
       readers{read_and_use<Result, Rs, Use>...};
   if (std::cmp_less(parts->tag, readers.size()))
-    return readers[parts->tag](*parts, what, use);
+    return readers[parts->tag](*parts, what, use, version);
   return fail(errc::undecodable, std::string{what} + ": tag " + std::to_string(parts->tag)
                                      + ", and this version knows " + std::to_string(sizeof...(Rs)));
 }
@@ -365,13 +376,24 @@ template <class M, class Q>
 
 // A function `..._in_list` takes a request of `M` itself, and not of its members.
 
-template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encoded) {
+/// The versions that a request needs for its type, and for the added fields that it sets.
+struct needed_versions {
+  std::uint32_t type = 1;
+  std::uint32_t fields = 1;
+};
+
+template <class M> [[nodiscard]] needed_versions needs_in_list(const bytes& encoded) {
   constexpr auto all = commands_traits<M>::versions();
   const auto parts = wire::split_request(encoded.view());
   if (!parts)
-    return 1; // not a command
-  return parts->tag < all.size() ? std::max(all[parts->tag], parts->version)
-                                 : std::numeric_limits<std::uint32_t>::max();
+    return {}; // not a command
+  return {parts->tag < all.size() ? all[parts->tag] : std::numeric_limits<std::uint32_t>::max(),
+          parts->version};
+}
+
+template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encoded) {
+  const auto needs = needs_in_list<M>(encoded);
+  return std::max(needs.type, needs.fields);
 }
 
 /// Calls the `check` of `M` for a command, if it has one.
@@ -394,11 +416,13 @@ template <class M> struct command_checker {
 /// A caller that has encoded the command names its type `C`, and compiles no other command.
 template <class M, class C = void>
 [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
-  if (since_in_list<M>(encoded) > version_of<M>)
+  if (const auto needs = needs_in_list<M>(encoded);
+      needs.type > version_of<M> || needs.fields > newest_fields<M>)
     return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
   command_checker<M> check;
   if constexpr (std::is_void_v<C>)
-    return dispatch<void>(typename M::commands{}, encoded.view(), "command", version_of<M>, check);
+    return dispatch<void>(typename M::commands{}, encoded.view(), "command", newest_fields<M>,
+                          check);
   else
     return read_and_use<void, C>(*wire::split_request(encoded.view()), "command", check);
 }
@@ -421,7 +445,7 @@ template <class M>
                                              const read_at& at, std::uint32_t version) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(ask_of(machine, what, at), {version, version_of<M>});
+      return wire::encode_layered(ask_of(machine, what, at), {version, newest_fields<M>});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }
@@ -439,7 +463,7 @@ template <single_machine M> using any_command = decltype(detail::one_of(typename
 template <single_machine M>
 [[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
   return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
-                                          version_of<M>,
+                                          detail::newest_fields<M>,
                                           [](const auto& what) { return any_command<M>{what}; });
 }
 
@@ -479,8 +503,8 @@ template <single_machine M>
                                             bytes_pool* pool = nullptr) {
   const auto apply = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(detail::apply_to(machine, what, at), {version, version_of<M>},
-                                  pool);
+      return wire::encode_layered(detail::apply_to(machine, what, at),
+                                  {version, detail::newest_fields<M>}, pool);
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }

@@ -82,7 +82,7 @@ public:
 
 private:
   M machine_;
-  wire::field_versions versions_{.used = 1, .known = version_of<M>};
+  wire::field_versions versions_{.used = 1, .known = detail::newest_fields<M>};
 };
 
 template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port(M machine = {}) {

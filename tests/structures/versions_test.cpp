@@ -137,4 +137,84 @@ TEST_CASE("a copy of a structure shares the values that were changed or loaded l
   CHECK(jobs.freeze().find("a", id) == jobs.find("a", id));
 }
 
+template <std::uint32_t Mark> struct parcel {
+  int grams = 0;
+  std::int64_t cents = 0;
+  template <class Archive> void serialize(Archive& archive) {
+    archive(grams);
+    if constexpr (Mark > 1)
+      archive(added_in<Mark>(cents));
+  }
+};
+
+template <std::uint32_t Mark> using parcels = map<int, parcel<Mark>>;
+template <std::uint32_t Mark> struct sent : as_member<1, parcels<Mark>, 2> {};
+
+template <class Tag, class... Rows> struct post : combined<post<Tag, Rows...>, Tag> {
+  static constexpr const char* service_name = "post";
+  static constexpr std::uint32_t machine_version = 1 + sizeof...(Rows);
+  using versions = version_table<Rows...>;
+};
+
+using priced_post = post<sent<3>, raises_fields<2, sent<3>, 3>>;
+const parcels<3>::put priced{1, {5, 70}};
+
+TEST_CASE("the value of a map gets a field from the version that raises_fields names") {
+  const auto command = encode_command<priced_post>(to_member<sent<3>>(priced));
+  CHECK(check_command<priced_post>(command));
+  CHECK(since_in<priced_post>(command) == 2);
+  CHECK(since_in<priced_post>(encode_command<priced_post>(to_member<sent<3>>(parcels<3>::put{})))
+        == 1);
+  const auto machine = make_port<priced_post>();
+  CHECK(machine->apply(command, {}, nullptr).error().code == errc::version_not_in_use);
+  machine->use_version(2);
+  const auto restored = machine->copy();
+  REQUIRE(machine->apply(command, {}, nullptr));
+  REQUIRE(wire::read_all(saved(*machine).view(), "", [&](auto& from) { restored->load(from); }));
+  const auto reply
+      = restored->answer(encode_query<priced_post>(to_member<sent<3>>(parcels<3>::get{1})), {})
+            .value();
+  CHECK(decode_reply<parcels<3>::get>(reply).value()->value.cents == 70);
+  CHECK(decode_reply<parcels<1>::get>(reply).value()->value.grams == 5);
+}
+
+TEST_CASE("a build without the field or without its row refuses a command that sets the field") {
+  const auto body = encode_command<parcels<3>>(priced);
+  CHECK(decode_command<parcels<3>>(body));
+  CHECK(decode_command<parcels<1>>(body).error().code == errc::version_not_in_use);
+  const auto command = wire::address_request(1, body);
+  CHECK(check_command<post<sent<1>>>(command).error().code == errc::version_not_in_use);
+  CHECK(check_command<post<sent<3>>>(command).error().detail.find(
+            "add raises_fields<2, versions_test::sent<3u>, 3>")
+        != std::string::npos);
+}
+
+TEST_CASE("check_compatibility names the tag and the row for a new field of a value") {
+  const test_support::scratch releases;
+  REQUIRE(testing::check_compatibility<post<sent<1>>>(releases.path(),
+                                                      to_member<sent<1>>(parcels<1>::put{1, {5}})));
+  CHECK(testing::check_compatibility<post<sent<2>>>(releases.path())
+            .error()
+            .detail.find("write added_in<3>, add raises_fields<2, versions_test::sent<2u>, 3>")
+        != std::string::npos);
+  CHECK(testing::check_compatibility<post<sent<3>>>(releases.path())
+            .error()
+            .detail.find("add raises_fields<N, versions_test::sent<3u>, 3>")
+        != std::string::npos);
+  CHECK(testing::check_compatibility<priced_post>(releases.path()));
+}
+
+TEST_CASE("the fields of jobs and the commands of their queue have separate versions") {
+  using table = understudy::detail::member_versions<
+      post<old_jobs, raises_fields<2, old_jobs, 2>, raises_member<3, old_jobs, 3>,
+           raises_fields<4, old_jobs, 3>>,
+      old_jobs>;
+  CHECK((table::rise() && table::fields_rise()));
+  CHECK(table::first_for({.type = 1, .fields = 2}) == 2);
+  CHECK(table::first_for({.type = 2, .fields = 2}) == 3);
+  CHECK(table::first_for({.type = 1, .fields = 3}) == 4);
+  CHECK(table::in(2) == 1);
+  CHECK(table::fields_in(3).used == 2);
+}
+
 } // namespace versions_test

@@ -57,13 +57,27 @@ concept is_structure = std::is_same_v<decltype(M::machine_version), const struct
 template <class R>
 concept added_to_structure = std::is_same_v<decltype(R::since), const structure_version>;
 
-template <is_structure Base> void declared_by_structure(void (Base::*)(std::uint32_t));
+template <is_structure Base> Base* declared_by_structure(void (Base::*)(std::uint32_t));
 
 /// `M` inherits `use_version` from a structure, but counts its own versions. The structure then
 /// stays at its version 1.
 template <class M>
 concept hides_structure_version
     = !is_structure<M> && requires { detail::declared_by_structure(&M::use_version); };
+
+/// `M` is a ready-made structure without further data. So all its added fields are in the
+/// application's keys, values and payloads, and only requests can set them.
+template <class M>
+concept holds_foreign_fields
+    = is_structure<M> && sizeof(*detail::declared_by_structure(&M::use_version)) == sizeof(M);
+
+/// Stands for the fields of all versions that a build's types have.
+inline constexpr std::uint32_t any_fields = UINT32_MAX;
+
+/// The newest version that `added_in` may name in the types of `M`. For a structure, only the
+/// version table of its combined machine knows that.
+template <class M>
+inline constexpr std::uint32_t newest_fields = holds_foreign_fields<M> ? any_fields : version_of<M>;
 
 } // namespace detail
 

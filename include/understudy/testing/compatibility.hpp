@@ -20,6 +20,7 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/testing/releases/forgotten_fields.hpp>
 #include <understudy/testing/releases/kind_lines.hpp>
 #include <understudy/testing/releases/layout.hpp>
@@ -56,6 +57,8 @@ struct build {
   std::function<release_lines(std::uint32_t version)> layouts;
   std::vector<sample> samples;
   kinds_build kinds = {};
+  /// Returns further lines of advice for the `differences` from the files up to `version`.
+  std::string (*advice)(const std::string& differences, std::uint32_t version) = nullptr;
 };
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
@@ -82,17 +85,17 @@ template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
     return {"query " + name, encode_query<M>(what)};
 }
 
-/// Adds a line for each command or query that exists in `versions.used`.
+/// Adds a line for each command or query that exists in `version`.
 template <class M, template <class...> class List, class... Rs>
 void add_layouts(List<Rs...>, const std::string& kind, const std::string& suffix,
-                 wire::field_versions versions, release_lines& to) {
+                 std::uint32_t version, wire::field_versions versions, release_lines& to) {
   const layout_archive layout{versions};
   std::size_t place = 0;
   [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
     ++place;
     const bool is_unused = understudy::detail::hides_structure_version<M>
                            && understudy::detail::added_to_structure<R>;
-    if (!is_unused && since_of<R> <= versions.used)
+    if (!is_unused && since_of<R> <= version)
       to.push_back({kind + " " + std::to_string(place) + suffix,
                     short_name(typeid(R)) + " " + layout.describe(request) + " -> "
                         + layout.describe(typename R::reply{})});
@@ -103,22 +106,55 @@ void add_layouts(List<Rs...>, const std::string& kind, const std::string& suffix
 /// Adds the lines of a state machine itself, without those of its members.
 template <class M>
 void add_own_layouts([[maybe_unused]] const M& machine, const std::string& suffix,
-                     wire::field_versions versions, release_lines& to) {
+                     std::uint32_t version, wire::field_versions versions, release_lines& to) {
   if constexpr (!combined_machine<M>)
     to.push_back({"state" + suffix, layout_archive{versions}.describe(machine)});
-  add_layouts<M>(typename M::commands{}, "command", suffix, versions, to);
-  add_layouts<M>(typename understudy::detail::queries_of<M>::type{}, "query", suffix, versions, to);
+  add_layouts<M>(typename M::commands{}, "command", suffix, version, versions, to);
+  add_layouts<M>(typename understudy::detail::queries_of<M>::type{}, "query", suffix, version,
+                 versions, to);
 }
 
 template <class M>
 void add_member_layouts(const M& machine, std::uint32_t version, release_lines& to) {
   using members = understudy::detail::combination<M>;
   members::for_each_in(version, [&]<class Tag>(Tag) {
-    const auto versions = members::template versions<Tag>::fields_in(version);
-    if (Tag::number != 0 || versions.used != version)
-      to.push_back({"version" + suffix_of<Tag>(), std::to_string(versions.used)});
-    add_own_layouts(machine.template member<Tag>(), suffix_of<Tag>(), versions, to);
+    using versions = typename members::template versions<Tag>;
+    const auto own = versions::in(version);
+    if (Tag::number != 0 || own != version)
+      to.push_back({"version" + suffix_of<Tag>(), std::to_string(own)});
+    const auto known = versions::counts_fields ? versions::fields_in(version_of<M>).used
+                                               : version_of<typename Tag::machine>;
+    try {
+      add_own_layouts(machine.template member<Tag>(), suffix_of<Tag>(), own,
+                      {versions::fields_in(version).used, known}, to);
+    } catch (const wire::detail::unknown_mark& mark) {
+      const auto number = std::to_string(mark.version);
+      throw wire::malformed{
+          understudy::detail::member_text<Tag>() + ": "
+          + (understudy::detail::holds_foreign_fields<typename Tag::machine>
+                 ? "a field is added_in<" + number + ">: add raises_fields<N, "
+                       + understudy::detail::tag_name<Tag>() + ", " + number
+                       + "> to the version table, where N is a new machine_version"
+                 : mark.what())};
+    }
   });
+}
+
+/// Returns the steps that add a field, for each structure that `differences` mentions.
+template <class M>
+[[nodiscard]] std::string advice_on_members(const std::string& differences, std::uint32_t version) {
+  using members = understudy::detail::combination<M>;
+  std::string lines;
+  members::for_each_in(version, [&]<class Tag>(Tag) {
+    using versions = typename members::template versions<Tag>;
+    const auto mark = versions::fields_in(version).used + 1;
+    if (understudy::detail::holds_foreign_fields<typename Tag::machine>
+        && differences.find(": state" + suffix_of<Tag>() + ':') != std::string::npos)
+      lines += "\nFor a new field in " + understudy::detail::member_text<Tag>()
+               + ", write added_in<" + std::to_string(mark) + ">, "
+               + versions::step_to_add_fields(mark, version);
+  });
+  return lines;
 }
 
 template <class M> [[nodiscard]] release_lines layouts_of(const M& first, std::uint32_t version) {
@@ -128,7 +164,7 @@ template <class M> [[nodiscard]] release_lines layouts_of(const M& first, std::u
   release_lines lines{{"service", single_spaced(kind_of<M>().service)}};
   if constexpr (combined_machine<M>)
     add_member_layouts(machine.get(), version, lines);
-  add_own_layouts(machine.get(), combined_machine<M> ? " of the combined machine" : "",
+  add_own_layouts(machine.get(), combined_machine<M> ? " of the combined machine" : "", version,
                   {version, version_of<M>}, lines);
   return lines;
 }
@@ -155,6 +191,8 @@ template <class M, class... Samples>
       made.samples.push_back(sample_of<M>(one));
   };
   (add(samples), ...);
+  if constexpr (combined_machine<M>)
+    made.advice = advice_on_members<M>;
   return made;
 }
 

@@ -42,6 +42,20 @@ struct malformed : cereal::Exception {
   using Exception::Exception;
 };
 
+namespace detail {
+
+/// A field has a version that its state machine lacks.
+struct unknown_mark : malformed {
+  unknown_mark(std::uint32_t mark, std::uint32_t known)
+      : malformed{"a field is added_in<" + std::to_string(mark) + ">, but machine_version is "
+                  + std::to_string(known) + ": raise it"},
+        version{mark} {}
+
+  std::uint32_t version;
+};
+
+} // namespace detail
+
 /// A number with the same encoding on all platforms, which excludes long double.
 template <class T>
 concept number = std::is_arithmetic_v<T> && !std::same_as<T, long double>;
@@ -59,8 +73,7 @@ struct field_versions {
                       + ">, so its bytes depend on the version in use: call wire::encode_layered "
                         "and wire::decode_layered"};
     if (version > known)
-      throw malformed{"a field is added_in<" + std::to_string(version)
-                      + ">, but machine_version is " + std::to_string(known) + ": raise it"};
+      throw detail::unknown_mark{version, known};
     return version <= used;
   }
 };

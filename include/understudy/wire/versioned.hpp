@@ -86,14 +86,18 @@ template <codable... Ts>
   return archive.take();
 }
 
-/// Reads what `encode_in` has written in `version`. Later fields keep their values.
+/// Reads what `encode_in` has written in `version`. Later fields keep their values. `newest`
+/// receives the version of the newest field that was read.
 template <codable T>
 [[nodiscard]] expected<void> decode_in(std::uint32_t version, std::span<const std::byte> data,
-                                       std::string_view what, T& value) {
-  return read_all(data, what, [&](input_archive& archive) {
-    archive.select({.used = version});
-    archive(value);
-  });
+                                       std::string_view what, T& value,
+                                       std::uint32_t* newest = nullptr) {
+  input_archive archive{data};
+  archive.select({.used = version});
+  auto done = read_all(archive, what, [&](input_archive& from) { from(value); });
+  if (newest)
+    *newest = archive.newest_field();
+  return done;
 }
 
 /// Returns the oldest version in which `value` loses nothing: all later fields have their initial

@@ -86,7 +86,7 @@ template <class M> struct combination {
     if (part.member == wire::whole_machine)
       return since_in_list<M>(part.body);
     const auto since = [&]<class Tag>(Tag) {
-      return versions<Tag>::first_with(since_in_list<typename Tag::machine>(part.body));
+      return versions<Tag>::first_for(needs_in_list<typename Tag::machine>(part.body));
     };
     return with_member<std::uint32_t>(part.member, since).value_or(no_version);
   }
@@ -134,9 +134,9 @@ template <class M> struct combination {
     if (part.member == wire::whole_machine)
       return answer_in_list(machine, part.body, at, version);
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
-      return require<Tag>(1, version).and_then([&] {
+      return require<Tag>({}, version).and_then([&] {
         return code<Tag>::answer(machine.template member<Tag>(), part.body, at,
-                                 versions<Tag>::in(version));
+                                 versions<Tag>::fields_in(version).used);
       });
     });
   }
@@ -154,7 +154,7 @@ template <class M> struct combination {
       using list
           = std::conditional_t<std::same_as<List, typename M::commands>, typename machine::commands,
                                typename queries_of<machine>::type>;
-      return dispatch<bool>(list{}, part.body.view(), kind, version_of<machine>,
+      return dispatch<bool>(list{}, part.body.view(), kind, newest_fields<machine>,
                             [&](const auto& what) { return use(to_member<Tag>(what)); });
     });
   }
@@ -196,7 +196,7 @@ private:
       return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", run.version,
                              [&](const auto& what) { return transact(run, what); });
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
-      return require<Tag>(1, run.version).and_then([&] {
+      return require<Tag>({}, run.version).and_then([&] {
         return apply_to_member<Tag>(run, part.body);
       });
     });
@@ -208,7 +208,7 @@ private:
       if (is_carrier<typename Tag::machine>(body) && !std::exchange(run.is_in_carrier, true))
         return apply_carrier<Tag>(run, body);
     return code<Tag>::apply(run.machine.template member<Tag>(), body, run.at,
-                            versions<Tag>::in(run.version), run.pool);
+                            versions<Tag>::fields_in(run.version).used, run.pool);
   }
 
   template <class Tag>
@@ -270,7 +270,7 @@ private:
     using machine = typename Tag::machine;
     if (auto good = own_check(body); !good)
       return good;
-    return require<Tag>(since_in_list<machine>(body), version_of<M>);
+    return require<Tag>(needs_in_list<machine>(body), version_of<M>);
   }
 
   [[nodiscard]] static std::vector<std::string> outdated_in(std::uint32_t version) {
@@ -286,11 +286,11 @@ private:
     return lines;
   }
 
-  /// Fails unless the member has its version `needed` in the cluster's `version`.
+  /// Fails unless the member has these versions in the cluster's `version`.
   template <class Tag>
-  [[nodiscard]] static expected<void> require(std::uint32_t needed, std::uint32_t version) {
-    if (needed > versions<Tag>::in(version))
-      return fail(errc::version_not_in_use, versions<Tag>::lack_of(needed, version));
+  [[nodiscard]] static expected<void> require(needed_versions needs, std::uint32_t version) {
+    if (versions<Tag>::first_for(needs) > version)
+      return fail(errc::version_not_in_use, versions<Tag>::lack_of(needs, version));
     return {};
   }
 

@@ -90,9 +90,9 @@ public:
   [[nodiscard]] std::optional<bytes> end_sessions(std::span<const session_id> ended,
                                                   const applied_at& at) override {
     return results_of([&]<class Tag>(Tag) {
-      const auto used = fields<Tag>();
-      auto results = code<Tag>::end_sessions(machine_.template member<Tag>(), ended, at, used);
-      if (used.used < kind_of<typename Tag::machine>().sessions_since)
+      auto results
+          = code<Tag>::end_sessions(machine_.template member<Tag>(), ended, at, fields<Tag>());
+      if (versions<Tag>::in(version_) < kind_of<typename Tag::machine>().sessions_since)
         results.reset(); // builds without the member's `end_session` have no results
       return results;
     });

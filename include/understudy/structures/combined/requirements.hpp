@@ -31,6 +31,9 @@ template <class M, class Tag, std::uint32_t Released> constexpr bool explain_mem
                 "a member cannot be a combined machine: list its members instead");
   static_assert(versions::rise(), "each row of `versions` must raise its member's version, and "
                                   "adds_member must be the member's first row");
+  static_assert(versions::fields_rise(),
+                "raises_fields needs an existing member, and a version above the one that its "
+                "fields had before: that is at first the member's version");
   static_assert(Tag::number == wire::adopted_member || versions::first_with(1) > Released,
                 "the adopted machine was released without this member: add adds_member to "
                 "`versions`, with a new machine_version");

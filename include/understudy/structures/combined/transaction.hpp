@@ -63,7 +63,7 @@ public:
 
   /// Returns a member, with the changes so far. Refuses if the cluster does not have it yet.
   template <member_tag_of<M> Tag> [[nodiscard]] const typename Tag::machine& member() const {
-    require<Tag>(1);
+    require<Tag>({});
     return machine_.template member<Tag>();
   }
 
@@ -101,10 +101,10 @@ private:
   transaction(M& machine, const applied_at& at, std::uint32_t version)
       : machine_{machine}, at_{at}, version_{version} {}
 
-  template <class Tag> void require(std::uint32_t needed) const {
+  template <class Tag> void require(detail::needed_versions needs) const {
     using versions = detail::member_versions<M, Tag>;
-    if (needed > versions::in(version_))
-      refuse(versions::lack_of(needed, version_));
+    if (versions::first_for(needs) > version_)
+      refuse(versions::lack_of(needs, version_));
   }
 
   template <class Tag, class C> typename C::reply step(const C& what) {
@@ -115,7 +115,7 @@ private:
     if (steps_.size() == steps_max)
       refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
     auto body = encode_command<machine>(what);
-    require<Tag>(since_in<machine>(body));
+    require<Tag>(detail::needs_in_list<machine>(body));
     if (const auto good = detail::check_as<machine, C>(body); !good)
       refuse(good.error().detail);
     auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);

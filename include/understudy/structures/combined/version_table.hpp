@@ -47,7 +47,22 @@ template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises
   static constexpr bool adds = false;
 };
 
-/// Lists `adds_member` and `raises_member`, in the order of the cluster's versions.
+/// The application's types in the structure `Tag` have their fields up to `added_in<Version>` from
+/// the cluster's version `Cluster` on. They follow the member's version only until its first such
+/// row.
+template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises_fields {
+  static_assert(detail::holds_foreign_fields<typename Tag::machine>,
+                "raises_fields is for ready-made structures: use raises_member for this member");
+
+  using tag = Tag;
+  static constexpr std::uint32_t cluster = Cluster;
+  static constexpr std::uint32_t version = Version;
+  static constexpr bool adds = false;
+  static constexpr bool of_fields = true;
+};
+
+/// Lists `adds_member`, `raises_member` and `raises_fields`, in the order of the cluster's
+/// versions.
 template <class... Rows> struct version_table {};
 
 namespace detail {
@@ -60,22 +75,34 @@ struct version_row {
   std::uint32_t cluster = 0;
   std::uint32_t version = 0;
   bool adds = false;
+  bool of_fields = false;
 };
 
+template <class Row>
+concept row_of_fields = Row::of_fields;
+
 template <class... Rows> constexpr auto rows_of(version_table<Rows...>) {
-  return std::array<version_row, sizeof...(Rows)>{
-      version_row{Rows::tag::number, Rows::cluster, Rows::version, Rows::adds}...};
+  return std::array<version_row, sizeof...(Rows)>{version_row{
+      Rows::tag::number, Rows::cluster, Rows::version, Rows::adds, row_of_fields<Rows>}...};
 }
 
 /// The versions of the member `Tag` in the combined machine `M`.
 template <class M, class Tag> struct member_versions {
   static constexpr auto rows = rows_of(typename M::versions{});
 
+  [[nodiscard]] static constexpr bool sets_version(const version_row& row) {
+    return row.member == Tag::number && !row.of_fields;
+  }
+  [[nodiscard]] static constexpr bool sets_fields(const version_row& row) {
+    return row.member == Tag::number && row.of_fields;
+  }
+  static constexpr bool counts_fields = std::any_of(rows.begin(), rows.end(), sets_fields);
+
   /// Returns the member's version in a version of the cluster, or 0 before it is added.
   [[nodiscard]] static constexpr std::uint32_t in(std::uint32_t cluster) {
     auto version = std::max(std::min(adopted_through<Tag>, cluster), Tag::first_version);
     for (const auto& row : rows) {
-      if (row.member == Tag::number && row.cluster <= cluster)
+      if (sets_version(row) && row.cluster <= cluster)
         version = row.version;
       else if (row.member == Tag::number && row.adds)
         return 0;
@@ -90,7 +117,7 @@ template <class M, class Tag> struct member_versions {
     if (version <= adopted_through<Tag>)
       return version;
     for (const auto& row : rows)
-      if (row.member == Tag::number && row.version >= version)
+      if (sets_version(row) && row.version >= version)
         return row.cluster;
     return no_version;
   }
@@ -99,14 +126,46 @@ template <class M, class Tag> struct member_versions {
   [[nodiscard]] static constexpr bool rise() {
     auto last = adopted_through<Tag>;
     for (const auto& row : rows)
-      if (row.member == Tag::number && row.version <= std::exchange(last, row.version))
+      if (sets_version(row) && row.version <= std::exchange(last, row.version))
         return false;
     return true;
   }
 
   /// Returns the selection of the member's added fields in a version of the cluster.
   [[nodiscard]] static constexpr wire::field_versions fields_in(std::uint32_t cluster) {
-    return {.used = in(cluster), .known = version_of<typename Tag::machine>};
+    auto used = in(cluster);
+    for (const auto& row : rows)
+      if (sets_fields(row) && row.cluster <= cluster)
+        used = row.version;
+    return {.used = used, .known = newest_fields<typename Tag::machine>};
+  }
+
+  /// Returns true if each `raises_fields` names an existing member, and a new version.
+  [[nodiscard]] static constexpr bool fields_rise() {
+    return std::none_of(rows.begin(), rows.end(), [](const version_row& row) {
+      return sets_fields(row)
+             && (in(row.cluster) == 0
+                 || row.version <= std::max(fields_in(row.cluster - 1).used, Tag::first_version));
+    });
+  }
+
+  /// Returns the first version of the cluster that can run a request, or `no_version`.
+  [[nodiscard]] static constexpr std::uint32_t first_for(needed_versions needs) {
+    const auto first = first_with(needs.type);
+    if (needs.fields <= std::max(adopted_through<Tag>, Tag::first_version))
+      return std::max(first, first_with(needs.fields));
+    for (const auto& row : rows)
+      if (fields_in(row.cluster).used >= needs.fields)
+        return std::max(first, row.cluster);
+    return no_version;
+  }
+
+  /// Returns the change of `M` that gives the structure the fields of `version` after `cluster`.
+  [[nodiscard]] static std::string step_to_add_fields(std::uint32_t version,
+                                                      std::uint32_t cluster = version_of<M>) {
+    const auto next = std::to_string(cluster + 1);
+    return "add raises_fields<" + next + ", " + tag_name<Tag>() + ", " + std::to_string(version)
+           + "> to the version table, and set machine_version to " + next;
   }
 
   /// Returns the change of `M` that gives the member its `version`.
@@ -116,9 +175,16 @@ template <class M, class Tag> struct member_versions {
            + "> to the version table, and set machine_version to " + next;
   }
 
-  /// Returns the reason why a request that needs the member's `version` cannot run in `cluster`.
-  [[nodiscard]] static std::string lack_of(std::uint32_t version, std::uint32_t cluster) {
-    const auto needed = first_with(version);
+  /// Returns the reason why a request cannot run in `cluster`.
+  [[nodiscard]] static std::string lack_of(needed_versions needs, std::uint32_t cluster) {
+    using machine = typename Tag::machine;
+    const auto needed = first_for(needs);
+    const bool is_apart
+        = counts_fields || (holds_foreign_fields<machine> && needs.fields > version_of<machine>);
+    if (is_apart && first_for({.fields = needs.fields}) == no_version)
+      return "the request sets fields of version " + std::to_string(needs.fields) + " in "
+             + member_text<Tag>() + ": " + step_to_add_fields(needs.fields);
+    const auto version = is_apart ? needs.type : std::max(needs.type, needs.fields);
     if (needed == no_version)
       return "the request needs version " + std::to_string(version) + " of " + member_text<Tag>()
              + ": " + step_to_add_row(version);
