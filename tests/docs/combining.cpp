@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the page docs/combining.md. It is compiled, and not run.
+// The code on the pages docs/combining.md and docs/evolving.md. It is compiled, and not run.
 
 #include <understudy/node.hpp>
 #include <understudy/structures/combined.hpp>
@@ -79,5 +79,20 @@ struct shop : understudy::combined<shop, stock, logins> {
 understudy::bytes restock() {
   return understudy::encode_command<shop>(understudy::to_member<stock>(inventory::restock{}));
 }
+
+struct delivery {
+  int attempts = 0;
+  std::string topic;
+  template <class Archive> void serialize(Archive& archive) {
+    archive(attempts, understudy::added_in<3>(topic));
+  }
+};
+
+struct deliveries : understudy::as_member<1, understudy::structures::map<int, delivery>, 2> {};
+
+struct hub : understudy::combined<hub, deliveries> {
+  static constexpr std::uint32_t machine_version = 2;
+  using versions = understudy::version_table<understudy::raises_fields<2, deliveries, 3>>;
+};
 
 } // namespace combining
