@@ -100,6 +100,35 @@ TEST_CASE("a node that is among its own seeds finds out, and asks no more") {
   CHECK(hall.at(1).messages.empty());
 }
 
+TEST_CASE("a new node dials a load balancer again that has led it to itself or to a new node") {
+  for (const std::uint64_t first : {1U, 2U}) {
+    CAPTURE(first);
+    exchange_hall hall{4};
+    for (const std::uint64_t id : {1U, 2U, 3U})
+      hall.open(id);
+    const auto ask_for_ten_seconds = [&](std::uint64_t behind) {
+      hall.balancers[9] = behind;
+      for (int i = 0; i < 100; ++i) {
+        hall.send(1, exchange_hall::seed_at(9));
+        hall.run_for(100ms);
+      }
+    };
+    const auto& node = hall.at(1);
+    ask_for_ten_seconds(first);
+    CHECK(node.switchboard.counters().dialed <= 11);
+    ask_for_ten_seconds(1);
+    CHECK(node.met.size() == 1);
+    CHECK(hall.received(2, 1).size() == (first == 2 ? 200U : 0U));
+    ask_for_ten_seconds(3);
+    CHECK(node.met.back().second == member_id{3});
+    CHECK(hall.received(3, 1).size() >= 60);
+    for (const std::uint64_t id : {1U, 2U, 3U}) {
+      CHECK(hall.at(id).lost.empty());
+      CHECK(hall.at(id).complaints.empty());
+    }
+  }
+}
+
 TEST_CASE("B8: a message for one process does not reach another process at its address") {
   exchange_hall hall{5};
   hall.open(1);

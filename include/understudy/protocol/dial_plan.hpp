@@ -14,7 +14,7 @@
 /// These attempts run in parallel with other attempts to reach the node:
 /// - An attempt at another address, because an attempt at an old address can hang.
 /// - An attempt at a seed that has not answered yet, because its node is unknown.
-/// - A probe, because it only tests the address of a connected node.
+/// - A probe, because it only tests the address of a connected node, or who is at a seed.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
@@ -42,15 +42,23 @@ public:
     if (where.who)
       return where.who;
     const auto found = answered_.find(where);
-    return found == answered_.end() ? member_id{} : found->second;
+    return found == answered_.end() ? member_id{} : found->second.who;
   }
 
   /// Records the node that answered at the seed `where`.
-  void answered(const endpoint& where, member_id who) { answered_[where] = who; }
+  void answered(const endpoint& where, member_id who) { answered_[where] = {who}; }
 
-  /// Returns true if this node is one of its own seeds.
-  [[nodiscard]] bool has_called_itself() const {
-    return std::ranges::any_of(answered_, [&](const auto& one) { return one.second == self_; });
+  /// Probes a seed whose node is of no use, once per `pause` while the calls continue. The seed may
+  /// be a load balancer, which leads the next connection to another node.
+  void doubt(const endpoint& seed, interval pause, instant now) {
+    const auto found = answered_.find(seed);
+    if (found == answered_.end())
+      return;
+    auto& due = found->second.probe_at;
+    if (due && now < *due)
+      return;
+    if (std::exchange(due, now + pause))
+      probe(seed);
   }
 
   /// Connects to `where` once, to find out whether the member can be reached there.
@@ -138,11 +146,16 @@ public:
   template <class IsConnected> void tidy(instant now, IsConnected is_connected) {
     std::erase_if(routes_, [&](const auto& r) { return r.second.to.rests(now); });
     std::erase_if(answered_, [&](const auto& a) {
-      return a.second != self_ && !is_connected(a.second) && !routes_.contains(a.first);
+      return a.second.who != self_ && !is_connected(a.second.who) && !routes_.contains(a.first);
     });
   }
 
 private:
+  struct seed_node {
+    member_id who = {};
+    std::optional<instant> probe_at = {}; ///< earliest time of the next probe
+  };
+
   struct planned {
     route to;
     endpoint target = {};        ///< node and address of the newest attempt
@@ -167,7 +180,7 @@ private:
   member_id self_;
   dialing_options options_;
   std::map<endpoint, planned> routes_;
-  std::map<endpoint, member_id> answered_; ///< the node that answered at each seed
+  std::map<endpoint, seed_node> answered_; ///< the node that answered at each seed
   std::map<endpoint, bool> probes_;        ///< true once the probe has begun
 };
 

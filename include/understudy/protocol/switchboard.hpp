@@ -41,6 +41,7 @@
 #include <understudy/protocol/switchboard_outbox.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <optional>
 #include <span>
@@ -81,6 +82,8 @@ public:
   /// Sends `what` to the node at `to`, and connects to it if necessary.
   void send(const endpoint& to, frame what, instant now) {
     const auto at = line_to(to);
+    if (!to.who && !disowned_)
+      look_behind(to, at, now);
     if (disowned_ || contacts_.withholds(what.kind, now)
         || (!at && (to.host.empty() || plan_.who_is(to) == own_.id)))
       ++lines_.counters.dropped;
@@ -201,6 +204,14 @@ private:
   [[nodiscard]] std::optional<line_id> line_to(const endpoint& where) const {
     const auto found = peers_.find(plan_.who_is(where));
     return found == peers_.end() ? std::nullopt : std::optional{found->second};
+  }
+
+  /// A load balancer can lead a new node to itself, or two new nodes to each other.
+  void look_behind(const endpoint& seed, std::optional<line_id> at, instant now) {
+    if (plan_.who_is(seed) == own_.id)
+      plan_.doubt(seed, std::chrono::seconds{1}, now);
+    else if (!own_.cluster && at && lines_.at(*at).starts) // a probe ends at the peer's starts
+      plan_.doubt(seed, std::chrono::seconds{3}, now);     // a founder needs one peer for 2 s
   }
 
   // -- introductions ------------------------------------------------------------------------------
@@ -326,10 +337,12 @@ private:
     if (theirs.id == own_.id) { // the copy waits for the refusal of the original
       if (precedes(register_.own().starts, shown.starts))
         refuse_copy(id, now, out);
-    } else if (l.is_probe) {
+    } else if (l.is_probe && l.dialed->who) {
       if (register_.address_of(theirs.id) == shown.address)
         out.reached.push_back({theirs.id, shown.address});
       refuse(id, l, "the address is right", now, out);
+    } else if (l.is_probe && plan_.who_is(*l.dialed) == theirs.id && is_connected(theirs.id)) {
+      refuse(id, l, "the peers are already connected", now, out);
     } else if (former_.is_awaited(now)) {
       unjudged_.push_back(id);
     } else {
@@ -453,10 +466,12 @@ private:
         && (why.code == errc::timed_out || why.code == errc::directory_copied))
       former_.try_again();
     if (why.code == errc::duplicate_id && l.dialed && !l.dialed->who) {
-      plan_.answered(*l.dialed, own_.id); // the node is one of its own seeds
-      out.met.emplace_back(*l.dialed, own_.id);
-    } else if (why.code == errc::duplicate_id
-               && (lines_.is_calling() || plan_.has_called_itself())) {
+      has_called_itself_ = true;
+      if (!l.is_probe) { // a founder must keep waiting for the node that it has met there
+        plan_.answered(*l.dialed, own_.id);
+        out.met.emplace_back(*l.dialed, own_.id);
+      }
+    } else if (why.code == errc::duplicate_id && (lines_.is_calling() || has_called_itself_)) {
       // the node has accepted its own connection
     } else if (why.code == errc::directory_copied || why.code == errc::directory_outdated) {
       take_refusal(l.peer, why, force, now);
@@ -517,6 +532,7 @@ private:
   former_address former_;
   std::vector<line_id> unjudged_;   ///< connections that wait for `former_`
   std::optional<failure> disowned_; ///< a member has refused this process, which sends no more
+  bool has_called_itself_ = false;  ///< a seed has led to this node
 };
 
 } // namespace understudy::protocol

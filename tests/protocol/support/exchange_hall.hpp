@@ -130,6 +130,8 @@ public:
   bool deaf = false;        ///< all sent data is silently lost
   std::string hanging_host; ///< attempts to connect to this host never end
   understudy::interval event_time = std::chrono::microseconds{20}; ///< duration of each event
+  /// The port to which each load balancer passes new connections, by its own port.
+  std::map<std::uint64_t, std::uint64_t> balancers;
 
 private:
   struct plug {
@@ -226,13 +228,14 @@ private:
     calls_.pop_front();
     if (!at(next.from).lives || next.what.at.host == hanging_host)
       return;
-    const auto found = offices_.find(next.what.at.port);
+    const auto balanced = balancers.find(next.what.at.port);
+    const std::uint64_t port = balanced == balancers.end() ? next.what.at.port : balanced->second;
+    const auto found = offices_.find(port);
     protocol::switchboard_outbox out;
     if (found == offices_.end() || !found->second.listens) {
       at(next.from).switchboard.unreachable(next.what.to, true, now_, out);
     } else {
-      wires_.push_back(
-          wire{.ends = {plug{next.from, ++lines_}, plug{next.what.at.port, ++lines_}}});
+      wires_.push_back(wire{.ends = {plug{next.from, ++lines_}, plug{port, ++lines_}}});
       at(next.from).switchboard.dialed(next.what.to, wires_.back().ends[0].line, now_, out);
       accept(wires_.back());
     }
