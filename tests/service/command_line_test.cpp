@@ -356,4 +356,16 @@ TEST_CASE("an application's own options are read like the others, and win over t
   CHECK(says(read({"--help"}, own).text, "of the shop"));
 }
 
+TEST_CASE("an application's list has commas, and quotes in a file keep an item whole") {
+  std::vector<std::string> towns;
+  const service_options own{.node = {.found = true}, .own = {{"town", &towns}}};
+  CHECK_FALSE(read({"--town", "Rome,New York, [Ulm]", "--town=Oslo"}, own).over);
+  CHECK(towns == std::vector<std::string>{"Rome", "New York", "[Ulm]", "Oslo"});
+  const test_support::scratch place;
+  const auto path = place.path("service.conf");
+  std::ofstream{path} << "town = Rome,\"Paris, Texas\"\n";
+  CHECK_FALSE(read({"--config", path.c_str()}, own).over);
+  CHECK(towns == std::vector<std::string>{"Rome", "Paris, Texas"});
+}
+
 } // namespace command_line_test

@@ -107,9 +107,8 @@ TEST_CASE("a line that would be lost stops the start with its place and the caus
   for (const auto& [content, cause] : std::map<std::string, std::string>{
            {"understudy {\n directory = \"/\"\n", "1: the '}' of this group is missing"},
            {"understudie {\n name = \"a\"\n}\n", "2: 'name' has no effect in the group"},
-           {"[shop]\ntills = 1\nrestore = \"f\"\n", "3: 'restore' has no effect in the group"},
            {"understudy {\n drian = 1s\n}\n", "2: unknown key 'understudy.drian'; did you mean"},
-           {"understudy {\n drain = 1s\n}\ndrain = 2s\n", "4: 'drain' is already set"}})
+           {"understudy {\n drain = 1s\n drain = 2s\n}\n", "3: 'understudy.drain' is already set"}})
     for (const auto& got : {shop{content}.read(), shop{content}.read_after_caf()}) {
       REQUIRE_FALSE(got);
       CHECK_MESSAGE(got.error().detail.find("shop.conf:" + cause) != std::string::npos,
@@ -121,6 +120,19 @@ TEST_CASE("a line that would be lost stops the start with its place and the caus
     const auto got = after_caf ? mounted.read_after_caf() : mounted.read();
     REQUIRE_FALSE(got);
     CHECK(got.error().detail.starts_with(mounted.path + ": cannot read the file"));
+  }
+}
+
+TEST_CASE("an application keeps its undeclared keys that have the names of our options") {
+  for (const bool after_caf : {false, true}) {
+    shop config{"name = \"shop\"\nlistener = false\nuploads {\n directory = \"files\"\n}\n"
+                "understudy {\n name = \"a\"\n}\n"};
+    const auto got = (after_caf ? config.read_after_caf() : config.read()).value();
+    CHECK(got.node.name == "a");
+    CHECK(got.node.directory.empty());
+    CHECK(caf::get_or(config, "name", "") == "shop");
+    CHECK(caf::get_or(config, "uploads.directory", "") == "files");
+    CHECK_FALSE(caf::get_or(config, "listener", true));
   }
 }
 

@@ -110,4 +110,13 @@ template <class T> [[nodiscard]] std::string variable_as_text([[maybe_unused]] T
   return items;
 }
 
+/// Splits only at commas, because the items of an application may have spaces, quotes and brackets.
+[[nodiscard]] inline texts split_at_commas(const texts& values) {
+  texts items;
+  for (const auto& text : values)
+    for (std::size_t at = 0; (at = text.find_first_not_of(", ", at)) != text.npos;)
+      at += items.emplace_back(text.substr(at, text.find(',', at) - at)).size();
+  return items;
+}
+
 } // namespace understudy::detail

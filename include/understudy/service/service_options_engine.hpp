@@ -62,6 +62,8 @@ public:
 
   /// Without `checks_ports`, the application can still change the ports until they open.
   [[nodiscard]] expected<service_options> finish(bool checks_ports) {
+    for (const auto& one : warnings) // first, because they can explain an error
+      web::event_log{o_.log_level}.warn("option_doubtful", one);
     if (source_of("recover") > source::file
         && !written.at(table.find("understudy.recover")).values->front().empty())
       for (const std::string name : {"found", "expect", "seed"}) // the file is for the other starts

@@ -83,6 +83,14 @@ inline void add_declared(const caf::actor_system_config& config, option_table& t
   return parsed ? *parsed : caf::config_value{text};
 }
 
+/// Returns the value of a key, which it adds if necessary. `caf::put` would search each group from
+/// its first key.
+[[nodiscard]] inline caf::config_value& value_at(caf::settings& group, std::string_view key) {
+  const auto dot = key.find('.');
+  auto& value = group.container()[std::string{key.substr(0, dot)}];
+  return dot == key.npos ? value : value_at(value.as_dictionary(), key.substr(dot + 1));
+}
+
 /// Sets a key, and the variable of its option. Returns false if the value has a wrong type.
 inline bool set_in_caf(caf::actor_system_config& config, const std::string& key,
                        caf::config_value value) {
@@ -99,7 +107,7 @@ inline bool set_in_caf(caf::actor_system_config& config, const std::string& key,
     option->store(value);
 #endif
   }
-  caf::put(config.content, key, std::move(value));
+  value_at(config.content, key) = std::move(value);
   return true;
 }
 

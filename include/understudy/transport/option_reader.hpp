@@ -9,6 +9,7 @@
 
 #include <iostream>
 #include <map>
+#include <set>
 
 namespace understudy::detail {
 
@@ -24,7 +25,8 @@ public:
   option_table table;
   std::map<const option_row*, written_option> written;
   texts errors;
-  texts doubts; ///< a service starts in spite of them
+  texts doubts;   ///< a service starts in spite of them
+  texts warnings; ///< every program starts in spite of them
   std::string version = library_version();
   std::string summary, footer; ///< of `--help`
 
@@ -112,10 +114,21 @@ public:
 
 private:
   static constexpr std::size_t file_bytes_max = 1 << 20, errors_max = 20;
+  /// Maximum number of undeclared keys for which the reader searches a similar option.
+  static constexpr std::size_t hints_max = 1'000;
 
   void refuse(const config_setting& what, const std::string& why) {
     if (errors.size() < errors_max)
       errors.push_back(what.place.empty() ? why : what.place + ": " + why);
+  }
+
+  void refuse_type(const config_setting& what) {
+    refuse(what, what.key + " has a value of the wrong type; --long-help shows the type");
+  }
+
+  static void note(texts& in, const config_setting& what, const std::string& text) {
+    if (in.size() < errors_max)
+      in.push_back(what.place + ": " + text);
   }
 
   void run_caf() {
@@ -128,7 +141,7 @@ private:
     const auto values = what.values.value_or(texts{"true"});
     if (config_ && (what.raw.empty() || !set_in_caf(*config_, what.key, caf_value_of(what.raw)))
         && (values.size() != 1 || !set_in_caf(*config_, what.key, caf::config_value{values[0]})))
-      refuse(what, what.key + " has a value of the wrong type; --long-help shows the type");
+      refuse_type(what);
   }
 
   void record(const option_row& row, config_setting what, source from) {
@@ -140,7 +153,11 @@ private:
       return refuse(what, in_quotes(what.key) + " needs one value, but has "
                               + std::to_string(values.size())
                               + "; put quotes around a value with spaces or commas");
-    what.values = values = is_list && row.is_ours() ? split_lists(values) : values;
+    if (is_list && row.is_ours())
+      values = split_lists(values);
+    else if (is_list && from == source::command_line) // the parser has split a list in a file
+      values = split_at_commas(values);
+    what.values = values;
     auto& earlier = written[&row];
     const bool is_repeated = earlier.values && earlier.from == from;
     if (is_repeated && is_list && config_)
@@ -229,48 +246,98 @@ private:
         [&](std::string text) { return config_parser::parse(std::move(text), path, is_for_caf); });
     if (!all)
       return refuse({}, all.error().detail);
-    for (auto& one : *all) {
+    for (auto& one : *all)
       while (one.key.starts_with("global."))
         one.key.erase(0, one.key.find('.') + 1);
-      if (!owns_file && !one.key.starts_with(our_prefix))
-        continue;
-      if (const auto* row = table.find(one.key); row && row->has_variable())
+    std::erase_if(*all,
+                  [&](const auto& one) { return !owns_file && !one.key.starts_with(our_prefix); });
+    read_settings(*all, is_for_caf);
+  }
+
+  void read_settings(const std::vector<config_setting>& all, bool is_for_caf) {
+    std::set<const option_row*> in_our_group;
+    for (const auto& one : all)
+      if (one.key.starts_with(our_prefix))
+        in_our_group.insert(table.find(one.key));
+    std::map<const option_row*, std::vector<config_setting>> maps;
+    for (const auto& one : all) {
+      const auto* row = table.find(one.key);
+      if (row && row->is_ours() && is_for_caf && !one.key.starts_with(our_prefix))
+        read_ambiguous(*row, one, in_our_group.contains(row));
+      else if (row && row->has_variable())
         record(*row, one, source::file);
       else if (row && row->is_of_caf())
         pass_to_caf({row->key, one.values, one.place, one.raw});
+      else if (const auto* map = table.find(group_of(one)); map && map->is_of_caf())
+        maps[map].push_back(one);
       else
         read_unknown(one, is_for_caf);
     }
+    for (const auto& [map, items] : maps)
+      pass_map_to_caf(map->key, items);
+  }
+
+  [[nodiscard]] static std::string name_of(const config_setting& one) {
+    return one.key.substr(one.key.rfind('.') + 1);
+  }
+
+  [[nodiscard]] static std::string group_of(const config_setting& one) {
+    const auto dot = one.key.rfind('.');
+    return one.key.substr(0, dot == std::string::npos ? 0 : dot);
+  }
+
+  /// Reads one of our keys outside any group of CAF's file. It may be the application's key too.
+  void read_ambiguous(const option_row& row, const config_setting& one, bool is_in_our_group) {
+    pass_to_caf(one);
+    if (is_in_our_group && (row.kind != option_kind::list || !config_))
+      return note(doubts, one,
+                  in_quotes(one.key) + " has no effect on the node, because the file also sets "
+                      + row.key);
+    note(warnings, one,
+         in_quotes(one.key) + " sets the node's option " + row.key
+             + "; move it into the group 'understudy', or declare it as the application's option");
+    record(row, one, source::file);
+  }
+
+  /// Sets an option whose value is a group.
+  void pass_map_to_caf(const std::string& key, const std::vector<config_setting>& items) {
+    if (!config_)
+      return;
+    for (const auto& one : items)
+      value_at(config_->content, key + '.' + name_of(one)) = caf_value_of(one.raw);
+    if (set_in_caf(*config_, key, value_at(config_->content, key)))
+      return;
+    const auto wrong = std::ranges::find_if(items, [&](const config_setting& one) {
+      caf::config_value alone;
+      value_at(alone.as_dictionary(), name_of(one)) = caf_value_of(one.raw);
+      return !set_in_caf(*config_, key, std::move(alone));
+    });
+    refuse_type(wrong == items.end() ? items.front() : *wrong);
   }
 
   /// An application can read keys from CAF's file without declaring them.
   void read_unknown(const config_setting& one, bool is_for_caf) {
-    const auto name = one.key.substr(one.key.rfind('.') + 1);
-    const auto group = name == one.key ? "" : one.key.substr(0, one.key.rfind('.'));
-    const auto hint = table.find(one.key) ? "" : table.hint(one.key);
-    const auto unknown = "unknown key " + in_quotes(one.key) + hint;
+    const auto name = name_of(one), group = group_of(one);
+    const auto hint = table.find(one.key) || ++hints_ > hints_max ? "" : table.hint(one.key);
     const bool is_ours = !group.empty() && table.find(our_prefix + name);
-    const bool is_common = is_for_caf && (name == "name" || name == "key"); // many groups have them
-    if (const auto* map = table.find(group); map && map->is_of_caf()) {
-      if (config_ && set_in_caf(*config_, map->key + '.' + name, caf_value_of(one.raw))
-          && !set_in_caf(*config_, map->key, *caf::get_if(&config_->content, map->key)))
-        refuse(one, one.key + " has a value of the wrong type; --long-help shows the type");
-    } else if (is_ours && (!is_common || edit_distance(group, "understudy") < 4)) {
-      refuse(one, in_quotes(name) + " has no effect in the group " + in_quotes(group)
-                      + "; move it to the top of the file");
-    } else if (!is_for_caf || !one.values || one.key.starts_with(our_prefix)
-               || one.key == "global") {
-      refuse(one, unknown);
-    } else {
-      if ((group.empty() || !hint.empty() || is_ours) && doubts.size() < errors_max)
-        doubts.push_back(one.place + ": " + unknown);
-      pass_to_caf(one);
-    }
+    const auto complaint
+        = is_ours
+              ? in_quotes(name) + " has no effect in the group " + in_quotes(group)
+                    + (is_for_caf ? "; if it is for the node, move it into the group 'understudy'"
+                                  : "; move it to the top of the file")
+              : "unknown key " + in_quotes(one.key) + hint;
+    if (!is_for_caf || !one.values || one.key.starts_with(our_prefix) || one.key == "global"
+        || (is_ours && edit_distance(group, "understudy") < 4))
+      return refuse(one, complaint);
+    if (group.empty() || !hint.empty() || is_ours)
+      note(doubts, one, complaint);
+    pass_to_caf(one);
   }
 
   caf::actor_system_config* config_ = nullptr;      ///< null: CAF has parsed the command line
   std::vector<std::pair<std::string, bool>> files_; ///< each with true if it has CAF's syntax
   std::vector<config_setting> for_caf_;
+  std::size_t hints_ = 0;
 };
 
 } // namespace understudy::detail
