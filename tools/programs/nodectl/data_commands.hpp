@@ -4,6 +4,7 @@
 /// \file
 /// Executes the commands of nodectl that show and repair the data of any service.
 
+#include <understudy/http/http_limits.hpp>
 #include <understudy/http/http_parameters.hpp>
 
 #include "data_client.hpp"
@@ -14,7 +15,6 @@
 #include <cstdint>
 #include <functional>
 #include <istream>
-#include <iterator>
 #include <map>
 #include <ostream>
 #include <string>
@@ -86,9 +86,37 @@ private:
       confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
     if (own_name == "mailboxes.erase_names")
       service_.refuse("use erase-actors, which counts the actors first");
-    auto got = call_and_print(body);
+    const auto usage = given.is == json_tree::kind::object ? usage_query_for(entry) : "";
+    auto got = call_and_print(usage.empty() ? body : with_present_limits(given, usage).dump());
     while (has_steps && got["cursor"].text != "0")
       got = call_and_print(with_field(given, got["cursor"]).dump());
+  }
+
+  /// Returns the query that reports the limits which a command replaces; empty for other requests.
+  [[nodiscard]] std::string usage_query_for(const json_tree& command) {
+    const auto& name = command["name"].text;
+    const auto& fields = command["fields"].items;
+    const auto member = data_client::member_in(name);
+    if ((name != member + "set_limits" && name != member + "set_key_limits") || fields.size() != 1
+        || fields[0]["name"].text != "limits")
+      return {};
+    const auto query
+        = service_.entry(member + (name == member + "set_limits" ? "get_usage" : "get_key_usage"));
+    return query["sort"].text == "query" ? query["name"].text : "";
+  }
+
+  /// Adds the limits that `given` omits. The service would give them their initial values.
+  [[nodiscard]] json_tree with_present_limits(json_tree given, const std::string& usage) {
+    const auto present = service_.reply_to(usage, "")["limits"];
+    if (present.is != json_tree::kind::object)
+      return given;
+    if (given["limits"].is == json_tree::kind::null)
+      return with_field(std::move(given), present);
+    auto& named = *std::ranges::find(given.items, present.name, &json_tree::name);
+    for (const auto& one : present.items)
+      if (named.is == json_tree::kind::object && named[one.name].name.empty())
+        named.items.push_back(one);
+    return given;
   }
 
   /// Returns the reply. It is printed at once, because a further step can fail.
@@ -113,7 +141,7 @@ private:
 
   [[nodiscard]] std::string body_for(const json_tree& entry) {
     if (data_.words.size() == 1 && data_.words[0] == "-")
-      return {std::istreambuf_iterator<char>{in_}, {}};
+      return read_input();
     if (data_.words.size() == 1 && data_.words[0].find_first_of("{\"") == 0)
       return data_.words[0];
     std::string fields;
@@ -123,6 +151,24 @@ private:
       understudy::web::add_to_list(fields, field_from(word, entry));
     }
     return '{' + fields + '}';
+  }
+
+  /// An empty input is refused, because it probably comes from a failed command in a pipe.
+  [[nodiscard]] std::string read_input() {
+    constexpr auto most = understudy::web::http_limits{}.body_bytes_max;
+    std::string body(most + 1, '\0');
+    in_.read(body.data(), static_cast<std::streamsize>(body.size()));
+    body.resize(static_cast<std::size_t>(in_.gcount()));
+    if (in_.bad())
+      service_.refuse("cannot read the standard input", exit_code::bad_options);
+    if (body.size() > most)
+      service_.refuse("the standard input exceeds the " + std::to_string(most)
+                          + " bytes of a request",
+                      exit_code::bad_options);
+    if (body.find_first_not_of(" \t\r\n") == body.npos)
+      service_.refuse("the standard input is empty; write {} for a request without fields",
+                      exit_code::bad_options);
+    return body;
   }
 
   // -- named actors -------------------------------------------------------------------------------
