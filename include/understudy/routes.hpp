@@ -18,6 +18,7 @@
 #include <understudy/admin/admin_types.hpp>
 #include <understudy/admin/event_log.hpp>
 #include <understudy/admin/exit_code.hpp>
+#include <understudy/admin/http_metrics.hpp>
 #include <understudy/admin/probes.hpp>
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>

@@ -79,8 +79,9 @@ public:
 
   /// Adds a route to the second port: see `admin_port::route`. The handler may refer to kept
   /// objects.
-  void route(std::string method, std::string path, web::route_handler handler) {
-    run_->port->route(std::move(method), std::move(path), std::move(handler));
+  void route(std::string method, std::string path, web::route_handler handler,
+             web::route_options options = {}) {
+    run_->port->route(std::move(method), std::move(path), std::move(handler), options);
   }
 
   /// Returns a function that stops the service as SIGTERM does. Any thread may call it until

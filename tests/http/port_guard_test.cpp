@@ -71,10 +71,10 @@ TEST_CASE_FIXTURE(fixture, "a wrong token does not rule out an earlier attempt o
   CHECK_FALSE(is_certain({{"Understudy-Session", "1"}}));
 }
 
-TEST_CASE_FIXTURE(fixture, "only health checks and the page itself need no token") {
+TEST_CASE_FIXTURE(fixture, "only health checks and the admin port's page need no token") {
   for (const std::string path : {"/livez", "/readyz", "/ui"}) {
     CHECK(status(admin, {}, path) == 200);
-    CHECK(status(http, {}, path, "HEAD") == 200);
+    CHECK(status(http, {}, path, "HEAD") == (path == "/ui" ? 401 : 200));
     CHECK(status(http, {}, path, "POST") == 401);
   }
   for (const std::string path : {"/ui/", "/ui/events", "/metrics", "/livez/../kv/a"})

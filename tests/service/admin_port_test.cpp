@@ -64,6 +64,40 @@ TEST_CASE_FIXTURE(cluster, "the port of the probes has no admin routes, and foll
   CHECK(status_at(port.probe_address(), "/readyz") == 503);
 }
 
+TEST_CASE_FIXTURE(cluster, "an own route needs the token, unless it checks its callers") {
+  const test_support::scratch place;
+  std::ofstream{place.path("token")} << std::string(32, 't');
+  std::filesystem::permissions(place.path("token"), std::filesystem::perms::owner_read);
+  auto port = admin_port::open({.probes = "127.0.0.1:0",
+                                .probe_access = {.token_file = place.path("token")},
+                                .api = describe<numbers>(),
+                                .offers = {"add"}})
+                  .value();
+  port.serve(first);
+  const auto echo = [](const web::http_request& asked, const web::http_reply& reply) {
+    const auto rest = std::make_shared<std::optional<std::string>>(asked.body);
+    reply({.more
+           = [rest](const web::part_taker& take) { take(std::exchange(*rest, std::nullopt)); }});
+  };
+  port.route("GET", "/ui", echo);
+  for (const auto* method : {"GET", "POST"})
+    port.route(method, "/*", echo, {.checks_callers = true});
+
+  httplib::Client caller{"http://" + port.probe_address()};
+  caller.set_read_timeout(patience);
+  const std::string upload(100'000, 'u');
+  const auto echoed = caller.Post("/hook", upload, "text/plain");
+  CHECK((echoed && echoed->body == upload));
+  const auto is_refused = [](const httplib::Result& one) { return one && one->status == 401; };
+  for (const auto* path : {"/ui", "/metrics", "/openapi.json"})
+    CHECK_MESSAGE(is_refused(caller.Get(path)), path);
+  for (const auto* path : {"/call/add", "/sessions"})
+    CHECK_MESSAGE(is_refused(caller.Post(path)), path);
+  CHECK(is_refused(caller.Delete("/hook")));
+  port.drop_routes();
+  CHECK(is_refused(caller.Get("/hook")));
+}
+
 TEST_CASE_FIXTURE(cluster, "a node is not ready while a helper beside it cannot serve") {
   auto port = admin_port::open({}).value();
   port.serve(first);

@@ -69,6 +69,9 @@ void add_routes(understudy::service<shop>& here) {
                 : understudy::web::failure_response(got.error()));
     });
   });
+  here.route("GET", "/moved/*", [](const auto& asked, auto reply) {
+    reply({.status = 204, .body = "left", .headers = {{"Location", asked.path.substr(6)}}});
+  });
   here.route("GET", "/throws", [](const auto&, auto) { throw std::runtime_error{"on purpose"}; });
   for (const char* path : {"/forgets", "/livez"})
     here.route("GET", path, [](const auto&, auto) {});

@@ -58,7 +58,8 @@ public:
     const auto origin = asked.header("Origin");
     if (!origin || !allows(*origin))
       return added;
-    added.emplace_back("Access-Control-Allow-Origin", *origin);
+    if (answer.header("Access-Control-Allow-Origin").empty()) // browsers refuse a second value
+      added.emplace_back("Access-Control-Allow-Origin", *origin);
     std::string names;
     for (const auto& [name, value] : answer.headers)
       names += (names.empty() ? "" : ", ") + name;

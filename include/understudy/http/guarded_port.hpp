@@ -42,6 +42,7 @@ public:
   void start(std::optional<admin_rules> rules, http_server::answerer api,
              http_server::trouble_listener trouble, http_server::cluster_source cluster) {
     guard_.emplace(secrets, std::move(rules)).is_query = is_query;
+    guard_->is_open = is_open;
     api_ = std::move(api);
     if (!server)
       return;
@@ -63,6 +64,7 @@ public:
   port_secrets secrets;
   http_counters counters;
   decltype(port_guard::is_query) is_query; ///< set it before `start`
+  decltype(port_guard::is_open) is_open;   ///< set it before `start`
   std::string address;                     ///< with the actual port
   std::string url;                         ///< for browsers, such as https://a.example:8080
   std::optional<http_server> server;

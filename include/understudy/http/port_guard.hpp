@@ -35,11 +35,13 @@ public:
 
   /// Returns true if a request only reads, although its method is POST. May be empty.
   std::function<bool(const http_request&)> is_query;
+  /// Returns true if a request, which may be an upload, needs no token. May be empty.
+  std::function<bool(const http_request&, bool is_upload)> is_open;
 
   [[nodiscard]] const cors_rules& origins() const { return origins_; }
 
   /// Returns the refusal of a request, or the response to a preflight request. Returns nothing if
-  /// the request may reach the API. An upload needs the token on every path.
+  /// the request may reach the API. An upload needs the token, unless `is_open` admits it.
   [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked,
                                                       bool is_upload = false) const {
     const auto origin = admin_ ? asked.header("Origin") : std::nullopt;
@@ -52,7 +54,8 @@ public:
                                             "the node with --admin-token-file");
     if (is_preflight(asked)) // browsers send it without the token
       return answer_preflight(asked);
-    if (!secrets_.demands_token() || (!origin && !is_upload && is_public(asked)))
+    if (!secrets_.demands_token() || (!origin && !is_upload && is_public(asked))
+        || (is_open && is_open(asked, is_upload)))
       return std::nullopt;
     const auto token = token_in(asked);
     const auto granted = secrets_.right_of(token);
@@ -74,7 +77,7 @@ public:
 
   /// Returns the response to an admitted request. A stream ends when its token loses the right.
   [[nodiscard]] http_answer revocable(const http_request& asked, http_answer answer) const {
-    if (answer.more && secrets_.demands_token())
+    if (answer.more && secrets_.demands_token() && !(is_open && is_open(asked, false)))
       answer.more = [&secrets = secrets_, token = token_in(asked), needed = right_for(asked),
                      more = std::move(answer.more)](part_taker take) {
         more([&secrets, token, needed, take = std::move(take)](std::optional<std::string> part) {
@@ -105,10 +108,11 @@ private:
                : access_right::full;
   }
 
-  /// Returns true for health checks, and for the page, which contains no data of the cluster.
-  [[nodiscard]] static bool is_public(const http_request& asked) {
+  /// Returns true for health checks, and for the admin port's page, which contains no data.
+  [[nodiscard]] bool is_public(const http_request& asked) const {
     return is_read(asked)
-           && (asked.path == "/livez" || asked.path == "/readyz" || asked.path == "/ui");
+           && (asked.path == "/livez" || asked.path == "/readyz"
+               || (admin_ && asked.path == "/ui"));
   }
 
   /// Returns the token of a request (RFC 6750); empty if it has none.

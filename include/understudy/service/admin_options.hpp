@@ -27,6 +27,11 @@ class io_loop;
 /// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
 using route_handler = std::function<void(const http_request&, http_reply)>;
 
+struct route_options {
+  /// The handler authenticates its callers, as a webhook does. So the port demands no token.
+  bool checks_callers = false;
+};
+
 /// Replaces all routes of the second port, for one node.
 class own_routes {
 public:

@@ -55,7 +55,8 @@ public:
 
   /// Adds a route to the second port, until the next `serve` or `detach`. A `path` that ends with
   /// `*` is a prefix. The probes and the offered requests go first, and then the earliest route.
-  void route(std::string method, std::string path, web::route_handler handler);
+  void route(std::string method, std::string path, web::route_handler handler,
+             web::route_options options = {});
   /// Destroys the handlers of all routes.
   void drop_routes();
 

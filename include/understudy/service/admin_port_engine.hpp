@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,6 +35,7 @@ struct admin_port::parts {
   parts(admin_options from, std::vector<web::detail::catalog_entry> offers)
       : options{std::move(from)}, offered{std::move(offers)} {
     probes.is_query = [this](const web::http_request& asked) { return offered.is_query(asked); };
+    probes.is_open = std::bind_front(&parts::is_open, this);
   }
   parts(const parts&) = delete;
   parts& operator=(const parts&) = delete;
@@ -87,6 +89,14 @@ struct admin_port::parts {
       });
     };
     port.start(std::move(rules), pass_on, trouble, [this] { return cluster(); });
+  }
+
+  /// Returns true for the live page of the second port, and for a route that checks its callers.
+  [[nodiscard]] bool is_open(const web::http_request& asked, bool is_upload) const {
+    if (const auto* own = served ? served->handler_for(asked) : nullptr)
+      return own->options.checks_callers;
+    return options.routes && !is_upload && asked.path == "/ui"
+           && (asked.method == "GET" || asked.method == "HEAD");
   }
 
   [[nodiscard]] cluster_id cluster() const { return served ? served->cluster() : cluster_id{}; }
@@ -183,10 +193,10 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
 }
 
 UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
-                                       web::route_handler handler) {
+                                       web::route_handler handler, web::route_options options) {
   parts_->loop.call([&] {
     if (parts_->served)
-      parts_->served->handlers.add(std::move(method), std::move(path), std::move(handler));
+      parts_->served->handlers.add(std::move(method), std::move(path), std::move(handler), options);
     else
       parts_->options.log.warn("route_ignored", "the route " + path + " was added before serve");
   });

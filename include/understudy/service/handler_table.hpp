@@ -7,6 +7,7 @@
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_routes.hpp>
+#include <understudy/http/valid_answer.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/service/admin_options.hpp>
 
@@ -23,10 +24,22 @@ namespace understudy::web::detail {
 /// Runs in the thread of the loop.
 class handler_table {
 public:
+  struct row {
+    std::string method;
+    std::string path;
+    route_handler serve;
+    route_options options;
+
+    [[nodiscard]] bool has_path(std::string_view asked) const {
+      return path.ends_with('*') ? asked.starts_with({path.data(), path.size() - 1})
+                                 : asked == path;
+    }
+  };
+
   explicit handler_table(executor loop) : post_{std::move(loop)} {}
 
-  void add(std::string method, std::string path, route_handler serve) {
-    rows_.push_back({std::move(method), std::move(path), std::move(serve)});
+  void add(std::string method, std::string path, route_handler serve, route_options options = {}) {
+    rows_.push_back({std::move(method), std::move(path), std::move(serve), options});
   }
 
   /// Also ends the streams of the handlers.
@@ -37,35 +50,31 @@ public:
 
   [[nodiscard]] bool empty() const { return rows_.empty(); }
 
+  /// Returns the earliest route with the method and the path of a request, or null.
+  [[nodiscard]] const row* find(const http_request& asked) const {
+    for (const auto& one : rows_)
+      if (one.has_path(asked.path)
+          && (one.method == asked.method || (one.method == "GET" && asked.method == "HEAD")))
+        return &one;
+    return nullptr;
+  }
+
   /// Returns false, and keeps `reply`, if no handler has the path.
   bool answer(const http_request& asked, http_reply& reply) const {
-    std::string allowed;
-    for (const auto& one : rows_) {
-      if (!one.has_path(asked.path))
-        continue;
-      if (one.method == asked.method || (one.method == "GET" && asked.method == "HEAD")) {
-        call(one.serve, asked, std::move(reply));
-        return true;
-      }
-      allowed += (allowed.empty() ? "" : ", ") + one.method;
+    if (const auto* found = find(asked)) {
+      call(found->serve, asked, std::move(reply));
+      return true;
     }
+    std::string allowed;
+    for (const auto& one : rows_)
+      if (one.has_path(asked.path))
+        allowed += (allowed.empty() ? "" : ", ") + one.method;
     if (!allowed.empty())
       reply(wrong_method(allowed));
     return !allowed.empty();
   }
 
 private:
-  struct row {
-    std::string method;
-    std::string path;
-    route_handler serve;
-
-    [[nodiscard]] bool has_path(std::string_view asked) const {
-      return path.ends_with('*') ? asked.starts_with({path.data(), path.size() - 1})
-                                 : asked == path;
-    }
-  };
-
   /// Passes the first response to the loop, from any thread.
   struct open_reply {
     open_reply(executor loop, http_reply to) : post{std::move(loop)}, reply{std::move(to)} {}
@@ -93,7 +102,7 @@ private:
         what.more = [life, more = std::move(what.more)](const part_taker& take) {
           life.expired() ? take(std::nullopt) : more(take);
         };
-      open->send(std::move(what));
+      open->send(valid_answer(std::move(what))); // the metrics must count the status that is sent
     };
     if (const auto thrown = thrown_by([&] { serve(asked, respond); }))
       open->send(error_answer("internal", "the handler has thrown: " + *thrown));

@@ -48,6 +48,26 @@ public:
            });
   }
 
+  /// Returns the paths of all routes, with `{NAME}` for the name of an actor.
+  [[nodiscard]] std::vector<std::string> paths() const {
+    std::vector<std::string> all;
+    for (const auto& one : routes_)
+      all.push_back(one.path);
+    return all;
+  }
+
+  /// Returns the item of `paths` that a request with any method matches; empty if there is none.
+  [[nodiscard]] std::string_view path_of(const http_request& asked) const {
+    const auto to = asked.path.starts_with(actors)
+                        ? message_path::in(asked.path.substr(actors.size()))
+                        : message_path{};
+    for (const auto& one : routes_)
+      if ((one.prefix ? asked.path.starts_with(one.path) : asked.path == one.path)
+          || (one.serve && one.serve->name == to.request))
+        return one.path;
+    return {};
+  }
+
   /// Returns false, and keeps `reply`, if no route has the path.
   bool answer(json_calls& node, const http_request& asked, http_reply& reply) const {
     if (empty())

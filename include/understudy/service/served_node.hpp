@@ -5,6 +5,7 @@
 /// Routes the requests of both ports to one node.
 
 #include <understudy/admin/admin_api.hpp>
+#include <understudy/admin/http_metrics.hpp>
 #include <understudy/admin/probes.hpp>
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>
@@ -54,28 +55,33 @@ public:
         offered_{offered}, calls_{in.body, in.loop, api},
         data_{detail::catalog::of(api).value_or(detail::catalog{}), calls_, options},
         admin_{node, in.loop, draining_, wish, events},
-        own_{options.routes ? options.routes(in) : nullptr} {}
+        own_{options.routes ? options.routes(in) : nullptr} {
+    for (const auto& path : offered.paths()) // a rate needs a sample before the first request
+      by_route_.try_emplace(path);
+  }
 
+  /// This object must exist until it has called `reply`.
   void answer(bool is_admin, const http_request& asked, http_reply reply) {
-    const bool is_state = is_probe(asked) || (asked.method == "GET" && asked.path == "/status");
-    if (!is_admin && asked.path == "/" && handlers.answer(asked, reply)) // replaces the list
-      return;
-    if (!is_admin && !is_probe(asked)
-        && (offered_.answer(calls_, asked, reply) || handlers.answer(asked, reply)))
-      return;
-    if (is_admin || is_state)
-      note_readiness();
-    if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
-        && (asked.method == "GET" || asked.method == "HEAD"))
-      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3), std::move(reply));
-    else if (!is_admin && own_)
-      own_->answer(asked, std::move(reply));
-    else if (is_admin ? is_state : is_probe(asked))
-      reply(or_internal_error([&] { return state_for(asked.path); }));
-    else if (is_admin)
-      admin_routes_.answer(asked, std::move(reply));
-    else
-      reply(missing_route(may_be_retry(asked)));
+    if (is_admin)
+      return answer_built_in(true, asked, std::move(reply));
+    const auto* handler = handler_for(asked);
+    const auto route = handler ? std::string_view{handler->path} : offered_.path_of(asked);
+    if (!route.empty())
+      reply = counted_reply(by_route_[std::string{route}], std::move(reply));
+    else if (!own_) // `own_` counts its requests
+      reply = counted_reply(context_.counters, std::move(reply));
+    if (handler)
+      handlers.answer(asked, reply);
+    else if (is_probe(asked)
+             || !(offered_.answer(calls_, asked, reply) || handlers.answer(asked, reply)))
+      answer_built_in(false, asked, std::move(reply));
+  }
+
+  /// Returns the application's route that receives a request of the second port, or null. The
+  /// probes and the offers go first, except for the list at `/`.
+  [[nodiscard]] const detail::handler_table::row* handler_for(const http_request& asked) const {
+    const auto* found = is_probe(asked) ? nullptr : handlers.find(asked);
+    return found && (asked.path == "/" || offered_.path_of(asked).empty()) ? found : nullptr;
   }
 
   /// Keeps the status current for the surveys of other members, which pass no port.
@@ -107,6 +113,23 @@ public:
   detail::handler_table handlers;
 
 private:
+  void answer_built_in(bool is_admin, const http_request& asked, http_reply reply) {
+    const bool is_state = is_probe(asked) || (asked.method == "GET" && asked.path == "/status");
+    if (is_admin || is_state)
+      note_readiness();
+    if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
+        && (asked.method == "GET" || asked.method == "HEAD"))
+      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3), std::move(reply));
+    else if (!is_admin && own_)
+      own_->answer(asked, std::move(reply));
+    else if (is_admin ? is_state : is_probe(asked))
+      reply(or_internal_error([&] { return state_for(asked.path); }));
+    else if (is_admin)
+      admin_routes_.answer(asked, std::move(reply));
+    else
+      reply(missing_route(may_be_retry(asked)));
+  }
+
   static void show(const async_page& shown, const std::string& path, http_reply reply) {
     shown.get(path, [shown, reply = std::move(reply)](page::response got) {
       http_answer made{got.status, std::move(got.type), std::move(got.body),
@@ -152,6 +175,7 @@ private:
       return {.body = dump(status_as_json(now, draining_))};
     context_.add_port_dates(now.certificates);
     auto all = node_metrics(now, process_metrics(measure_process(context_.counters.begun)));
+    std::ranges::move(http_metrics(context_.counters, &by_route_), std::back_inserter(all));
     return {.type = "text/plain; version=0.0.4", .body = with_own_metrics(std::move(all))};
   }
 
@@ -174,6 +198,7 @@ private:
 
   std::string metric_errors_;
   route_context context_;
+  detail::counters_by_route by_route_;
   const admin_options& options_;
   const detail::offered_routes& offered_;
   detail::json_calls calls_;

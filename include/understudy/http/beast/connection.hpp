@@ -15,6 +15,7 @@
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_message.hpp>
+#include <understudy/http/valid_answer.hpp>
 #include <understudy/security/tls_context.hpp>
 
 #include <boost/asio/steady_timer.hpp>
@@ -208,7 +209,7 @@ private:
     deadline_ = clock::time_point::max(); // the API has its own limits
     const auto reply = [self = shared_from_this()](http_answer answer) {
       if (self->phase_ == phase::answering)
-        self->respond(std::move(answer));
+        self->respond(detail::valid_answer(std::move(answer)));
     };
     try {
       port_.answer(request(), reply);

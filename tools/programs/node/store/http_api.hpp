@@ -19,7 +19,6 @@
 #include "state_handlers.hpp"
 #include "store_types.hpp"
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
@@ -51,12 +50,7 @@ public:
 
   /// This object must exist until it has called `reply`.
   void answer(const http_request& asked, http_reply reply) {
-    ++state_.counters.open;
-    const http_reply counted
-        = [this, begun = clock::now(), reply = std::move(reply)](http_answer result) {
-            count(result.status, clock::now() - begun);
-            reply(std::move(result));
-          };
+    const auto counted = counted_reply(state_.counters, std::move(reply));
     try {
       const auto found = find_route(routes, asked);
       if (!found)
@@ -72,7 +66,6 @@ public:
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(routes); }
 
 private:
-  using clock = std::chrono::steady_clock;
   using route = http_route<void (*)(http_call&)>;
 
   static const std::vector<route> routes;
@@ -100,14 +93,6 @@ private:
   static void list_routes(http_call& c) { c.reply(list_of(routes)); }
   static void describe_routes(http_call& c) {
     c.reply(openapi_answer("understudy store", routes, store_types()));
-  }
-
-  void count(int status, clock::duration took) {
-    auto& counters = state_.counters;
-    --counters.open;
-    counters.microseconds += static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::microseconds>(took).count());
-    ++counters.answers[static_cast<std::size_t>(status / 100) % counters.answers.size()];
   }
 
   api_state state_;

@@ -34,7 +34,7 @@ struct metrics_view {
     return v.table ? static_cast<double>(*v.table.*part) : std::numeric_limits<double>::quiet_NaN();
   };
   const http_counters idle;
-  const auto& http = v.http ? *v.http : idle;
+  const auto http = http_metrics(v.http ? *v.http : idle);
   const std::vector<understudy::metric> own{
       {"understudy_table_keys", gauge, "keys", "keys in the table on this node",
        of_table(&totals::keys)},
@@ -44,30 +44,10 @@ struct metrics_view {
        of_table(&totals::keys_max)},
       {"understudy_table_bytes_max", gauge, "bytes",
        "maximum size of all keys and values, as set by /limits", of_table(&totals::bytes_max)},
-      {"understudy_http_answers_total{class}",
-       counter,
-       "responses",
-       "HTTP responses, by status class",
-       {{{"2xx"}, http.answers[2].load()},
-        {{"3xx"}, http.answers[3].load()},
-        {{"4xx"}, http.answers[4].load()},
-        {{"5xx"}, http.answers[5].load()}}},
-      {"understudy_http_refused_total{limit}",
-       counter,
-       "requests",
-       "HTTP requests refused with 503, by the limit of the port that was reached",
-       {{{"connections"}, http.refused_for(http_shortage::connections)},
-        {{"streams"}, http.refused_for(http_shortage::streams)},
-        {{"memory"}, http.refused_for(http_shortage::memory)}}},
-      {"understudy_http_seconds_total", counter, "seconds", "total time from request to response",
-       static_cast<double>(http.microseconds) / 1e6},
-      {"understudy_http_open_requests", gauge, "requests", "HTTP requests in progress",
-       http.open.load()},
-      {"understudy_http_connections", gauge, "connections",
-       "open HTTP connections, including streams", http.connections.load()},
   };
   auto all = process_metrics(v.process);
   all.insert(all.end(), own.begin(), own.end());
+  all.insert(all.end(), http.begin(), http.end());
   return all;
 }
 
