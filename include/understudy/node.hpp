@@ -177,12 +177,16 @@ public:
     this->body().subscribe(who.actor(), true);
   }
 
-  /// Lets `who` finish its work while the node still serves calls. `leave` and `shut_down` first
+  /// Lets `who` finish its work while the node still serves calls. The three ways to stop first
   /// send it `node_leaves` as a request. They continue when it replies or ends, or after `limit`,
   /// which is at most an hour. If they have a limit too, `who` gets at most half of that.
   void before_leave(const receiver_of<node_leaves>& who, interval limit) const {
     this->body().before_leave(who.actor(), limit);
   }
+
+  /// Announces a `step_aside`, for a node that first drains its callers. The node still serves, but
+  /// is no longer ready, and receives no seat from other nodes that stop.
+  void announce_stop() const { this->body().announce_stop(); }
 
   [[nodiscard]] node_status status() const { return this->body().status(); }
 
@@ -242,8 +246,8 @@ public:
     return this->body().plan_if(std::move(what));
   }
 
-  /// Returns true if a majority still replies and every seat is taken after `who` has left. Call it
-  /// on the leader.
+  /// Returns true if a majority still replies after `who` has stopped as its `monitor.at_stop`
+  /// states. After a leave, every seat must be taken too. Call it on the leader.
   future_of<bool> safe_to_stop(member_id who) const { return this->body().safe_to_stop(who); }
 
   /// Returns this node's copy of the cluster's data, for recovery after the majority is lost.

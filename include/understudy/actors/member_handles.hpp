@@ -53,6 +53,7 @@ struct leave_from_outside {
   interval limit{0};
   bool keep_seat = false;
   std::shared_ptr<result_slot<leave_result>> slot = nullptr;
+  bool steps_aside = false; ///< as in `leave_cluster`
 };
 
 /// Calls `look` with the monitor.

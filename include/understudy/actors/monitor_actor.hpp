@@ -60,7 +60,7 @@ private:
     if (closed_)
       return;
     leaving_.push_back(std::move(wish.slot));
-    this->tell(leave_cluster{wish.limit, wish.keep_seat});
+    this->tell(leave_cluster{wish.limit, wish.keep_seat, wish.steps_aside});
   }
 
   void serve(look_from_outside& wish) {
@@ -99,7 +99,7 @@ private:
     const auto* ended = notice.as<leave_ended>();
     if (!ended)
       return false;
-    left_ = leave_result{ended->how, ended->detail};
+    left_ = leave_result{ended->how, ended->detail, ended->gave_up_seat, ended->warning};
     return false; // the log writer retires the store
   }
 

@@ -168,6 +168,8 @@ inline void get_plan(const admin_call& call) {
 inline std::string why_not_safe(const expected<understudy::forecast>& then, member_id who) {
   if (!then)
     return "the reason is unknown";
+  if (then->voters == std::vector{who})
+    return "no other member can take its seat";
   if (!then->majority)
     return "too few of the remaining voters reply";
   if (std::ranges::find(then->voters, who) != then->voters.end())
@@ -182,7 +184,7 @@ inline void report_safety(const admin_call& call, bool safe) {
   nlohmann::ordered_json body{{"member", member_as_json(who, call.before)}, {"safe", safe}};
   if (safe && !call.before.zones)
     return call.reply(json_answer(body));
-  call.node.plan_if({{who, fate::leaves}}, call.limit, [=](const auto& then) mutable {
+  call.node.plan_if({{who, fate::stops}}, call.limit, [=](const auto& then) mutable {
     if (!safe)
       body["why"] = why_not_safe(then, who);
     if (then && then->zones)
@@ -336,7 +338,7 @@ inline const admin_request rows[]{
     {.method = "GET", .name = "safe-to-stop",
      .parameters = {member},
      .for_readers = true,
-     .help = "reports whether the other members would keep a majority and fill every seat",
+     .help = "reports whether the other members would keep a majority after its stop",
      .serve = get_safe_to_stop, .gives = "Safety",
      .command = {.help = "check that the other members keep a majority and fill all seats",
                  .view = reply_view::safety}},

@@ -32,6 +32,7 @@ namespace detail {
           {"role", to_string(m.role)},
           {"present", m.status == understudy::standing::present},
           {"pinned", m.pinned},
+          {"stopping", m.stopping},
           {"protocol_version", m.protocol_version},
           {"machine_version", m.machine_version},
           {"match", m.match.value},

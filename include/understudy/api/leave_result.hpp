@@ -7,10 +7,13 @@
 
 namespace understudy {
 
-/// The result of `node::leave` and `node::shut_down`.
+/// The result of `node::leave`, `node::step_aside` and `node::shut_down`.
 struct leave_result {
   leave_outcome how = leave_outcome::left;
-  std::string detail = {}; ///< the unfinished step, if leaving timed out
+  std::string detail = {};   ///< the unfinished step, if leaving timed out
+  bool gave_up_seat = false; ///< with `kept_seat`: the node stays a member, but no longer votes
+  /// The harm that the stop may do to the other members, and the remedy; empty: none is known.
+  std::string warning = {};
 };
 
 } // namespace understudy

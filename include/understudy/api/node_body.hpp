@@ -12,6 +12,7 @@
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/notices.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/seam.hpp>
@@ -93,9 +94,11 @@ struct node_body : std::enable_shared_from_this<node_body> {
   /// for `endings`.
   void stop(bool abrupt) const;
 
+  void announce_stop() const;
+
   /// If `then` is set, it receives the result in place of the future.
-  std::future<expected<leave_result>> leave(interval limit, bool keep_seat,
-                                            result_taker<leave_result> then = {}) const;
+  std::future<expected<leave_result>> end(leave_cluster how,
+                                          result_taker<leave_result> then = {}) const;
   std::future<expected<log_index>> give_order(order what, result_taker<log_index> then = {}) const;
   std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;
   std::future<expected<cluster_survey>> survey(member_id without,

@@ -51,14 +51,23 @@ struct member {
   std::string zone = {};
   /// The pin belongs to a leave or to an operator's eviction. Needs `lasting_pins_since`.
   bool pin_is_temporary = false;
+  /// The member has announced a stop, and has not returned. It has no rank, but keeps its place in
+  /// the join order. Needs `stop_marks_since`.
+  bool stopping = false;
 
   friend bool operator==(const member&, const member&) = default;
 
   template <class Archive> void serialize(Archive& archive) {
-    std::uint8_t pin = !pinned ? 0 : pin_is_temporary ? 2 : 1;
-    archive(id, name, address, start, entered, status, pin, durable, protocol_version,
+    constexpr int stop_mark = 4; // shares the byte of the pin, whose values are 0 to 2
+    auto flags = static_cast<std::uint8_t>((!pinned            ? 0
+                                            : pin_is_temporary ? 2
+                                                               : 1)
+                                           + (stopping ? stop_mark : 0));
+    archive(id, name, address, start, entered, status, flags, durable, protocol_version,
             machine_version);
     if constexpr (Archive::is_loading::value) {
+      stopping = flags >= stop_mark;
+      const int pin = flags - (stopping ? stop_mark : 0);
       if (pin > 2)
         throw std::range_error{"has an unknown kind of pin"};
       pinned = pin > 0;

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 namespace understudy {
 
@@ -32,6 +33,15 @@ template <class Members>
   const auto& name = found == members.end() ? unlisted : found->name;
   const auto is_namesake = [&](const auto& m) { return m.id != id && m.name == name; };
   return display_name(id, name, std::ranges::any_of(members, is_namesake));
+}
+
+/// Returns the names of the members with these ids, separated by commas.
+template <class Members>
+[[nodiscard]] std::string names_among(const Members& members, const std::vector<member_id>& ids) {
+  std::string text;
+  for (const auto id : ids)
+    text += (text.empty() ? "" : ", ") + name_among(members, id);
+  return text;
 }
 
 /// Returns a text such as `member alpha`, for use in a sentence.

@@ -20,6 +20,7 @@
 #include <understudy/core/log/entry_run.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
+#include <understudy/core/node_state.hpp>
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
@@ -336,6 +337,45 @@ struct relayed {
   void fields(auto visit) { visit(peer, is_last_hop, what); }
 };
 
+/// The progress of a member's stop.
+enum class stop_step : std::uint8_t {
+  none = 0,      ///< the member continues
+  announced = 1, ///< it still serves, but is about to stop
+  due = 2,       ///< it waits only for the leader's decision on its seat
+};
+
+/// Reports to the leader how the sender stops, and whether it has begun to.
+struct stop_report {
+  stop_kind kind = stop_kind::leave;
+  stop_step step = stop_step::none;
+  log_index roster = {}; ///< the sender's newest committed configuration
+
+  friend bool operator==(const stop_report&, const stop_report&) = default;
+
+  void fields(auto visit) { visit(kind, step, roster); }
+};
+
+/// Replies to a stop that is due. The configuration at `roster` has the leader's decision.
+struct stop_decided {
+  log_index roster = {};
+
+  void fields(auto visit) { visit(roster); }
+};
+
+struct member_silence {
+  member_id who = {};
+  interval length{0};
+
+  template <class Archive> void serialize(Archive& archive) { archive(who, length); }
+};
+
+/// The members whose messages the leader misses. Its successor continues to count their silence.
+struct silence_report {
+  std::vector<member_silence> members = {};
+
+  void fields(auto visit) { visit(members); }
+};
+
 // -- surveyor to surveyor ------------------------------------------------------------------------
 
 /// Asks a member for its report.
@@ -484,6 +524,9 @@ inline constexpr table messages{
     row<restore_report>{{"restore_report", 47, restores_since, monitor, monitor}},
     row<relayed>{{"relayed", 48, relays_since, monitor, monitor}},
     row<relayed_requests>{{"relayed_requests", 49, relays_since, forwarder, forwarder}},
+    row<stop_report>{{"stop_report", 50, stop_reports_since, monitor, monitor}},
+    row<stop_decided>{{"stop_decided", 51, stop_reports_since, monitor, monitor}},
+    row<silence_report>{{"silence_report", 52, stop_reports_since, monitor, monitor}},
 };
 
 } // namespace detail::message_rows

@@ -30,11 +30,22 @@ enum class decision : std::uint8_t {
   move = 8,          ///< a member has another address
 };
 
-/// The step that a leaving node has reached. A node that only stops skips `announce` and
-/// `drop_out`.
+/// The way in which a node ends when its process has to stop.
+enum class stop_kind : std::uint8_t {
+  leave = 0,      ///< `node::leave`
+  shut_down = 1,  ///< `node::shut_down`
+  step_aside = 2, ///< `node::step_aside`
+};
+
+[[nodiscard]] constexpr const char* enumerators(stop_kind) {
+  return "leave shut_down step_aside";
+}
+
+/// The step that a leaving node has reached. A node that only stops skips `drop_out`, and
+/// `announce` too unless it steps aside.
 enum class leave_step : std::uint8_t {
   none = 0,      ///< the node stays
-  announce = 1,  ///< waiting for the `leaving` mark to commit
+  announce = 1,  ///< waiting for the mark to commit, and in a stop for the leader's decision
   hand_over = 2, ///< passing on leadership, and the seat if the node leaves
   drain = 3,     ///< waiting for the replies to open requests
   drop_out = 4,  ///< waiting for the removal from the roster

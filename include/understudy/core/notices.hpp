@@ -512,16 +512,23 @@ struct order_done {
   expected<log_index> result = {};
 };
 
+/// The node is about to stop, but still serves. A `leave_cluster` follows.
+struct stop_announced {};
+
 /// Makes the node leave the cluster within `limit`. A `leave_ended` follows.
 struct leave_cluster {
   interval limit{0};      ///< 0: the monitor's `leave_limit`
   bool keep_seat = false; ///< only stop: hand over leadership and answer the open calls
+  /// With `keep_seat`: a durable node first offers its seat to the others. Any other node leaves.
+  bool steps_aside = false;
 };
 
 /// The leave has ended, complete or not. The driver can now stop the node.
 struct leave_ended {
   leave_outcome how = leave_outcome::left;
   std::string detail = {};
+  bool gave_up_seat = false; ///< as in `leave_result`
+  std::string warning = {};  ///< as in `leave_result`
 };
 
 /// This node is no longer a member, even if its copy of the roster still lists it.
@@ -568,7 +575,7 @@ struct notice_types
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
                 read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
-                relay_chosen, keep_fresh> {};
+                relay_chosen, keep_fresh, stop_announced> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

@@ -42,6 +42,9 @@ inline constexpr std::uint32_t stop_marks_since = 8;
 /// The first version whose members all load a state that is nested deeper than a request may be.
 inline constexpr std::uint32_t deep_states_since = 8;
 
+/// The first version with `stop_report` and `silence_report`. Other members need not know it.
+inline constexpr std::uint32_t stop_reports_since = 8;
+
 /// The first version whose sources take `pull_more`. Other members need not know it.
 inline constexpr std::uint32_t pull_streams_since = 6;
 

@@ -33,6 +33,9 @@ struct mark_member {
   /// The log time at which the leader found that the member has failed. Only the leader sets this
   /// field. It is not part of an admin request.
   std::optional<log_time> failed_at = {};
+  /// If set, the change only sets or removes the mark of a stop, and ignores `status`. Only the
+  /// leader sets this field. It is not part of an admin request.
+  std::optional<bool> stopping = {};
 
   void fields(auto visit) { visit(who, status); }
 };

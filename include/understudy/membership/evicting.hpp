@@ -6,7 +6,8 @@
 ///
 /// The mark takes the member's rank, so the leader needs proof or a long silence. Any contact
 /// restarts a member's clock (M18). A silent voter keeps its rank until a successor is ready or
-/// there are more voters than seats (M10).
+/// there are more voters than seats (M10). A voter that has stopped is left to the plan, and is
+/// evicted only once it has lost its seat.
 ///
 /// The leader also replaces a voter that runs but does no work. Its state machine has stopped, or
 /// it stores no entries because its disk hangs (D14) or the leader's messages are lost. The
@@ -86,14 +87,15 @@ public:
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
   /// Returns true if the eviction timeout of a silent or broken voter is running. A new leader
-  /// would restart that timeout. Returns false once the voter's successor is overdue.
+  /// would prolong that timeout. Returns false once the voter's successor is overdue.
   [[nodiscard]] bool times_a_voter(const monitor_context& s) const {
     const auto is_timed = [&](member_id id) {
       const auto unfit = std::ranges::find(unfit_, id, &unfit_voter::id);
-      if (id == s.self || (unfit == unfit_.end() && detail::is_in_contact(s.view, id))
+      if (id == s.self || find(s.roster(), id)->stopping
+          || (unfit == unfit_.end() && detail::is_in_contact(s.view, id))
           || (is_only_relayed(id, s) && survive_any_zone(s.roster(), s.roster().voters)))
         return false;
-      const auto since = unfit != unfit_.end() ? unfit->since : s.signs.last(id);
+      const auto since = unfit != unfit_.end() ? unfit->since : s.signs.silent_since(id);
       return s.now - since < 2 * evict_after(s) + options_->catch_up_limit
              && (is_one_too_many(s) || !successors(*find(s.roster(), id), s).empty());
     };
@@ -136,7 +138,7 @@ private:
   }
 
   [[nodiscard]] static interval silence(const member& who, const monitor_context& s) {
-    return s.now - s.signs.last(who.id);
+    return s.now - s.signs.silent_since(who.id);
   }
 
   [[nodiscard]] static bool is_only_relayed(member_id id, const monitor_context& s) {
@@ -223,6 +225,8 @@ private:
     const auto text = "was silent for " + in_ms(silence(who, s));
     if (!has_vote(*s.view.newest.content, who.id))
       return ground{text + ", and does not vote"};
+    if (who.stopping)
+      return std::nullopt;
     if (is_one_too_many(s))
       return ground{text + ", and there are more voters than seats"};
     const auto successor = ready_successor(who, s);
@@ -251,7 +255,7 @@ private:
   /// Returns true if there are more voters than seats, for example after `max_voters` was lowered.
   [[nodiscard]] static bool is_one_too_many(const monitor_context& s) {
     const auto& now = *s.view.newest.content;
-    return detail::sitting(now).size() > seats(now).seats;
+    return detail::sitting(now).size() > detail::seats_in_line(now);
   }
 
   [[nodiscard]] static bool is_ready(member_id id, const monitor_context& s) {
@@ -272,7 +276,7 @@ private:
 
   /// Returns the defect of a voter that still sends messages.
   [[nodiscard]] defect defect_of(const member& who, const monitor_context& s) const {
-    if (!has_vote(*s.view.newest.content, who.id))
+    if (who.stopping || !has_vote(*s.view.newest.content, who.id))
       return defect::none;
     if (who.id == s.self)
       return s.view.unfit ? defect::machine : defect::none;
@@ -313,7 +317,8 @@ private:
   /// Returns true if `who` may have to be replaced. A stopped state machine never recovers, but a
   /// silent member usually returns.
   [[nodiscard]] bool may_go(const member& who, const monitor_context& s) const {
-    if (who.status != standing::present || !has_vote(*s.view.newest.content, who.id))
+    if (who.status != standing::present || who.stopping
+        || !has_vote(*s.view.newest.content, who.id))
       return false;
     const auto unfit = std::ranges::find(unfit_, who.id, &unfit_voter::id);
     if (unfit != unfit_.end())
@@ -353,13 +358,13 @@ private:
         continue;
       const auto wake_after = [&](interval limit) {
         if (silence(m, s) < limit)
-          s.out.wake(s.signs.last(m.id) + limit);
+          s.out.wake(s.signs.silent_since(m.id) + limit);
       };
       wake_after(evict_after(s));
       if (has_vote(*s.view.newest.content, m.id))
         wake_after(evict_after(s) / 2);
       if (detail::is_among(replaced_, m.id))
-        wake_after(overdue_at(*options_, s, m) - s.signs.last(m.id));
+        wake_after(overdue_at(*options_, s, m) - s.signs.silent_since(m.id));
     }
   }
 

@@ -16,10 +16,11 @@ namespace understudy {
 enum class fate : std::uint8_t {
   dies = 0,   ///< its process ends, and the leader detects that
   leaves = 1, ///< it is marked, and takes part until it is replaced
+  stops = 2,  ///< it stops as its `monitor.at_stop` states
 };
 
 [[nodiscard]] constexpr const char* enumerators(fate) {
-  return "dies leaves";
+  return "dies leaves stops";
 }
 
 struct supposed {
@@ -31,7 +32,7 @@ struct supposed {
 struct forecast {
   std::vector<plan_result> steps = {};     ///< the successive results of plan()
   std::vector<member_id> voters = {};      ///< after the last step
-  bool majority = false;                   ///< a majority of `voters` replies
+  bool majority = false;                   ///< a majority of `voters` replies, and does not stop
   bool complete = false;                   ///< all seats are taken, and a member is in line
   std::optional<zone_survival> zones = {}; ///< for `voters`; none if no member names a zone
 };

@@ -18,14 +18,14 @@
 
 namespace understudy {
 
-/// Hands leadership back. An evicted leader does so as soon as it can. A listener that won an
-/// election does so once all voters are in contact and there is no seat for it.
+/// Hands leadership back. A leader that is evicted or stops does so as soon as it can. A listener
+/// that won an election does so once all voters are in contact and there is no seat for it.
 class hand_back {
 public:
   explicit hand_back(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
-  /// `planned` is the newest result of plan(). With `must_stay`, only an evicted leader hands over.
+  /// `planned` is the newest result of plan(). With `must_stay`, only a marked leader hands over.
   void pump(monitor_context s, const std::optional<plan_result>& planned, bool must_stay) {
     if (!s.is_firm()) {
       told_ = {};
@@ -51,8 +51,11 @@ private:
   [[nodiscard]] static std::string
   reason(const monitor_context& s, const std::optional<plan_result>& planned, bool must_stay) {
     const auto& now = *s.view.newest.content;
-    if (const auto* own = find(now, s.self); own && own->status == standing::evicted)
+    const auto* own = find(now, s.self);
+    if (own && own->status == standing::evicted)
       return "this node is evicted";
+    if (own && own->stopping && detail::is_caught_up(s.view, best_successor(s.view, s.self)))
+      return "this node is about to stop";
     if (must_stay || has_vote(now, s.self) || !planned || !is_at_rest(planned->reason))
       return {};
     if (detail::is_among(claimants(now), s.self))

@@ -12,6 +12,7 @@
 #include <understudy/membership/evicting.hpp>
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/leaving/reinstating.hpp>
+#include <understudy/membership/leaving/stop_handler.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seating.hpp>
@@ -30,7 +31,7 @@ class leadership {
 public:
   explicit leadership(const std::shared_ptr<const monitor_options>& options)
       : admission_{options}, giver_{options}, evictor_{options}, dropper_{options},
-        reinstater_{options}, relocator_{options}, hand_back_{options} {}
+        reinstater_{options}, relocator_{options}, hand_back_{options}, stops_{options} {}
 
   [[nodiscard]] admission& newcomers() { return admission_; }
 
@@ -39,6 +40,16 @@ public:
 
   /// Records a marked voter's request for its rank.
   void asked_for_rank(member_id from) { reinstater_.asked(from); }
+
+  void heard(member_id from, const stop_report& what, const core_view& view) {
+    stops_.heard(from, what, view);
+  }
+
+  /// Returns the stopping members whose seats are decided, and that wait for that reply.
+  [[nodiscard]] std::vector<member_id> take_decided(const core_view& view) {
+    return giver_.has_decided_stops() ? stops_.take_waiting(*view.newest.content)
+                                      : std::vector<member_id>{};
+  }
 
   /// Records that a member was reached at an address that the roster does not have.
   void reached(const peer_reached& m, const core_view& view) { relocator_.reached(m, view); }
@@ -51,11 +62,13 @@ public:
     dropper_.taken(what, s.now);
     reinstater_.taken(what, s.now);
     relocator_.taken(what, s.now);
+    stops_.taken(what, s.now);
   }
 
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
   /// transfers leadership, so that the next leader changes the voters.
   void pump(monitor_context s, bool leaves, bool hands_over) {
+    stops_.pump(s);
     evictor_.pump(s, giver_);
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
@@ -63,8 +76,8 @@ public:
     must_stay_ = evictor_.times_a_voter(s);
     giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
-                    || hands_over,
-                must_stay_);
+                    || stops_.is_busy(s.view) || hands_over,
+                must_stay_, stops_.is_due(s.roster()));
     hand_back_.pump(s, giver_.last(), must_stay_);
   }
 
@@ -77,7 +90,7 @@ public:
   /// Predicts the voters after `what`.
   [[nodiscard]] expected<forecast> what_if(const std::vector<supposed>& what, const core_view& view,
                                            const signs_of_life& signs, instant now) const {
-    return plan_if(giver_.supposed_input(view, signs, now), what);
+    return plan_if(supposed_input(view, signs, now), what);
   }
 
   /// Returns true if the group can do without `who`. Fails with `removed` if it is not a member.
@@ -85,10 +98,18 @@ public:
                                             const signs_of_life& signs, instant now) const {
     if (!find(*view.newest.content, who))
       return fail(errc::removed, label_of(*view.newest.content, who) + " is not in the roster");
-    return is_safe_to_stop(giver_.supposed_input(view, signs, now), who);
+    return is_safe_to_stop(supposed_input(view, signs, now), who);
   }
 
 private:
+  [[nodiscard]] plan_input supposed_input(const core_view& view, const signs_of_life& signs,
+                                          instant now) const {
+    auto in = giver_.supposed_input(view, signs, now);
+    for (auto& one : in.outlooks)
+      one.at_stop = stops_.kind_of(*find(*in.newest, one.id), *in.newest);
+    return in;
+  }
+
   admission admission_;
   seat_giver giver_;
   evictor evictor_;
@@ -96,6 +117,7 @@ private:
   reinstater reinstater_;
   relocator relocator_;
   hand_back hand_back_;
+  detail::stop_handler stops_;
   bool must_stay_ = false;
 };
 

@@ -6,14 +6,16 @@
 /// limit (docs/membership.md).
 ///
 /// The remaining members can continue at every step. A node that leaves gives up its seat and its
-/// place in the roster. A node that only stops keeps both, but hands over leadership and answers
-/// its open calls.
+/// place in the roster. A node that only stops keeps its place, but hands over leadership and
+/// answers its open calls. If it steps aside, it first offers its seat (leaving/own_stop.hpp).
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/leave_step.hpp>
+#include <understudy/membership/leaving/own_stop.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/membership/seats/silences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -45,18 +47,25 @@ class leaver {
 public:
   explicit leaver(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
 
-  /// Begins to leave, or with `keep_seat` only to stop. A second call joins the first. A call after
-  /// the end gets the result.
-  void start(interval limit, bool keep_seat, monitor_context s) {
+  /// Begins to leave or to stop. A second call joins the first. A call after the end gets the
+  /// result.
+  void start(const leave_cluster& how, monitor_context s) {
     if (step_ == leave_step::ended)
       return s.out.tell(end_);
     if (step_ != leave_step::none)
       return;
-    until_ = s.now + (limit > interval{0} ? limit : options_->leave_limit);
+    const auto limit = how.limit > interval{0} ? how.limit : options_->leave_limit;
+    until_ = s.now + limit;
+    offer_until_ = until_ - limit / 4;
     leader_known_ = s.now;
-    keeps_seat_ = keep_seat;
-    show(keep_seat ? leave_step::hand_over : leave_step::announce, s);
+    keeps_seat_ = how.steps_aside ? options_->self.durable : how.keep_seat;
+    if (how.steps_aside)
+      stop_.announce(s.now);
+    show(keeps_seat_ && !how.steps_aside ? leave_step::hand_over : leave_step::announce, s);
   }
+
+  [[nodiscard]] detail::own_stop& stop() { return stop_; }
+  [[nodiscard]] const detail::own_stop& stop() const { return stop_; }
 
   /// Records that all calls of this node are answered.
   void drained() { drained_ = true; }
@@ -69,12 +78,14 @@ public:
 
   /// Takes all steps that are possible now. `outside` is true if this node is not in the roster.
   /// `marked_before` is true if its mark is from an earlier process.
-  void pump(monitor_context s, admin_sender& requests, bool outside, bool marked_before = false) {
+  void pump(monitor_context s, admin_sender& requests, const detail::silences& silent, bool outside,
+            bool marked_before) {
     if (step_ == leave_step::none && !marked_before && is_marked(s))
-      start({}, false, s); // an operator requested it at another node
+      start({}, s); // an operator requested it at another node
     if (has_leader(s.view))
       leader_known_ = s.now;
-    while (is_under_way() && (keeps_seat_ ? retreat(s, requests) : advance(s, requests, outside)))
+    while (is_under_way()
+           && (keeps_seat_ ? retreat(s, requests, silent) : advance(s, requests, outside)))
       ;
     if (!is_under_way())
       return;
@@ -115,20 +126,16 @@ private:
   }
 
   [[nodiscard]] bool is_stranded(monitor_context& s) const {
-    if (!options_->self.durable || has_leader(s.view))
+    if (!(options_->self.durable || stop_.wants_mark(s)) || has_leader(s.view))
       return false;
-    const auto limit = keeps_seat_ ? stops_after : std::max(stranded_after, election_time(s));
+    const bool needs_leader = !keeps_seat_ || step_ == leave_step::announce;
+    const auto limit = needs_leader ? std::max(stranded_after, election_time(s)) : stops_after;
     s.out.wake(leader_known_ + limit);
     return s.now - leader_known_ >= limit;
   }
 
-  [[nodiscard]] static const member* own_entry(const monitor_context& s) {
-    const auto& known = s.view.committed.content;
-    return known ? find(*known, s.self) : nullptr;
-  }
-
   [[nodiscard]] static bool is_marked(const monitor_context& s) {
-    const auto* own = own_entry(s);
+    const auto* own = s.own_entry();
     return own && own->status == standing::leaving;
   }
 
@@ -153,13 +160,17 @@ private:
     order_.withdraw(requests);
     tries_ = 0;
     step_ = leave_step::ended;
-    end_ = {how, std::move(detail)};
+    end_.how = how;
+    end_.detail = std::move(detail);
+    end_.gave_up_seat = stop_.gave_up_seat(s);
     auto text = how == leave_outcome::left          ? std::string{"left"}
                 : how == leave_outcome::last_member ? std::string{"last member"}
-                : how == leave_outcome::kept_seat   ? std::string{"keeps its seat"}
-                                                    : std::string{"timed out"};
-    if (!end_.detail.empty())
-      text += ": " + end_.detail;
+                : how == leave_outcome::timed_out   ? std::string{"timed out"}
+                : end_.gave_up_seat                 ? std::string{"gave up its seat"}
+                                                    : std::string{"keeps its seat"};
+    for (const auto& more : {end_.detail, end_.warning})
+      if (!more.empty())
+        text += ": " + more;
     s.note(decision::leave, s.self, text);
     s.out.tell(node_event{
         .what = node_event::kind::left, .who = s.self, .detail = std::move(text), .outcome = how});
@@ -167,10 +178,21 @@ private:
   }
 
   /// Takes the open step of a node that only stops. Returns true if another step follows.
-  bool retreat(monitor_context& s, admin_sender& requests) {
+  bool retreat(monitor_context& s, admin_sender& requests, const detail::silences& silent) {
+    if (step_ == leave_step::announce) {
+      if (!stop_.settle(s) && s.now < offer_until_) {
+        s.out.wake(offer_until_);
+        return false;
+      }
+      enter(leave_step::hand_over, s, requests);
+      return true;
+    }
     if (step_ == leave_step::hand_over) {
       if (s.view.leads && tries_ <= tries_max && hand_over(s))
         return false;
+      end_.warning = stop_.warning(s, silent);
+      if (s.view.leader && !s.view.leads) // `evict_after_ms` counts from here
+        s.out.send(s.view.leader, presence{});
       enter(leave_step::drain, s, requests);
       return true;
     }
@@ -183,7 +205,7 @@ private:
 
   /// Takes the open step of a leave, if possible now. Returns true if another step follows.
   bool advance(monitor_context& s, admin_sender& requests, bool outside) {
-    const auto* own = own_entry(s);
+    const auto* own = s.own_entry();
     if (step_ <= leave_step::hand_over && outside) { // nothing to hand over
       enter(leave_step::drain, s, requests);
       return true;
@@ -274,7 +296,7 @@ private:
     std::string text{to_string(step_)};
     switch (step_) {
     case leave_step::announce:
-      return text + ": the mark is not committed";
+      return text + (keeps_seat_ ? ": its seat is undecided" : ": the mark is not committed");
     case leave_step::hand_over:
       return text
              + (s.view.leads ? ": no member took over leadership"
@@ -288,7 +310,9 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   leave_step step_ = leave_step::none;
+  detail::own_stop stop_{options_};
   instant until_ = {};
+  instant offer_until_ = {};  ///< a node that steps aside waits no longer for the decision
   own_order order_ = {};      ///< for the open step
   instant retry_at_ = {};     ///< time of the next attempt to transfer leadership
   int tries_ = 0;             ///< attempts to transfer leadership

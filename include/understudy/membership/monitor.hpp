@@ -37,6 +37,7 @@
 #include <understudy/membership/restoring_together.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/seats/leader_zone.hpp>
+#include <understudy/membership/seats/silences.hpp>
 #include <understudy/membership/seats/voter_links.hpp>
 #include <understudy/membership/signs.hpp>
 #include <understudy/roster/roster.hpp>
@@ -92,6 +93,7 @@ struct membership_status {
   member_id relay = {}; ///< the voter through which the node reaches the leader; none: directly
   bool trails = false;  ///< the node applies entries more than `lag_max` after the leader
   bool heeds_predecessor = false; ///< a `voting_predecessor` keeps the node unready
+  bool announced_stop = false;
 };
 
 /// The component that runs all membership tasks of a node.
@@ -100,10 +102,11 @@ public:
   using peer_messages
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
                   order_request, order_reply, founding_report>;
-  using later_peer_messages = type_list<digest_report, restore_report, relayed>;
+  using later_peer_messages = type_list<digest_report, restore_report, relayed, stop_report,
+                                        stop_decided, silence_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
-  using later_notices = type_list<peer_connected, digests_compared>;
+  using later_notices = type_list<peer_connected, digests_compared, stop_announced>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
@@ -201,6 +204,21 @@ public:
     requests_.answered(from, what.id, what.result, context_at(now, out));
   }
 
+  void on(member_id from, stop_report& what, instant now, outbox&) {
+    signs_.saw(from, now);
+    if (leadership_ && is_member())
+      leadership_->heard(from, what, view_);
+  }
+
+  void on(member_id from, stop_decided& what, instant, outbox&) {
+    if (from == view_.leader)
+      leaver_.stop().heard(what);
+  }
+
+  void on(member_id from, silence_report& what, instant now, outbox&) {
+    silences_.heard(from, what, view_, now);
+  }
+
   void on(member_id from, digest_report& what, instant now, outbox& out) {
     divergences_.heard(from, what, context_at(now, out));
   }
@@ -292,8 +310,10 @@ public:
   }
 
   void on(leave_cluster& what, instant now, outbox& out) {
-    leaver_.start(what.limit, what.keep_seat, context_at(now, out));
+    leaver_.start(what, context_at(now, out));
   }
+
+  void on(stop_announced&, instant now, outbox&) { leaver_.stop().announce(now); }
 
   void on(calls_drained&, instant, outbox&) { leaver_.drained(), reentry_.drained(); }
   void wake(instant, outbox&) {}
@@ -302,6 +322,8 @@ public:
   void settle(instant now, outbox& out) {
     settled_ = now;
     signs_.refresh(view_, now);
+    if (leadership_ && is_member() && std::exchange(inherited_in_, view_.term) != view_.term)
+      silences_.hand_on(*options_, *view_.committed.content, signs_);
     const auto s = context_at(now, out);
     if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
       founded_ = founding_.found(random_, out);
@@ -315,7 +337,7 @@ public:
       entering_.in_touch(view_.leader_known);
       entering_.pump(now, random_, view_.newest.content.get(), out);
     }
-    leaver_.pump(s, requests_, is_outside(), mark_.has_left_before());
+    leaver_.pump(s, requests_, silences_, is_outside(), mark_.has_left_before());
     if (state_ == membership::failed && !leaver_.has_begun())
       reentry_.pump(s, known_cluster());
     reminders_.address_to(view_.leads ? member_id{} : leader());
@@ -324,10 +346,12 @@ public:
       asker_.pump(s, reminders_);
       if (!leaver_.has_begun())
         ask_for_rank(*options_, s, reminders_);
+      report_stop(s);
       if (leadership_)
-        leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
+        lead(s);
+      silences_.pump(*options_, s);
       version_watch_.pump(s, requests_);
-      if (!leaver_.has_begun())
+      if (!leaver_.has_begun() && !leaver_.stop().is_announced())
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
       divergences_.pump(s);
@@ -351,6 +375,7 @@ public:
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
     result.heeds_predecessor = settled_ != instant{} && !predecessor_.is_over();
+    result.announced_stop = leaver_.stop().is_announced();
     result.trails = lag_.trails();
     result.divergences = divergences_.found();
     result.relay = probe_.relay();
@@ -372,6 +397,9 @@ public:
   /// Returns this node's newest decisions about seats, with their reasons.
   [[nodiscard]] const class journal& journal() const { return journal_; }
 
+  /// Returns the state of the raft core, as this monitor last received it.
+  [[nodiscard]] const core_view& view() const { return view_; }
+
   /// Predicts the voters after `what`. Fails with `not_leader` unless this node leads.
   [[nodiscard]] expected<forecast> what_if(const std::vector<supposed>& what) const {
     if (!leadership_ || !is_member())
@@ -379,8 +407,8 @@ public:
     return leadership_->what_if(what, view_, signs_, settled_);
   }
 
-  /// Returns true if a majority replies and all seats are taken after `who` has left. Fails with
-  /// `not_leader` unless this node leads, and with `removed` if `who` is not a member.
+  /// Returns true if the group can do without `who`: see `is_safe_to_stop`. Fails with `not_leader`
+  /// unless this node leads, and with `removed` if `who` is not a member.
   [[nodiscard]] expected<bool> safe_to_stop(member_id who) const {
     if (!leadership_ || !is_member())
       return fail(errc::not_leader, {}, view_.leader);
@@ -388,6 +416,34 @@ public:
   }
 
 private:
+  /// Runs the tasks of the leader, and replies to the members whose stops are decided.
+  void lead(monitor_context s) {
+    leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
+    const stop_decided reply{view_.committed.index};
+    for (const auto id : leadership_->take_decided(view_))
+      if (id != s.self) {
+        s.out.send(id, reply);
+      } else if (leaver_.step() == leave_step::announce) {
+        leaver_.stop().heard(reply);
+        s.out.wake(s.now);
+      }
+  }
+
+  /// Sends the leader a changed `stop_report` at once, and then repeats it.
+  void report_stop(monitor_context s) {
+    const auto report = leaver_.stop().report(s);
+    if (std::exchange(stop_report_, report) != report)
+      reminders_.end(reminder::of_stop);
+    if (!report)
+      return;
+    const bool is_urgent = report->step != stop_step::none || s.own_entry()->stopping;
+    if (leadership_)
+      leadership_->heard(s.self, *report, view_);
+    else if (knows_protocol(s.roster(), view_.leader, stop_reports_since))
+      reminders_.repeat(reminder::of_stop, is_urgent ? options_->seat_retry : presence_pause(),
+                        *report, s);
+  }
+
   void on_relayed(member_id via, member_id from, census_request&, instant now, outbox& out) {
     signs_.saw_relayed(from, now, 2 * options_->election_timeout);
     out.send(via, relayed{.peer = from, .what = census(false, now)});
@@ -587,6 +643,9 @@ private:
   divergence_watch divergences_{options_->compares_digests};
   detail::end_watch ends_ = {};
   detail::voter_links links_ = {};
+  detail::silences silences_ = {};
+  term_number inherited_in_ = {}; ///< the last term in which `signs_` took over the `silences_`
+  std::optional<stop_report> stop_report_ = {}; ///< the last one that this node made
   detail::lag_watch lag_{options_->lag_max};
   predecessor_wait predecessor_ = {};
   ticket_sequence tickets_;

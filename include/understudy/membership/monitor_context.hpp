@@ -11,6 +11,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/signs.hpp>
+#include <understudy/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -59,6 +60,11 @@ struct monitor_context {
 
   /// Returns the present log time; only on the leader.
   [[nodiscard]] log_time log_now() const { return {now - view.founded_at}; }
+
+  /// Returns this node's record in the committed roster, or null.
+  [[nodiscard]] const member* own_entry() const {
+    return view.committed.content ? find(*view.committed.content, self) : nullptr;
+  }
 
   [[nodiscard]] std::string label(member_id id) const { return label_of(roster(), id); }
 

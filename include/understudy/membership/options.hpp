@@ -5,6 +5,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/node_state.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/enum_text.hpp>
 #include <understudy/membership/admission_policy.hpp>
@@ -82,6 +83,8 @@ struct monitor_options {
   bool relays = true; ///< Internal: the node's forwarder knows `relayed_requests`
   /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
   interval lag_max = std::chrono::seconds{10};
+  /// The call with which the program stops this node, for `safe_to_stop`. A service sets it.
+  stop_kind at_stop = stop_kind::leave;
 };
 
 /// Maximum number of seeds.

@@ -12,6 +12,7 @@
 /// - A healthy voter in line keeps its seat, unless its zone has too many (roster/spread.hpp).
 /// - The group grows to odd sizes only.
 /// - The group keeps `min_voters` votes if no successor is ready (M10, M11).
+/// - A voter that stops keeps its seat only for that floor, and before silent voters.
 ///
 /// One joint change may add and remove several voters.
 
@@ -19,6 +20,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/core/node_state.hpp>
 #include <understudy/membership/seats/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
@@ -39,12 +41,13 @@ namespace understudy {
 /// The leader's view of one member, beyond the configuration.
 struct outlook {
   member_id id = {};
-  bool asked = false;       ///< has asked for a seat
-  bool caught_up = false;   ///< as in `peer_progress`
-  bool in_contact = false;  ///< as in `peer_progress`
-  bool passed_over = false; ///< claims a seat, but missed `catch_up_limit`
-  bool overdue = false;     ///< leaving for longer than its time limit
-  bool held_back = false;   ///< its zone has to wait (roster/zone_failures.hpp)
+  bool asked = false;                   ///< has asked for a seat
+  bool caught_up = false;               ///< as in `peer_progress`
+  bool in_contact = false;              ///< as in `peer_progress`
+  bool passed_over = false;             ///< claims a seat, but missed `catch_up_limit`
+  bool overdue = false;                 ///< leaving for longer than its time limit
+  bool held_back = false;               ///< its zone has to wait (roster/zone_failures.hpp)
+  stop_kind at_stop = stop_kind::leave; ///< only for forecasts
 };
 
 /// The input of plan().
@@ -55,6 +58,7 @@ struct plan_input {
   bool term_committed = false;        ///< an entry of the leader's own term is committed (M1)
   bool self_unfit = false;            ///< the leader's own state machine has stopped
   std::vector<outlook> outlooks = {}; ///< a missing member counts as out of contact
+  bool decides_stops = false;         ///< a stopping voter has drained its callers, or has ended
 };
 
 namespace detail {
@@ -67,6 +71,7 @@ public:
     for (const auto& m : now_.members)
       if (!in_line(m) && is_among(now_.voters, m.id))
         vacant_.push_back(m.id);
+    stopping_ = stopping_voters(now_);
     need_ = open_seats(now_);
   }
 
@@ -80,6 +85,8 @@ public:
       return {plan_reason::last_member, {}, "no voter would be left"};
     if (std::ranges::is_permutation(next_, now_.voters))
       return {why_unchanged(), {}, detail()};
+    if (!input_.decides_stops && !stopping_.empty() && vacant_ == stopping_)
+      return {plan_reason::under_way, {}, "a voter drains its callers before it stops"};
     if (!majority_in_contact(now_.voters))
       return {plan_reason::no_majority, {}, in_contact_of(now_.voters, "voters")};
     if (!majority_in_contact(next_))
@@ -104,7 +111,8 @@ private:
     if (offers_.waiting.empty() || offers_.incoming.size() >= need_)
       return;
     auto candidates = vacant_;
-    std::erase_if(candidates, [&](member_id id) { return outlook_of(id).overdue; });
+    std::erase_if(candidates,
+                  [&](member_id id) { return outlook_of(id).overdue || is_among(stopping_, id); });
     std::ranges::stable_sort(candidates, {}, [&](member_id id) {
       return std::pair{!outlook_of(id).in_contact, evicted(id)};
     });
@@ -113,35 +121,58 @@ private:
       next_.push_back(candidates[i]);
   }
 
-  /// Keeps the votes of members that the cluster itself evicted, if the group would otherwise fall
-  /// below `min_voters`. A member that an operator evicted loses its vote, because it may be
-  /// switched off at any time. A silent voter stays only if the others still have a majority.
-  /// Otherwise no member could ever leave.
+  /// Keeps the votes of members that stop or that the cluster itself evicted, if the group would
+  /// otherwise fall below `min_voters`. A member that an operator evicted loses its vote, because
+  /// it may be switched off at any time. A silent voter stays only if the others still have a
+  /// majority. Otherwise no member could ever leave.
   void keep_for_floor() {
     auto candidates = vacant_;
     std::erase_if(candidates, [&](member_id id) {
-      return !evicted(id) || find(now_, id)->pinned || is_among(next_, id);
+      return !(evicted(id) || is_among(stopping_, id)) || find(now_, id)->pinned
+             || is_among(next_, id);
     });
+    if (!stopping_.empty())
+      unseat_silent(candidates);
+    const auto floor = stopping_.empty() ? voter_floor(now_) : floor_in_a_stop();
     std::ranges::stable_sort(candidates, {},
                              [&](member_id id) { return !outlook_of(id).in_contact; });
     const auto without = next_.size();
     for (auto id : candidates) {
-      if (next_.size() >= std::min(now_.rules.min_voters, seats_max()))
+      if (next_.size() >= floor)
         break;
       next_.push_back(id);
       if (!majority_in_contact(next_))
         next_.pop_back();
     }
     // Drops an even voter that is out of contact: four voters survive one loss, like three.
-    if (next_.size() > without && next_.size() % 2 == 0 && !outlook_of(next_.back()).in_contact)
+    if (next_.size() > without && next_.size() % 2 == 0 && !outlook_of(next_.back()).in_contact
+        && stopping_.empty())
       next_.pop_back();
     keeps_floor_ = next_.size() > without;
+  }
+
+  /// Moves the silent voters to the front of the `candidates` for the floor. Together with a voter
+  /// that stops, they could otherwise cost the majority.
+  void unseat_silent(std::vector<member_id>& candidates) {
+    auto silent = sitting_;
+    std::erase_if(silent, [&](member_id id) { return outlook_of(id).in_contact; });
+    std::erase_if(next_, [&](member_id id) { return is_among(silent, id); });
+    candidates.insert(candidates.begin(), silent.begin(), silent.end());
+  }
+
+  /// Returns the number of voters that a stop leaves. If the running voters are too few even for
+  /// the floor, a smaller group would only have fewer copies of the data.
+  [[nodiscard]] std::size_t floor_in_a_stop() const {
+    const auto running
+        = std::ranges::count_if(next_, [&](auto id) { return !is_among(vacant_, id); });
+    const auto floor = std::min(voter_floor(now_), now_.voters.size());
+    return 2 * static_cast<std::size_t>(running) > floor ? floor : now_.voters.size();
   }
 
   /// Removes voters above the limit. Also sorts the voters in join order.
   void trim_to_limit() {
     sort_by_join_order();
-    while (next_.size() > seats_max())
+    while (next_.size() > seats_max(now_))
       std::erase(next_, most_dispensable(now_, next_, input_.self));
   }
 
@@ -170,10 +201,6 @@ private:
         ordered.push_back(m.id);
     next_ = std::move(ordered);
   }
-
-  /// Returns the largest odd number of voters up to `max_voters`. With one more voter, the group
-  /// would need one more reply for each decision, and survive no more failures.
-  [[nodiscard]] std::uint32_t seats_max() const { return (now_.rules.max_voters - 1) / 2 * 2 + 1; }
 
   [[nodiscard]] plan_reason why_unchanged() const {
     if (spreader_.id)
@@ -247,9 +274,10 @@ private:
 
   const plan_input& input_;
   const configuration& now_;
-  std::vector<member_id> sitting_; ///< voters in line
-  std::vector<member_id> vacant_;  ///< voters marked or pinned
-  std::size_t need_ = 0;           ///< open seats
+  std::vector<member_id> sitting_;  ///< voters in line
+  std::vector<member_id> vacant_;   ///< voters marked or pinned
+  std::vector<member_id> stopping_; ///< the part of `vacant_` that has only the mark of a stop
+  std::size_t need_ = 0;            ///< open seats
   seat_offers offers_ = {};
   bool keeps_floor_ = false;
   outlook spreader_ = {}; ///< the listener that is next to restore the spread, if any

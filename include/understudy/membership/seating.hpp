@@ -6,11 +6,13 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/entering/reminders.hpp>
+#include <understudy/membership/leaving/replaced.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
 #include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/membership/seats/sentences.hpp>
+#include <understudy/membership/seats/silences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/spread.hpp>
 #include <understudy/roster/succession.hpp>
@@ -89,15 +91,23 @@ public:
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
   /// stay. `delegated` lists the voters that the core will seat without a request. With
-  /// `must_stay`, the core keeps the leadership during its snapshot.
+  /// `must_stay`, the core keeps the leadership during its snapshot. With `stop_is_due`, a voter
+  /// waits for the decision on its seat.
   void pump(monitor_context s, const std::vector<member_id>& substitutes,
-            const std::vector<member_id>& delegated, bool busy, bool must_stay) {
+            const std::vector<member_id>& delegated, bool busy, bool must_stay,
+            bool stop_is_due = false) {
+    since_ = since_.value_or(s.now);
+    has_decided_stops_ = false;
+    find_absent(s);
     refresh_claims(s);
     track(substitutes, times_a_member(s) || must_stay, s.out);
     wake_for_bounds(s);
     if (busy || !slot_.is_free(s.view, s.now, s.out))
       return;
-    auto next = plan(input_of(s));
+    auto input = input_of(s);
+    input.decides_stops = decides_stops(s, stop_is_due);
+    auto next = plan(input);
+    has_decided_stops_ = input.decides_stops && is_final(next.reason, s);
     const bool is_delegated = next.reason == plan_reason::change && next.voters == delegated;
     if (next != last_ && !is_delegated)
       s.note(decision::plan, {}, text_of(next, s.roster()), sentence_of(next, s.roster()));
@@ -110,6 +120,9 @@ public:
 
   /// Returns the newest plan, if there is one.
   [[nodiscard]] const std::optional<plan_result>& last() const { return last_; }
+
+  /// Returns true if the stopping voters that still have their seats have to keep them.
+  [[nodiscard]] bool has_decided_stops() const { return has_decided_stops_; }
 
   /// Returns the input of plan() for a forecast. It treats a listener with recent contact as ready,
   /// because listeners pull all the time.
@@ -137,7 +150,47 @@ private:
 
   [[nodiscard]] bool passed_over(member_id id, instant now) const {
     const auto found = std::ranges::find(claims_, id, &claimant::id);
-    return found != claims_.end() && now - found->since >= options_->catch_up_limit;
+    return (found != claims_.end() && now - found->since >= options_->catch_up_limit)
+           || detail::is_among(absent_, id);
+  }
+
+  /// Updates `absent_`. A voter that stops cannot wait until a silent listener has missed
+  /// `catch_up_limit`.
+  void find_absent(monitor_context& s) {
+    absent_.clear();
+    const auto& in = s.roster();
+    if (std::ranges::none_of(in.members,
+                             [&](const member& m) { return m.stopping && has_vote(in, m.id); }))
+      return;
+    for (const auto& m : in.members) {
+      if (m.id == s.self || !in_line(m) || has_vote(in, m.id))
+        continue;
+      if (detail::is_silent(*options_, s, m))
+        absent_.push_back(m.id);
+      else if (!detail::is_in_contact(s.view, m.id))
+        s.out.wake(overdue_at(*options_, s, m) + interval{1});
+    }
+  }
+
+  /// Returns true once a stopping voter has drained or ended. A new leader first waits for the
+  /// replies of all voters, because the plan unseats those that are silent.
+  [[nodiscard]] bool decides_stops(monitor_context& s, bool stop_is_due) const {
+    const auto replies
+        = [&](member_id id) { return id == s.self || detail::is_in_contact(s.view, id); };
+    if (!stop_is_due && std::ranges::all_of(detail::stopping_voters(s.roster()), replies))
+      return false;
+    const auto all_have_replied = since_.value_or(s.now) + options_->suspect_after;
+    if (s.now >= all_have_replied || std::ranges::all_of(s.roster().voters, replies))
+      return true;
+    s.out.wake(all_have_replied);
+    return false;
+  }
+
+  /// Returns true if a plan with this reason expects no further change.
+  [[nodiscard]] bool is_final(plan_reason reason, const monitor_context& s) const {
+    const auto passed = [&](member_id id) { return passed_over(id, s.now); };
+    return reason == plan_reason::awaits_claimants ? claimants(s.roster(), passed).empty()
+                                                   : is_at_rest(reason);
   }
 
   /// Returns the time until which the zone of `who` must not replace a healthy voter.
@@ -165,7 +218,7 @@ private:
   /// Updates `claims_`: the members that may take a seat, and those passed over.
   void refresh_claims(monitor_context& s) {
     const auto passed = [&](member_id id) { return passed_over(id, s.now); };
-    bool any_passed = false;
+    bool any_passed = !absent_.empty();
     for (auto& c : claims_) {
       if ((c.id == options_->self.id && !s.view.unfit) || detail::is_caught_up(s.view, c.id)) {
         c.since = s.now;
@@ -205,15 +258,15 @@ private:
 
   /// Returns true if a member is marked, silent or claims a seat, until all time limits of this
   /// leadership have had the time to pass.
-  [[nodiscard]] bool times_a_member(const monitor_context& s) {
-    since_ = since_.value_or(s.now);
+  [[nodiscard]] bool times_a_member(const monitor_context& s) const {
+    const auto since = since_.value_or(s.now);
     const auto& roster = *s.view.newest.content;
     const auto longest = roster.rules.evict_after()
                          + std::max(2 * options_->leave_limit, options_->catch_up_limit);
-    if (s.now - *since_ > longest)
+    if (s.now - since > longest)
       return false;
-    const auto recently = std::max(*since_ + interval{1},
-                                   s.now - options_->presence_every - options_->suspect_after);
+    const auto recently
+        = std::max(since + interval{1}, s.now - options_->presence_every - options_->suspect_after);
     return !claims_.empty() || std::ranges::any_of(roster.members, [&](const member& m) {
       return m.id != s.self && (m.status != standing::present || !s.signs.is_alive(m.id, recently));
     });
@@ -277,11 +330,13 @@ private:
   std::shared_ptr<const monitor_options> options_;
   std::vector<member_id> asked_ = {};   ///< in the order of their requests
   std::vector<member_id> invited_ = {}; ///< these do not ask, because no seat is open
+  std::vector<member_id> absent_ = {};  ///< the silent listeners, while a voter stops
   std::vector<claimant> claims_ = {};
   std::optional<track_members> tracked_ = {}; ///< the last lists sent to the core
   std::optional<instant> since_ = {};         ///< start of this leadership
   change_slot slot_ = {};
   std::optional<plan_result> last_ = {};
+  bool has_decided_stops_ = false;
 };
 
 } // namespace understudy

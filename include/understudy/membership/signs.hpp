@@ -18,7 +18,7 @@ namespace understudy {
 
 /// Records the last contact with each member, and the processes that have ended.
 ///
-/// Only the leader records contact. It restarts all clocks in each term, so time before the term
+/// Only the leader records contact. It restarts all clocks in each term, so time without a leader
 /// does not count as silence. Every node records ended processes, because it may lead next.
 ///
 /// An end can be a false alarm, for example if a firewall refused a connection. A new connection
@@ -67,6 +67,12 @@ public:
     shown_ = committed_ = {};
   }
 
+  /// Adds the silence that an earlier leader has counted, unless `who` has had contact since.
+  void inherit(member_id who, interval silence) {
+    if (const auto found = seen_.find(who); found != seen_.end() && !found->second.is_contact)
+      found->second.inherited = silence;
+  }
+
   /// Updates the records from the view. Call it once per batch of messages, before reading them.
   void refresh(const core_view& view, instant now) {
     if (!view.leads || !view.committed.content)
@@ -91,6 +97,12 @@ public:
     const auto found = seen_.find(who);
     UNDERSTUDY_ASSERT(found != seen_.end(), "every member of a leader's roster has a clock");
     return found->second.at;
+  }
+
+  /// Returns the time from which the silence of a member counts for its eviction.
+  [[nodiscard]] instant silent_since(member_id who) const {
+    const auto contact = last(who);
+    return contact - seen_.at(who).inherited;
   }
 
   /// Returns true if the member had contact at `since` or later. The start of its clock is none.
@@ -126,6 +138,7 @@ private:
   struct sign {
     instant at = {};
     bool is_contact = false; ///< false: the term or the membership began then
+    interval inherited{0};   ///< the silence before this leadership
   };
   struct series {
     instant first = {};

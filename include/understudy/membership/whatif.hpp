@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Uses plan() to predict the voters after members have failed or left.
+/// Uses plan() to predict the voters after members have failed, left or stopped.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -21,16 +21,33 @@ namespace understudy {
 
 namespace detail {
 
+[[nodiscard]] inline stop_kind stop_kind_of(const plan_input& in, member_id id) {
+  const auto found = std::ranges::find(in.outlooks, id, &outlook::id);
+  return found == in.outlooks.end() ? stop_kind::leave : found->at_stop;
+}
+
+inline void pass_over_silent(plan_input& in) {
+  for (auto& one : in.outlooks)
+    one.passed_over = one.passed_over || (!one.in_contact && one.id != in.self);
+}
+
 /// Applies `what` to `content`, and to the leader's view of that member.
 inline void suppose(plan_input& in, configuration& content, const supposed& what) {
   const auto who = std::ranges::find(content.members, what.who, &member::id);
   if (who == content.members.end())
     return;
+  if (const auto kind = stop_kind_of(in, what.who);
+      what.fate == fate::stops && kind != stop_kind::leave) {
+    if (kind == stop_kind::step_aside) {
+      who->stopping = true;
+      pass_over_silent(in);
+    }
+    return;
+  }
   const bool dies = what.fate == fate::dies;
   who->status = std::max(who->status, dies ? standing::evicted : standing::leaving);
   if (dies) // the seat stays open for long enough that silent listeners are passed over
-    for (auto& other : in.outlooks)
-      other.passed_over = other.passed_over || (!other.in_contact && other.id != in.self);
+    pass_over_silent(in);
   std::erase_if(in.outlooks, [&](const outlook& o) { return o.id == what.who; });
   in.outlooks.push_back({.id = what.who, .caught_up = !dies, .in_contact = !dies});
 }
@@ -58,7 +75,7 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
 /// progress succeed.
 [[nodiscard]] inline forecast plan_if(plan_input in, const std::vector<supposed>& what) {
   auto content = in.newest->joint() ? finish_joint(*in.newest) : *in.newest;
-  in.committed = in.term_committed = true;
+  in.committed = in.term_committed = in.decides_stops = true;
   for (const auto& one : what)
     detail::suppose(in, content, one);
   const auto next = detail::next_leader(in, content);
@@ -75,7 +92,12 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
       content = finish_joint(begin_joint(content, last.voters).value());
   }
   result.voters = content.voters;
-  const auto answers = [&](member_id id) { return detail::answers(in, id); };
+  const auto answers = [&](member_id id) {
+    const auto ends
+        = [id](const supposed& one) { return one.who == id && one.fate == fate::stops; };
+    return detail::answers(in, id) && !find(content, id)->stopping
+           && std::ranges::none_of(what, ends);
+  };
   const auto living = std::ranges::count_if(content.voters, answers);
   result.zones = survival_of(content, answers);
   result.majority = 2 * static_cast<std::size_t>(living) > content.voters.size();
@@ -83,9 +105,12 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   return result;
 }
 
-/// Returns true if `who` can leave, so that a majority still replies and every seat is taken.
+/// Returns true if a majority still replies after `who` has stopped. If it leaves, it must lose its
+/// vote, and every seat must be taken.
 [[nodiscard]] inline bool is_safe_to_stop(const plan_input& in, member_id who) {
-  const auto then = plan_if(in, {{who, fate::leaves}});
+  const auto then = plan_if(in, {{who, fate::stops}});
+  if (detail::stop_kind_of(in, who) != stop_kind::leave)
+    return then.majority;
   return then.majority && then.complete && !detail::is_among(then.voters, who);
 }
 

@@ -92,7 +92,8 @@ template <replaceable C, class Source>
 /// `order_done` only for its own `local_call` and `local_order`.
 template <class Source> [[nodiscard]] node_part added(std::string name, Source source) {
   using own = detail::part_from<Source>;
-  using of_handles = type_list<local_call, local_order, order_snapshot, leave_cluster, leave_ended>;
+  using of_handles = type_list<local_call, local_order, order_snapshot, stop_announced,
+                               leave_cluster, leave_ended>;
   static_assert(std::same_as<typename own::peer_messages, type_list<>>,
                 "an added part cannot receive the messages of other nodes: use in_front_of");
   static_assert(!detail::has_any<of_handles>(typename own::notices{}),

@@ -250,6 +250,12 @@ template <class Archive> void message_field(Archive& archive, pull_verdict& valu
 template <class Archive> void message_field(Archive& archive, standing& value) {
   closed(archive, value, standing::evicted);
 }
+template <class Archive> void message_field(Archive& archive, stop_kind& value) {
+  closed(archive, value, stop_kind::step_aside);
+}
+template <class Archive> void message_field(Archive& archive, stop_step& value) {
+  closed(archive, value, stop_step::due);
+}
 template <class Archive> void message_field(Archive& archive, errc& code) {
   archive(code);
   known_error(archive, code);

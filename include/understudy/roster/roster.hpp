@@ -203,7 +203,7 @@ namespace detail {
   next.members.push_back(newcomer);
   auto& entered = next.members.back();
   entered.status = standing::present;
-  entered.pin_is_temporary = false;
+  entered.pin_is_temporary = entered.stopping = false;
   if (entered.entered == log_index{})
     entered.entered = at;
   fit_to_protocol(next);
@@ -228,6 +228,14 @@ inline void set_pin(const configuration& in, member& who, bool pinned, bool is_t
   auto who = subject(next, what.who);
   if (!who)
     return tl::unexpected{who.error()};
+  if (what.stopping) {
+    if (next.protocol_version < stop_marks_since)
+      return fail(errc::version_not_in_use, "the mark of a stop needs version "
+                                                + std::to_string(stop_marks_since)
+                                                + " of the protocol");
+    (*who)->stopping = *what.stopping;
+    return next;
+  }
   if (what.status < (*who)->status)
     return fail(errc::invalid_option,
                 "the mark of " + label_of(next, what.who) + " cannot be removed");
@@ -402,7 +410,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 /// - `removed`: the member is not in the roster, or has left it.
 /// - `overloaded`: the roster is full.
 /// - `version_unsupported`: the member's build is too old.
-/// - `version_not_in_use`: the protocol version in use lacks zones.
+/// - `version_not_in_use`: the protocol version in use lacks zones, or the mark of a stop.
 /// - `invalid_option`: the change would remove a mark or drop a voter, the settings are invalid, or
 ///   a version is older than the one in use.
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
@@ -488,6 +496,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
     found.push_back("machine_version must not be 0");
   if (in.protocol_version < zones_since && in.mentions_zones())
     found.push_back("zones are named, but the protocol version in use lacks them");
+  if (in.protocol_version < stop_marks_since && std::ranges::any_of(in.members, &member::stopping))
+    found.push_back("a stop is marked, but the protocol version in use lacks that mark");
   if (in.voters.empty())
     found.push_back("the configuration has no voters");
   for (const auto* half : {&in.voters, &in.outgoing}) {

@@ -52,9 +52,14 @@ inline std::ostream& operator<<(std::ostream& out, claim c) {
   return out << to_string(c);
 }
 
+/// Returns true if a member has a rank, or gets it back when it returns from a stop.
+[[nodiscard]] inline bool keeps_place(const member& m) {
+  return m.status == standing::present && !m.pinned;
+}
+
 /// Returns true if a member has a rank, that is, it is neither marked nor pinned.
 [[nodiscard]] inline bool in_line(const member& m) {
-  return m.status == standing::present && !m.pinned;
+  return keeps_place(m) && !m.stopping;
 }
 
 /// Returns true if a member of `roster` names a zone.
@@ -148,7 +153,8 @@ private:
   result.members.reserve(roster.size());
   for (const auto& m : roster)
     result.members.push_back(
-        {.id = m.id, .claim = m.status == standing::present ? claim::listener : claim::none});
+        {.id = m.id,
+         .claim = m.status == standing::present && !m.stopping ? claim::listener : claim::none});
   std::size_t rank = 0;
   const auto rank_next = [&](const member& m) {
     auto& p = result.members[static_cast<std::size_t>(&m - roster.data())];

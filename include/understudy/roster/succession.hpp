@@ -36,6 +36,36 @@ namespace detail {
   return result;
 }
 
+/// Returns the voters that would be in line without the mark of a stop.
+[[nodiscard]] inline std::vector<member_id> stopping_voters(const configuration& in) {
+  std::vector<member_id> result;
+  for (const auto& m : in.members)
+    if (m.stopping && keeps_place(m) && is_among(in.voters, m.id))
+      result.push_back(m.id);
+  return result;
+}
+
+/// Returns the largest odd number of voters up to `max_voters`. With one more voter, the group
+/// would need one more reply for each decision, and survive no more failures.
+[[nodiscard]] inline std::size_t seats_max(const configuration& in) {
+  return (in.rules.max_voters - 1) / 2 * 2 + 1;
+}
+
+/// Returns the number of voters below which neither stops nor automatic evictions take the group.
+[[nodiscard]] inline std::size_t voter_floor(const configuration& in) {
+  return std::min<std::size_t>(in.rules.min_voters, seats_max(in));
+}
+
+/// Returns the number of seats for the members in line. The seats that stopping voters keep for the
+/// floor are open to them too, even if that makes the number even.
+[[nodiscard]] inline std::size_t seats_in_line(const configuration& in) {
+  const auto ranked = seats(in);
+  const auto kept = stopping_voters(in).size();
+  return kept == 0 ? ranked.seats
+                   : std::max(ranked.seats,
+                              std::min({ranked.count, sitting(in).size() + kept, voter_floor(in)}));
+}
+
 /// Returns the members among the first `seat_count` of `line` for which `votes(id)` is false.
 ///
 /// The voters need not be the first of their zones, so such a member's zone may already have its
@@ -69,7 +99,7 @@ template <class Predicate>
 /// Returns the number of seats without a voter that is in line.
 [[nodiscard]] inline std::size_t open_seats(const configuration& in) {
   const auto taken = detail::sitting(in).size();
-  const auto all = seats(in).seats;
+  const auto all = detail::seats_in_line(in);
   return all > taken ? all - taken : 0;
 }
 
@@ -84,7 +114,7 @@ template <class Predicate>
     return {};
   const auto votes = [&](member_id id) { return detail::is_among(in.voters, id); };
   const auto counts = [&](member_id id) { return votes(id) || !passed_over(id); };
-  return detail::unseated(line_of(in.members, counts), seats(in).seats, votes);
+  return detail::unseated(line_of(in.members, counts), detail::seats_in_line(in), votes);
 }
 
 /// Returns the claimants with no member passed over. Every node computes the same list.
@@ -151,6 +181,8 @@ template <class PassedOver, class Ready>
 /// to become odd; none if there is none. After a pin, the later of two members may hold the seat.
 [[nodiscard]] inline member_id temporary_listener_of(const configuration& in) {
   const auto seating = seats(in);
+  if (in.voters.size() == 1 && seating.count > 0 && !detail::stopping_voters(in).empty())
+    return seating.order().front();
   for (const auto& p : seating.members)
     if (p.claim == claim::temporary_listener)
       return seating.seats == 1 && has_vote(in, p.id) ? seating.order().front() : p.id;
@@ -180,12 +212,16 @@ template <class PassedOver, class Ready>
     return "was evicted";
   if (who->pinned)
     return "is pinned as a listener";
+  if (who->stopping)
+    return "has announced a stop";
   const auto seating = seats(in);
   const auto at
       = "rank " + std::to_string(seating.rank_of(id)) + " of " + std::to_string(seating.count);
   const auto limit = std::to_string(in.rules.max_voters);
   if (const auto next = spread_claimants(in); !next.empty() && next.front() == id)
     return at + ": is next for a seat, because " + zone_label(who->zone) + " has too few voters";
+  if (detail::is_among(claimants(in), id))
+    return at + ": takes a seat once it has caught up";
   switch (seating.claim_of(id)) {
   case claim::listener:
     return at + ": at most " + limit + " may vote";
@@ -196,9 +232,7 @@ template <class PassedOver, class Ready>
   case claim::voter:
     if (open_seats(in) == 0)
       return at + ": all " + std::to_string(seating.seats) + " seats are taken";
-    return detail::is_among(claimants(in), id)
-               ? at + ": takes a seat once it has caught up"
-               : at + ": " + zone_label(who->zone) + " has its share of the seats";
+    return at + ": " + zone_label(who->zone) + " has its share of the seats";
   case claim::none:
     break;
   }

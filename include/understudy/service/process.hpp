@@ -35,6 +35,9 @@ public:
   service_process(service_options options, const understudy::detail::application& what)
       : options_{std::move(options)}, application_{what} {
     options_.node.rejoin = options_.rejoin;
+    options_.node.monitor.at_stop = options_.leave_limit <= interval{0} ? stop_kind::shut_down
+                                    : options_.leave_on_stop            ? stop_kind::leave
+                                                                        : stop_kind::step_aside;
     options_.admin.is_ready = [this, also = options_.admin.is_ready] {
       return (!application_.start || runner_.has_started()) && (!also || also());
     };
@@ -280,12 +283,18 @@ private:
            && options_.leave_limit > interval{0};
   }
 
+  [[nodiscard]] stop_kind way_to_stop() const {
+    return main_.must_leave ? stop_kind::leave : options_.node.monitor.at_stop;
+  }
+
   /// Drains, and then leaves the cluster or only stops.
   exit_code end_in_order(const any_node& node) {
     const auto limit = options_.leave_limit > interval{0} ? options_.leave_limit : stop_limit;
     main_.manager.tell("STOPPING=1");
     main_.manager.extend(options_.drain + options_.stop_limit + limit + 2 * stop_limit);
     port_->begin_to_drain();
+    if (way_to_stop() == stop_kind::step_aside)
+      node.announce_stop();
     // Logged after draining began, so that a reader of this line gets 503 from /readyz.
     main_.log.line(
         level::info, "draining",
@@ -300,7 +309,9 @@ private:
 
     main_.watched = nullptr; // its actors end one after the other
     const bool leaves = main_.must_leave || leaves_at_signal();
-    auto ended = leaves ? node.leave(limit) : node.shut_down(limit);
+    auto ended = leaves                                   ? node.leave(limit)
+                 : way_to_stop() == stop_kind::step_aside ? node.step_aside(limit)
+                                                          : node.shut_down(limit);
     // The node stops when it is done or when the time is up. Both cases set `over`.
     if (!main_.wait_until([this] { return fate_->over.load(); }, limit + std::chrono::seconds{5}))
       main_.stop_at_once(leaves ? "leaving did not finish in time"
@@ -310,12 +321,16 @@ private:
 
   exit_code tell_end(const expected<leave_result>& how, bool leaves) {
     port_->report_leave(how);
+    if (how && !how->warning.empty())
+      main_.log.warn("stop_harmful", how->warning);
     const auto why = how ? failure{errc::timed_out, how->detail} : how.error();
     if (!how || how->how == leave_outcome::timed_out) {
       if (leaves)
         return refuse(exit_code::undone, "not_left", why);
       // Callers without a response treat their outcome as unknown. The data is safe.
       main_.log.warn("calls_unanswered", why.detail);
+    } else if (how->gave_up_seat) {
+      main_.log.line(level::info, "gave_up_seat");
     } else if (how->how == leave_outcome::kept_seat || how->how == leave_outcome::last_member) {
       main_.log.line(leaves ? level::warning : level::info, "kept_seat",
                      {{"detail", leaves && how->detail.empty()

@@ -40,9 +40,10 @@ struct service_options {
   /// Time for the actors of `service::spawn` to end after their exit message. Then they are killed.
   /// The function of `run_service` gets the same time to return.
   interval stop_limit = std::chrono::seconds{5};
-  /// At a signal, a node with a directory leaves instead of keeping its seat.
+  /// At a signal, a node with a directory leaves instead of stepping aside.
   bool leave_on_stop = false;
-  interval leave_limit = std::chrono::seconds{10}; ///< 0: the node never leaves at a signal
+  /// Time to leave or to step aside. With 0, the node only stops at a signal, and keeps its seat.
+  interval leave_limit = std::chrono::seconds{10};
   web::level log_level = web::level::info;
 
   /// The names of two options in messages, for a program with its own command line.

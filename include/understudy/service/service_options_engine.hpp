@@ -56,7 +56,8 @@ public:
         {{"drain", &o.drain, "time for which /readyz fails before the node stops"},
          {"stop-limit", &o.stop_limit, "time for the application's actors and threads to end"},
          {"leave-on-stop", &o.leave_on_stop, "leave at a signal, even with a directory"},
-         {"leave-limit", &o.leave_limit, "maximum time to leave the cluster; 0: only stop"}});
+         {"leave-limit", &o.leave_limit,
+          "maximum time to leave or to pass on the seat; 0: only stop"}});
     table.add("The program", {{"log-level", &level_, "debug, info, warning or error", "LEVEL"}});
   }
 

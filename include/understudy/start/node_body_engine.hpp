@@ -221,20 +221,24 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
     lives->end();
   const auto now = newest();
   now->shared->stopping = true;
-  const auto end = [context = now->shared, to = now->supervisor, abrupt] {
+  const auto close = [context = now->shared, to = now->supervisor, abrupt] {
     context->closed = true;
     post_from_outside(to, supervisor_control{stop_node{abrupt}});
   };
   if (abrupt || now->shared->closed)
-    end();
+    close();
   else
-    detail::after_endings(system, *endings, interval::max(), end);
+    detail::after_endings(system, *endings, interval::max(), close);
+}
+
+UNDERSTUDY_SEAM void node_body::announce_stop() const {
+  post_from_outside(newest()->engine->monitor, from_sibling{stop_announced{}});
 }
 
 UNDERSTUDY_SEAM std::future<expected<leave_result>>
-node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then) const {
-  const char* const broken = keep_seat ? "the node stopped before its calls were answered"
-                                       : "the node stopped before it left the cluster";
+node_body::end(leave_cluster how, result_taker<leave_result> then) const {
+  const char* const broken = how.keep_seat ? "the node stopped before its calls were answered"
+                                           : "the node stopped before it left the cluster";
   auto slot = std::make_shared<result_slot<leave_result>>(failure{errc::stopped, broken},
                                                           std::move(then));
   auto result = slot->future();
@@ -242,12 +246,16 @@ node_body::leave(interval limit, bool keep_seat, result_taker<leave_result> then
   const auto now = newest();
   if (now->shared->closed)
     return result;
+  if (how.steps_aside)
+    announce_stop();
+  const auto limit = how.limit;
   const bool has_limit = limit > interval{0};
   auto begin
       = [=, to = now->engine->monitor, &clock = system.clock(), asked = system.clock().now()] {
           const auto rest
               = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 4 * 3) : limit;
-          post_from_outside(to, monitor_control{leave_from_outside{rest, keep_seat, slot}});
+          post_from_outside(
+              to, monitor_control{leave_from_outside{rest, how.keep_seat, slot, how.steps_aside}});
         };
   const auto whole = has_limit ? limit : interval::max();
   auto after_hooks = [&in = system, open = endings, whole, begin = std::move(begin)] {

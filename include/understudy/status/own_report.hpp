@@ -34,7 +34,8 @@ namespace understudy {
     return now.obstacle.detail;
   if (state != readiness::no_leader)
     return progress.empty() ? "catching up" : "catching up: " + progress;
-  const std::string reason = now.leader ? "cannot reach the leader" : "knows no leader";
+  const std::string reason
+      = now.leader ? "cannot reach the leader" : "knows no leader" + detail::awaited_by(now);
   return now.catch_up.is_active() ? reason + "; " + progress : reason;
 }
 

@@ -30,13 +30,24 @@ enum class readiness : std::uint8_t {
     return readiness::ready;
   if (now.trouble.code != errc::none)
     return readiness::failed;
-  if (now.stopped || now.leaving != leave_step{})
+  if (now.stopped || now.leaving != leave_step{} || now.draining)
     return readiness::stopping;
   // A newcomer can reach a leader only with the roster from its snapshot.
   if (now.catch_up.loading > 0 || (!now.cluster && now.catch_up.is_active()))
     return readiness::catching_up;
   return now.leader && !now.cut_off ? readiness::catching_up : readiness::no_leader;
 }
+
+namespace detail {
+
+/// Returns the end of a sentence about a node without a leader; empty unless it has just started.
+[[nodiscard]] inline std::string awaited_by(const node_status& now) {
+  return now.awaited_voters.empty()
+             ? std::string{}
+             : ", and waits for a majority of the voters " + now.awaited_voters;
+}
+
+} // namespace detail
 
 /// Returns the reason why `now.serves()` is false, or an empty text.
 [[nodiscard]] inline std::string why_not_ready(const node_status& now, bool draining = false) {
@@ -51,9 +62,9 @@ enum class readiness : std::uint8_t {
   const std::string why = state == stopping ? "the node is stopping"
                           : state == catching_up && (now.cluster || now.catch_up.is_active())
                               ? "the node is still catching up"
-                          : !now.cluster ? now.why_not_voter
-                          : !now.leader  ? "this node knows no leader"
-                                         : "this node cannot reach the leader";
+                          : !now.cluster && now.awaited_voters.empty() ? now.why_not_voter
+                          : !now.leader ? "this node knows no leader" + detail::awaited_by(now)
+                                        : "this node cannot reach the leader";
   const auto progress = progress_of(now);
   return progress.empty() ? why : why + "; " + progress;
 }

@@ -73,6 +73,7 @@ struct member_status {
   /// members that it replicates to.
   std::optional<std::uint64_t> lag = {};
   std::string zone = {}; ///< as in the roster; empty: none
+  bool stopping = false; ///< it has announced a stop, and has not returned
 };
 
 /// The counters of a node's components since its start. The counters of the puller and of the
@@ -151,12 +152,15 @@ struct node_status {
   std::optional<zone_survival> zones = {};
   member_id relay = {}; ///< the voter through which this node reaches the leader; none: directly
   bool trails = false;  ///< the node applies entries more than `monitor.lag_max` after the leader
-  member_id predecessor = {}; ///< a replaced voter whose seat must pass before this node is ready
+  member_id predecessor = {}; ///< a former voter whose seat must pass before this node is ready
   std::vector<std::string> unmet_wishes = {}; ///< the pins and the `leader_zone` without an effect
   std::vector<std::string> update_steps = {}; ///< the steps that remain of an update, in order
   bool disk_full = false;                     ///< this node's log waits for space
-  bool draining = false;                      ///< the service is about to stop
+  bool draining = false;                      ///< the node or its service is about to stop
   std::string application_problem = {}; ///< the reason why the service's application is not ready
+  /// The names of the voters, while the node has had no leader since its start. A majority of them
+  /// has to run.
+  std::string awaited_voters = {};
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
@@ -199,7 +203,7 @@ struct cluster_survey {
            + std::to_string(now.received * 100 / now.incoming) + " %)";
   if (now.loading > 0)
     return "loading a snapshot of " + mb(now.loading) + " MB";
-  if (s.ready || s.lag == 0 || s.leaving != leave_step{})
+  if (s.ready || s.lag == 0 || s.leaving != leave_step{} || s.draining)
     return {};
   return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
 }

@@ -10,6 +10,7 @@
 #include <understudy/core/error_counts.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/core/time.hpp>
@@ -84,6 +85,7 @@ struct status_notes {
   bool disk_full = false;
   bool draining = false;
   std::string application_problem = {};
+  bool announced_stop = false; ///< as in `membership_status`
 };
 
 namespace detail {
@@ -101,7 +103,8 @@ inline void add_members(node_status& s, const core_view& core) {
                       .pinned = m.pinned,
                       .protocol_version = m.protocol_version,
                       .machine_version = m.machine_version,
-                      .zone = m.zone};
+                      .zone = m.zone,
+                      .stopping = m.stopping};
     if (const auto peer = std::ranges::find(core.peers, m.id, &peer_progress::id);
         peer != core.peers.end()) {
       row.match = peer->match;
@@ -135,6 +138,16 @@ inline void note_leadership(status_notes& notes) {
   const auto& core = notes.core;
   return core.leads ? notes.led == core.term && notes.applied >= notes.led_through
                     : core.fresh_at > notes.begun;
+}
+
+/// Adds the voters of the newest configuration. A restarted node may not know that it is committed.
+inline void add_voters(node_status& s, const status_notes& notes) {
+  const auto& core = notes.core;
+  const auto& in = *core.newest.content;
+  s.voters = in.voters;
+  const bool has_restarted = core.fresh_at <= notes.begun && !core.founding.possible;
+  if (!s.leader && has_restarted && find(in, s.id) && in.voters != std::vector{s.id})
+    s.awaited_voters = names_among(in.members, in.voters);
 }
 
 /// Adds the values that follow from the committed configuration.
@@ -183,7 +196,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.divergences = notes.divergences;
   s.relay = notes.relay;
   s.disk_full = notes.disk_full;
-  s.draining = notes.draining;
+  s.draining = notes.draining || notes.announced_stop;
   s.application_problem = notes.application_problem;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
@@ -201,7 +214,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.stopped = notes.stopped;
   s.trouble = notes.trouble;
   if (core.newest.content)
-    s.voters = core.newest.content->voters;
+    add_voters(s, notes);
   s.obstacle = core.incoming.obstacle;
   if (!core.committed.content) {
     if (s.obstacle.code == errc::none)
@@ -216,10 +229,10 @@ inline void add_roster(node_status& s, const status_notes& notes) {
     s.obstacle = notes.obstacle;
   add_roster(s, notes);
   const auto* own = find(roster, self);
-  s.ready = !s.trails && !s.predecessor && own && own->status == standing::present && s.leader
-            && !s.cut_off && s.applied >= own->entered && has_caught_up(notes)
-            && s.obstacle.code != errc::removed && s.leaving == leave_step{} && !s.stopped
-            && s.trouble.code == errc::none;
+  s.ready = !s.trails && !s.predecessor && own && own->status == standing::present && !own->stopping
+            && !notes.announced_stop && s.leader && !s.cut_off && s.applied >= own->entered
+            && has_caught_up(notes) && s.obstacle.code != errc::removed && s.leaving == leave_step{}
+            && !s.stopped && s.trouble.code == errc::none;
   return s;
 }
 

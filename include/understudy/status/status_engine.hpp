@@ -17,6 +17,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
       << s.applied << ", lag " << s.lag << ", voters";
   for (const auto v : s.voters)
     out << ' ' << name_of(v);
+  if (!s.awaited_voters.empty())
+    out << ", waits for a majority of " << s.awaited_voters;
   if (s.copies != 0)
     out << ", copies " << s.copies;
   if (const auto progress = progress_of(s); !progress.empty())

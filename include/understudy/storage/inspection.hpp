@@ -184,6 +184,7 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
                       + std::to_string(m.entered.value)
                       + (m.status == standing::leaving   ? ", leaving"
                          : m.status == standing::evicted ? ", evicted"
+                         : m.stopping                    ? ", stopping"
                                                          : ""));
   }
   if (const auto torn = found.segments.unsynced.size(); torn > 0)

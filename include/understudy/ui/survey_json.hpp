@@ -31,6 +31,8 @@ using json = nlohmann::ordered_json;
     return m.status == standing::evicted ? "evicted" : "leaving";
   if (const auto found = all.reports.find(m.id); found != all.reports.end())
     return found->second.problem.empty() ? "ready" : found->second.problem;
+  if (m.stopping)
+    return "stopped";
   return all.can_report(m) ? "no reply" : "unknown: older release";
 }
 

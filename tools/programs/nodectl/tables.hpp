@@ -135,6 +135,8 @@ struct member_view {
     add_remark(text, "pinned");
   if (is_true(own, "draining") || (!leaving.empty() && leaving != "none"))
     add_remark(text, "is stopping");
+  else if (is_true(member, "stopping") && text.find("stop") == std::string::npos)
+    add_remark(text, "has announced a stop");
   const auto trouble = part_in(own, "trouble");
   if (trouble.is_object())
     add_remark(text, text_in(trouble, "error") + ": " + text_in(trouble, "detail"));

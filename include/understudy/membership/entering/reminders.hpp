@@ -16,7 +16,7 @@
 namespace understudy {
 
 /// The subject of a repeated message.
-enum class reminder : std::uint8_t { of_seat, of_rank, of_presence, of_proof };
+enum class reminder : std::uint8_t { of_seat, of_rank, of_presence, of_proof, of_stop };
 
 /// Sends each message to a new leader immediately, and then after each pause.
 class reminders {

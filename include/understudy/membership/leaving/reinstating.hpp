@@ -36,7 +36,8 @@ namespace understudy {
   if (!is_marked_voter(in, id))
     return false;
   const auto* who = find(in, id);
-  return (who->status == standing::evicted && !who->pinned) || seats(in).count == 0;
+  return (who->status == standing::evicted && !who->pinned)
+         || std::ranges::none_of(in.members, keeps_place);
 }
 
 /// Asks the leader for the rank of this node, while the committed configuration shows its mark.

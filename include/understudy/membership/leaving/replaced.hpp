@@ -32,10 +32,24 @@ namespace understudy {
   return found;
 }
 
-/// Returns a voter whose place `self` has taken, and whose seat has not passed yet; or null.
+namespace detail {
+
+/// Returns true if `id` may get a seat that is open, or that is changing hands.
+[[nodiscard]] inline bool awaits_seat(const configuration& in, member_id id) {
+  const auto* who = find(in, id);
+  return who && in_line(*who)
+         && (in.joint() ? !is_among(in.outgoing, id) : !has_vote(in, id) && open_seats(in) > 0);
+}
+
+} // namespace detail
+
+/// Returns a voter whose seat has not passed yet, or null. `self` has taken its place, or is due
+/// for its seat because it has stopped.
 [[nodiscard]] inline const member* voting_predecessor(const configuration& in, member_id self) {
   for (const auto& m : in.members)
-    if (has_vote(in, m.id) && detail::is_among(replacements_of(in, m), self))
+    if (has_vote(in, m.id)
+        && (detail::is_among(replacements_of(in, m), self)
+            || (m.stopping && detail::awaits_seat(in, self))))
       return &m;
   return nullptr;
 }
@@ -51,8 +65,9 @@ public:
     const auto* old = voting_predecessor(*s.view.committed.content, s.self);
     if (since_ == instant{} && s.view.fresh_at != instant{}) // a seat needs the data
       since_ = s.now;
-    const auto limit
-        = old && old->status == standing::evicted ? o.catch_up_limit : 8 * o.suspect_after;
+    const auto limit = old && (old->status == standing::evicted || old->stopping)
+                           ? o.catch_up_limit
+                           : 8 * o.suspect_after;
     is_over_ = !old || o.returning || (since_ != instant{} && s.now - since_ >= limit);
   }
 

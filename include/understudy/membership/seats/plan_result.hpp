@@ -15,11 +15,11 @@ namespace understudy {
 enum class plan_reason : std::uint8_t {
   settled = 0,          ///< the voters match the roster
   change = 1,           ///< the voters should change
-  under_way = 2,        ///< a change is in progress
+  under_way = 2,        ///< a change is in progress, or waits for the drain of a voter
   uncommitted = 3,      ///< the newest configuration, or the leader's own term, is not committed
   awaits_claimants = 4, ///< a seat is open, but no claimant is ready
   awaits_pair = 5,      ///< a ready claimant waits for a second, to keep the group odd
-  keeps_floor = 6,      ///< an evicted member keeps its vote, to maintain `min_voters`
+  keeps_floor = 6,      ///< a stopped or evicted member keeps its vote, for `min_voters`
   no_majority = 7,      ///< too few of the old or the new voters are in contact
   last_member = 8,      ///< no voter would be left
   awaits_spread = 9,    ///< a zone has too few voters, until its listener and all voters are ready

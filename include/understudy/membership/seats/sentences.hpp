@@ -25,12 +25,9 @@ namespace understudy {
 
 /// Returns the plan as a sentence; empty for a plan that only waits for a commit.
 [[nodiscard]] inline std::string sentence_of(const plan_result& plan, const configuration& now) {
-  const auto names = [&](const std::vector<member_id>& all, const std::vector<member_id>& except) {
-    std::string text;
-    for (const auto id : all)
-      if (std::ranges::find(except, id) == except.end())
-        text += (text.empty() ? "" : ", ") + name_among(now.members, id);
-    return text;
+  const auto names = [&](std::vector<member_id> all, const std::vector<member_id>& except) {
+    std::erase_if(all, [&](member_id id) { return std::ranges::count(except, id) > 0; });
+    return names_among(now.members, all);
   };
   switch (plan.reason) {
   case plan_reason::change: {
@@ -47,7 +44,7 @@ namespace understudy {
   case plan_reason::awaits_pair:
     return "A listener waits for a second one, so that the number of voters stays odd.";
   case plan_reason::keeps_floor:
-    return "An evicted member keeps its seat, because the group needs min_voters.";
+    return "A stopped or evicted member keeps its seat, because the group needs min_voters.";
   case plan_reason::awaits_spread:
     return "A zone has too few voters until its listener has caught up and all voters reply.";
   case plan_reason::awaits_zone:

@@ -45,16 +45,34 @@ namespace detail {
 [[nodiscard]] inline std::vector<member_id> ranked(const configuration& in) {
   std::vector<member_id> order;
   for (const auto& m : in.members)
-    if (m.status == standing::present && !m.pinned)
+    if (m.status == standing::present && !m.pinned && !m.stopping)
       order.push_back(m.id);
   return order;
 }
 
-/// Returns the number of seats: the claims in `order`, rounded down to an odd number, or 0.
+/// Returns the number of voters that have announced a stop, and have no other mark or pin.
+[[nodiscard]] inline std::size_t stops_in(const configuration& in) {
+  return static_cast<std::size_t>(std::ranges::count_if(in.members, [&](const member& m) {
+    return m.stopping && m.status == standing::present && !m.pinned && contains(in.voters, m.id);
+  }));
+}
+
+/// Returns `min_voters`, unless the largest odd group is smaller.
+[[nodiscard]] inline std::size_t floor_of(const settings& rules) {
+  return std::min(rules.min_voters, rules.max_voters - (rules.max_voters % 2 == 0 ? 1 : 0));
+}
+
+/// Returns the number of seats: the claims in `order`, rounded down to an odd number, or 0. Up to
+/// the floor, the members in `order` may also take the seats of stopping voters.
 [[nodiscard]] inline std::size_t seat_count(const std::vector<member_id>& order,
                                             const configuration& in) {
   const auto claims = std::min<std::size_t>(order.size(), in.rules.max_voters);
-  return claims % 2 == 0 && claims > 0 ? claims - 1 : claims;
+  const auto odd = claims % 2 == 0 && claims > 0 ? claims - 1 : claims;
+  if (stops_in(in) == 0)
+    return odd;
+  const auto sit = static_cast<std::size_t>(
+      std::ranges::count_if(order, [&](member_id id) { return contains(in.voters, id); }));
+  return std::max(odd, std::min({claims, sit + stops_in(in), floor_of(in.rules)}));
 }
 
 /// Returns the number of voters in `zone`.
@@ -117,6 +135,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
       return "a member does not know the protocol version in use";
   if (in.protocol_version < zones_since && in.mentions_zones())
     return "the configuration has zones, which older releases cannot read";
+  if (in.protocol_version < stop_marks_since && std::ranges::any_of(in.members, &member::stopping))
+    return "the configuration marks a stop, which older releases cannot read";
   for (const auto* half : {&in.voters, &in.outgoing}) {
     std::set<member_id> once;
     for (const auto id : *half)
@@ -148,7 +168,11 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     if (detail::contains(order, id))
       sitting.push_back(id);
   const auto limit = to.rules.max_voters - (to.rules.max_voters % 2 == 0 ? 1 : 0);
-  if (sitting.size() <= limit)
+  const auto stops = detail::stops_in(from);
+  if (stops > 0 && sitting.size() + stops == from.voters.size()
+      && to.voters.size() < std::min(from.voters.size(), detail::floor_of(from.rules)))
+    return "a stop leaves fewer voters than min_voters";
+  if (sitting.size() <= limit && stops == 0) // a stop unseats the silent voters
     for (const auto id : sitting)
       if (!detail::contains(to.voters, id))
         return "a voter with a rank loses its seat";

@@ -128,6 +128,10 @@ struct peer_summaries {
     return {.labels = {"term", "claims", "stored", "seen"},
             .values = {m.vote.term.value, m.claims ? 1u : 0u, m.stored.value, m.seen}};
   }
+  summary operator()(const stop_report& m) const {
+    return {.labels = {"step", "roster"},
+            .values = {static_cast<std::uint64_t>(m.step), m.roster.value}};
+  }
   summary operator()(const restore_report& m) const {
     return {.labels = {"number", "votes", "echo"},
             .values = {m.number, m.choice ? 1u : 0u, m.echo}};
@@ -152,7 +156,8 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "seed_refused",     "peer_reached",      "found_together",      "peer_connected",
     "enter_again",      "compare_digests",   "digests_compared",    "entries_stored",
     "read_stored",      "stored_read",       "store_chunk",         "drop_chunks",
-    "chunk_stored",     "discard_later",     "relay_chosen",        "keep_fresh"};
+    "chunk_stored",     "discard_later",     "relay_chosen",        "keep_fresh",
+    "stop_announced"};
 
 } // namespace detail
 

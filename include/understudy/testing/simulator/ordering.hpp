@@ -68,6 +68,15 @@ public:
     tell(node, leave_cluster{limit, true});
   }
 
+  /// Makes a node announce its stop. It serves until `step_aside`.
+  void announce_stop(member_id node) { tell(node, stop_announced{}); }
+
+  /// Makes a node stop as `node::step_aside` does.
+  void step_aside(member_id node, interval limit = {}) {
+    ++given_.stops;
+    tell(node, leave_cluster{.limit = limit, .keep_seat = true, .steps_aside = true});
+  }
+
   void give_order(member_id at, order what) {
     given_.count(what);
     if (const auto* mark = std::get_if<mark_member>(&what); mark && is_eviction(*mark))

@@ -21,8 +21,8 @@ template <class Predicate>
   std::size_t stay = 0;
   std::size_t live = 0;
   for (const auto& m : in.members) {
-    if (m.status != standing::present || m.pinned || !detail::contains(in.voters, m.id)
-        || stay == in.rules.max_voters)
+    if (m.status != standing::present || m.pinned || m.stopping
+        || !detail::contains(in.voters, m.id) || stay == in.rules.max_voters)
       continue;
     ++stay;
     live += lives(m.id) ? 1u : 0u;
@@ -84,8 +84,8 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
       = std::ranges::any_of(order, [&](member_id id) { return !detail::contains(in.voters, id); });
   for (const auto& m : in.members) {
     const bool votes = detail::contains(in.voters, m.id);
-    const bool needed
-        = votes && !has_successors && !(one_too_many && m.status == standing::present);
+    const bool needed = votes && !has_successors
+                        && !(one_too_many && m.status == standing::present && !m.stopping);
     if (!run.runs(m.id) && !needed)
       return run.name_of(m.id) + " has crashed, but "
              + (votes ? "still votes" : "is still in the roster");
@@ -169,7 +169,7 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
     return "the leader plans a change of the voters";
   for (const auto id : run.nodes()) {
     const auto* m = detail::look_up(in, id);
-    if (!m || m->status != standing::present)
+    if (!m || m->status != standing::present || m->stopping)
       return run.name_of(id) + (m ? " has a mark, but still runs" : " has not entered the cluster");
     if (run.part<monitor>(id).status().leaving == leave_step::ended)
       return run.name_of(id) + " has left, but still runs";

@@ -77,6 +77,8 @@ public:
   void leave(member_id node, interval limit = {});
   /// Stops a node, which keeps its seat.
   void shut_down(member_id node, interval limit = {});
+  /// Stops a node as a service does at a signal: see `node::step_aside`.
+  void step_aside(member_id node, interval limit = {});
   void give_order(member_id at, order what);
   /// Makes a node write a snapshot of its applied state.
   void snapshot_now(member_id node);

@@ -94,6 +94,10 @@ UNDERSTUDY_SEAM void simulated_run::shut_down(member_id node, interval limit) {
   all_->shut_down(node, limit);
 }
 
+UNDERSTUDY_SEAM void simulated_run::step_aside(member_id node, interval limit) {
+  all_->step_aside(node, limit);
+}
+
 UNDERSTUDY_SEAM void simulated_run::give_order(member_id at, order what) {
   all_->give_order(at, std::move(what));
 }

@@ -282,7 +282,10 @@ private:
       victims = {dice_.somebody()};
     std::erase_if(victims, [&](member_id id) { return !run_.keeps_log(id); });
     for (const auto id : victims) {
-      run_.shut_down(id);
+      if (id.value % 3 == 0)
+        run_.shut_down(id);
+      else
+        run_.step_aside(id);
       stopping_.insert(id);
       dice_.later(dice_.some_time(), [this, id] { start_again(id); });
     }

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Announces this node's stop, and waits for the leader's decision on its seat.
+///
+/// A node cannot know whether it will return. So it stays a member, and keeps its seat only if the
+/// others need that for `min_voters`. The announcement comes first, so that nodes which stop
+/// together never pass their seats to each other.
+
+#include <understudy/core/member_name.hpp>
+#include <understudy/core/messages.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/membership/seats/silences.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// The stop of this node, up to the decision. `leaver` takes the remaining steps.
+class own_stop {
+public:
+  explicit own_stop(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)} {}
+
+  void announce(instant now) { announced_ = announced_.value_or(now); }
+
+  void heard(const stop_decided& what) {
+    if (is_due_)
+      decided_ = what.roster;
+  }
+
+  [[nodiscard]] bool is_announced() const { return announced_.has_value(); }
+
+  /// Returns true if this node has announced its stop, and the roster can and should show that. A
+  /// cluster without directories needs no mark, because all of its members leave.
+  [[nodiscard]] bool wants_mark(const monitor_context& s) const {
+    const auto* own = s.own_entry();
+    if (!announced_ || !own || own->status != standing::present)
+      return false;
+    const auto& in = *s.view.committed.content;
+    return in.protocol_version >= stop_marks_since && in.members.size() > 1
+           && std::ranges::any_of(in.members, &member::durable);
+  }
+
+  /// Asks for the decision. Returns true once this node has no seat, or has to keep it.
+  [[nodiscard]] bool settle(monitor_context& s) {
+    if (!wants_mark(s))
+      return true;
+    const auto due_at = announced_.value_or(s.now) + gathering;
+    is_due_ = s.now >= due_at;
+    if (!is_due_)
+      s.out.wake(due_at);
+    const auto& known = s.view.committed;
+    had_seat_ = had_seat_ || has_vote(*known.content, s.self);
+    if (decided_ && known.index >= *decided_)
+      return true;
+    return s.own_entry()->stopping && known.index == s.view.newest.index
+           && !has_vote(*known.content, s.self);
+  }
+
+  [[nodiscard]] bool gave_up_seat(const monitor_context& s) const {
+    return had_seat_ && !has_vote(s.roster(), s.self);
+  }
+
+  /// Returns the report for the leader; none if it has no news. The roster must list this node.
+  [[nodiscard]] std::optional<stop_report> report(const monitor_context& s) const {
+    const auto step = !wants_mark(s) ? stop_step::none
+                      : is_due_      ? stop_step::due
+                                     : stop_step::announced;
+    const bool has_returned = !announced_ && s.own_entry()->stopping;
+    const auto kind = options_->at_stop;
+    const bool leaves
+        = kind == stop_kind::leave || (kind == stop_kind::step_aside && !options_->self.durable);
+    if (step == stop_step::none && !has_returned && leaves)
+      return std::nullopt;
+    return stop_report{kind, step, has_returned ? s.view.committed.index : log_index{}};
+  }
+
+  /// Returns the harm that this node's stop does to the others, and the remedy; empty if none.
+  [[nodiscard]] std::string warning(const monitor_context& s, const silences& silent) const {
+    const auto& in = s.roster();
+    const auto continues = [&](const member& m) {
+      return m.id != s.self && m.status == standing::present && !m.stopping
+             && !silent.contains(m.id);
+    };
+    if (!find(in, s.self) || std::ranges::none_of(in.members, continues))
+      return {};
+    std::string text;
+    const auto running
+        = std::ranges::count_if(in.voters, [&](member_id id) { return continues(*find(in, id)); });
+    if (has_vote(in, s.self) && 2 * running <= std::ssize(in.voters))
+      text = "the other members take no writes until a majority of the voters "
+             + names_among(in.members, in.voters)
+             + " runs again. Keep this node's directory. To shrink a cluster, use leave, or first "
+               "lower min_voters";
+    if (announced_ && in.protocol_version < stop_marks_since)
+      text += std::string{text.empty() ? "" : "; "} + "the cluster uses protocol version "
+              + std::to_string(in.protocol_version)
+              + ", so a node that never returns must be evicted. Update all nodes, and run "
+                "use-protocol "
+              + std::to_string(stop_marks_since);
+    return text;
+  }
+
+private:
+  /// Least time from the announcement to the decision. A command that stops several processes
+  /// reaches them at different times.
+  static constexpr interval gathering = std::chrono::milliseconds{500};
+
+  std::shared_ptr<const monitor_options> options_;
+  std::optional<instant> announced_ = {};
+  std::optional<log_index> decided_ = {}; ///< the configuration with the leader's decision
+  bool is_due_ = false;
+  bool had_seat_ = false;
+};
+
+} // namespace understudy::detail

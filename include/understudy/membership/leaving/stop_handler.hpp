@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Marks the members that stop, and removes the mark when they return; on the leader.
+///
+/// Members repeat their `stop_report`, so a new leader needs nothing from the previous one.
+
+#include <understudy/core/messages.hpp>
+#include <understudy/membership/monitor_context.hpp>
+#include <understudy/membership/options.hpp>
+#include <understudy/membership/seats/change_slot.hpp>
+#include <understudy/roster/roster.hpp>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// Keeps the newest report of each member, and changes one mark at a time.
+class stop_handler {
+public:
+  explicit stop_handler(std::shared_ptr<const monitor_options> options)
+      : options_{std::move(options)} {}
+
+  void heard(member_id from, const stop_report& what, const core_view& view) {
+    if (find(*view.newest.content, from))
+      reports_.insert_or_assign(from, report{what, what.step == stop_step::due});
+  }
+
+  /// Takes the core's result of a change.
+  void taken(const change_taken& what, instant now) {
+    slot_.taken(what, now + options_->seat_retry);
+  }
+
+  void pump(monitor_context s) {
+    if (!s.is_firm() || !slot_.is_free(s.view, s.now, s.out))
+      return;
+    const auto& in = s.roster();
+    if (std::exchange(roster_, s.view.newest.index) != s.view.newest.index)
+      std::erase_if(reports_, [&](const auto& one) { return !find(in, one.first); });
+    if (in.protocol_version < stop_marks_since)
+      return;
+    for (const auto& m : in.members)
+      if (const auto found = reports_.find(m.id);
+          found != reports_.end() && contradicts(found->second.what, m))
+        return set_mark(m.id, !m.stopping, s);
+  }
+
+  [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
+
+  /// Returns true if a voter waits for the decision on its seat.
+  [[nodiscard]] bool is_due(const configuration& in) const {
+    return std::ranges::any_of(stopping_voters(in), [&](member_id id) {
+      const auto found = reports_.find(id);
+      return found != reports_.end() && found->second.what.step == stop_step::due;
+    });
+  }
+
+  /// Returns the marked members that wait for a reply, each once for a report.
+  [[nodiscard]] std::vector<member_id> take_waiting(const configuration& in) {
+    std::vector<member_id> all;
+    for (auto& [id, one] : reports_)
+      if (const auto* who = one.waits ? find(in, id) : nullptr; who && who->stopping) {
+        one.waits = false;
+        all.push_back(id);
+      }
+    return all;
+  }
+
+  /// Returns the way in which a member stops. Older releases report nothing, and by default their
+  /// durable nodes keep their seats.
+  [[nodiscard]] stop_kind kind_of(const member& who, const configuration& in) const {
+    const auto found = reports_.find(who.id);
+    if (found == reports_.end())
+      return who.durable && who.protocol_version < stop_reports_since ? stop_kind::shut_down
+                                                                      : stop_kind::leave;
+    const auto kind = found->second.what.kind;
+    if (kind != stop_kind::step_aside)
+      return kind;
+    return !who.durable                             ? stop_kind::leave
+           : in.protocol_version < stop_marks_since ? stop_kind::shut_down
+                                                    : kind;
+  }
+
+private:
+  struct report {
+    stop_report what;
+    bool waits; ///< for a `stop_decided`
+  };
+
+  /// Only a member that has seen its mark can have returned. Other reports may be from before it.
+  [[nodiscard]] bool contradicts(const stop_report& what, const member& who) const {
+    return who.stopping ? what.step == stop_step::none && what.roster == roster_
+                        : what.step != stop_step::none && who.status == standing::present;
+  }
+
+  void set_mark(member_id who, bool stops, monitor_context& s) {
+    s.out.tell(change_roster{
+        .what = mark_member{.who = who, .status = standing::present, .stopping = stops},
+        .id = slot_.begin(s.tickets)});
+    s.note(stops ? decision::instruction : decision::reinstatement, who,
+           s.label(who) + (stops ? " announces a stop" : " has returned from its stop"));
+  }
+
+  std::shared_ptr<const monitor_options> options_;
+  std::map<member_id, report> reports_ = {};
+  log_index roster_ = {}; ///< the newest configuration that `pump` has seen
+  change_slot slot_ = {};
+};
+
+} // namespace understudy::detail

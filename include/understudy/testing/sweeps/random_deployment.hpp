@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// A run in which a `scheduler` replaces, shrinks and restarts a cluster in a random order, with
+/// zones, pins and crashes. It checks the rules L13 to L16.
+
+#include <understudy/testing/common/random.hpp>
+#include <understudy/testing/simulator/membership_rules.hpp>
+#include <understudy/testing/simulator/rest.hpp>
+#include <understudy/testing/sweeps/scheduler.hpp>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace understudy::testing::detail {
+
+/// Returns the options of a service with random settings. Pinned nodes have names that begin with
+/// p.
+[[nodiscard]] inline simulation_options deployment_options(random_stream random) {
+  using namespace std::chrono_literals;
+  simulation_options o;
+  if (random.chance(0.4)) {
+    o.rules.max_voters = random.between(3U, 7U);
+    o.rules.min_voters = random.between(1U, std::min(o.rules.max_voters, 5U));
+  }
+  o.rules.evict_after_ms = random.chance(0.2) ? 10'000 : 4'000;
+  o.durable = random.chance(0.85) ? 1 : 0.6;
+  o.crash_noticed = random.chance(0.7) ? 1 : 0;
+  o.links.delay_max = random.between(200us, 5ms);
+  o.links.in_order = random.chance(0.5);
+  o.pace.mailboxes.resize(static_cast<std::size_t>(place_of::reader) + 1);
+  o.pace.mailboxes[static_cast<std::size_t>(place_of::writer)] = {1, random.between(100us, 10ms)};
+  o.membership.election_timeout = o.core.election_timeout_max;
+  o.membership.rejoin = rejoin_rule::always;
+  o.membership.at_stop = stop_kind::step_aside;
+  o.membership.admission = [](const member& who, const configuration&) {
+    return admission_ruling{who.name.starts_with('p') ? admission_verdict::as_listener
+                                                      : admission_verdict::take_in};
+  };
+  o.forwarder.proof_time = 2 * o.core.election_timeout_max;
+  return o;
+}
+
+/// One run. A broken rule throws `run_failed`.
+class random_deployment {
+public:
+  explicit random_deployment(std::uint64_t seed)
+      : random_{random_stream{seed}.fork("steps")},
+        run_{deployment_options(random_.fork("options")), seed},
+        scheduler_{run_, random_.fork("writes"), random_.chance(0.5) ? interval{0} : drain},
+        has_zones_{random_.chance(0.3)} {}
+
+  void execute() {
+    scheduler_.on_ready = [this](const std::string& name) { check_seat_of(name); };
+    add(1);
+    add(random_.between<std::size_t>(0, 6));
+    using step = void (random_deployment::*)();
+    constexpr std::array<step, 8> steps{
+        &random_deployment::new_first,   &random_deployment::old_first,
+        &random_deployment::shrink,      &random_deployment::restart_in_turn,
+        &random_deployment::restart_all, &random_deployment::crash,
+        &random_deployment::crash,       &random_deployment::overlap};
+    for (auto left = random_.between(2, 5); left > 0; --left) {
+      (this->*random_.pick(steps))();
+      check_writes();
+    }
+    come_to_rest();
+    check_data();
+  }
+
+private:
+  using names = scheduler::names;
+
+  static constexpr interval drain = std::chrono::seconds{1};
+  /// Time for a stop after its drain. It is far below `catch_up_limit`.
+  static constexpr interval stop_limit = std::chrono::seconds{4};
+  static constexpr interval ready_limit = std::chrono::seconds{8};
+
+  // -- the steps ----------------------------------------------------------------------------------
+
+  /// Replaces nodes one by one, or all of them at once.
+  void new_first() {
+    const auto old = some_nodes();
+    const bool at_once = random_.chance(0.5);
+    for (std::size_t i = 0; i < (at_once ? 1 : old.size()); ++i) {
+      add(at_once ? old.size() : 1);
+      remove(at_once ? old : names{old[i]});
+    }
+  }
+
+  void old_first() {
+    for (const auto& name : some_nodes())
+      if (remove({name}))
+        add(1);
+  }
+
+  void shrink() { remove(some_nodes()); }
+
+  /// Starts a new node while an old one stops.
+  void overlap() {
+    const names old{some_nodes().front()};
+    if (!can_spare(old))
+      return;
+    scheduler_.signal(old.front(), random_.between(interval{0}, drain / 10));
+    add(1);
+    await_stop(old);
+    scheduler_.remove_disk(old.front());
+  }
+
+  void restart_in_turn() {
+    for (const auto& name : some_nodes())
+      if (can_spare({name}))
+        restart(name);
+  }
+
+  /// Stops all nodes, at once or in turn. One disk may be lost.
+  void restart_all() {
+    if (run_.options().durable < 1)
+      return;
+    auto all = scheduler_.serving();
+    scheduler_.expect_outage();
+    const bool in_turn = random_.chance(0.5);
+    for (const auto& name : all) {
+      scheduler_.signal(name, random_.between(interval{0}, drain / 10));
+      if (in_turn)
+        await_end({name});
+    }
+    await_end(all);
+    const auto lost = scheduler_.id_of(all.back());
+    if (random_.chance(0.5) && can_decide(run_, [&](member_id id) { return id != lost; })) {
+      scheduler_.remove_disk(all.back());
+      crashed_.insert(lost);
+      all.pop_back();
+    }
+    stopped_.clear();
+    for (const auto& name : all)
+      scheduler_.start(name);
+    await_ready(all);
+  }
+
+  /// Kills a node for good, if the others have a majority.
+  void crash() {
+    const auto name = some_nodes().front();
+    const auto id = scheduler_.id_of(name);
+    if (run_.options().durable < 1 || !can_do_without(run_, id))
+      return;
+    scheduler_.kill(name);
+    scheduler_.remove_disk(name);
+    crashed_.insert(id);
+    run_.run_for(random_.between(interval{0}, drain));
+  }
+
+  // -- their parts --------------------------------------------------------------------------------
+
+  void add(std::size_t count) {
+    names all;
+    for (; count > 0; --count) {
+      const bool is_pinned = started_ > 0 && random_.chance(0.1);
+      all.push_back((is_pinned ? "p" : "n") + std::to_string(++started_));
+      if (has_zones_)
+        run_.zones[all.back()] = "z" + std::to_string(random_.below(3));
+      scheduler_.start(all.back());
+    }
+    await_ready(all);
+  }
+
+  /// Stops these nodes for good, if enough others continue. Returns true in that case.
+  bool remove(const names& all) {
+    if (!can_spare(all))
+      return false;
+    stop(all);
+    for (const auto& name : all)
+      scheduler_.remove_disk(name);
+    return true;
+  }
+
+  void stop(const names& all) {
+    const auto spread = random_.chance(0.7) ? drain / 50 : drain;
+    for (const auto& name : all)
+      scheduler_.signal(name, random_.between(interval{0}, spread));
+    await_stop(all);
+  }
+
+  /// L16: a node that returns in time is the same member, and displaces no voter.
+  void restart(const std::string& name) {
+    const auto id = scheduler_.id_of(name);
+    const auto before = committed();
+    const auto changes = past().voter_changes();
+    const bool stays = before.voters.size() == 3 && !before.joint() && is_whole(before)
+                       && ranked(before).size() == 3 && floor_of(before.rules) == 3;
+    stop({name});
+    run_.run_for(random_.chance(0.8) ? interval{0} : before.rules.evict_after() - drain / 2);
+    stopped_.erase(id);
+    scheduler_.start(name);
+    await_ready({name});
+    if (!look_up(before, id)->durable)
+      return;
+    const auto* own = look_up(committed(), id);
+    if (!own || own->stopping || own->pinned != look_up(before, id)->pinned)
+      run_.fail_run("L16", name + " has returned in time, but not to its place");
+    if (stays && past().voter_changes() != changes)
+      run_.fail_run("L16", "the restart of " + name + " has changed three voters");
+    for (const auto voter : before.voters)
+      if (!has_zones_ && voter != id && run_.runs(voter) && !votes_in(committed(), voter))
+        run_.fail_run("L16", name + " has displaced " + run_.name_of(voter));
+  }
+
+  /// Returns a random choice of at least one node in service, in a random order.
+  [[nodiscard]] names some_nodes() {
+    auto all = scheduler_.serving();
+    for (auto i = all.size(); i > 1; --i)
+      std::swap(all[i - 1], all[random_.below(i)]);
+    all.resize(random_.between<std::size_t>(1, std::min<std::size_t>(all.size(), 4)));
+    return all;
+  }
+
+  /// Returns true if the unpinned nodes without `old` are enough for a majority of `min_voters`. A
+  /// smaller group needs only its own majority.
+  [[nodiscard]] bool can_spare(const names& old) {
+    const auto all = scheduler_.serving();
+    const auto unpinned = [](const names& some) {
+      return static_cast<std::size_t>(
+          std::ranges::count_if(some, [](const auto& name) { return name.starts_with('n'); }));
+    };
+    const auto& in = committed();
+    const auto voters
+        = std::max({in.voters.size(), in.outgoing.size(), seat_count(ranked(in), in)});
+    return 2 * (unpinned(all) - unpinned(old)) > std::min(floor_of(in.rules), voters);
+  }
+
+  // -- the rules ----------------------------------------------------------------------------------
+
+  void await_ready(const names& all) {
+    if (!scheduler_.await_ready(all, ready_limit))
+      run_.fail_run("L14", "a node that was started is not ready in time");
+  }
+
+  void await_end(const names& all) {
+    if (!scheduler_.await_end(all, drain + stop_limit))
+      run_.fail_run("L13", "a node does not stop in time");
+  }
+
+  /// L13: a clean stop keeps the majority.
+  void await_stop(const names& all) {
+    await_end(all);
+    for (const auto& name : all)
+      stopped_.insert(scheduler_.id_of(name));
+    if (!quorum_among(committed(), [&](member_id id) { return run_.runs(id); }))
+      run_.fail_run("L13", "the stop of " + all.front() + " leaves no majority");
+  }
+
+  void check_writes() {
+    if (!scheduler_.failed_write().empty())
+      run_.fail_run("L13", scheduler_.failed_write());
+  }
+
+  /// L14: a newcomer is ready only once it has the seat of a stopped voter.
+  void check_seat_of(const std::string& name) {
+    const auto& in = committed();
+    const auto id = scheduler_.id_of(name);
+    if (name.starts_with('p') || run_.life_of(id).starts > 1
+        || (contains(in.voters, id) && !in.joint()) || contains(in.outgoing, id))
+      return;
+    for (const auto old : stopped_)
+      if (votes_in(in, old) && look_up(in, old)->stopping)
+        run_.fail_run("L14", name + " is ready, but " + run_.name_of(old) + " still has its seat");
+  }
+
+  /// L15: stopped members go, although the leader keeps changing.
+  void come_to_rest() {
+    constexpr interval term = std::chrono::seconds{2};
+    for (auto left = 2 * committed().rules.evict_after() / term + 2;
+         !scheduler_.await([&] { return leftovers().empty(); }, term); --left) {
+      if (left == 0)
+        run_.fail_run("L15", leftovers());
+      if (const auto leader = run_.leader())
+        run_.give_order(leader, transfer_leadership{});
+    }
+  }
+
+  /// Describes what makes the cluster worse than a new one of its size; empty if nothing does.
+  [[nodiscard]] std::string leftovers() {
+    const auto& in = committed();
+    auto line = ranked(in);
+    std::erase_if(line, [&](member_id id) { return !run_.runs(id); });
+    std::size_t running = 0;
+    for (const auto& m : in.members) {
+      const bool votes = contains(in.voters, m.id);
+      running += votes && run_.runs(m.id) ? 1 : 0;
+      if (!votes && !run_.runs(m.id))
+        return run_.name_of(m.id) + " has ended, but is still a member";
+    }
+    const auto is_crashed = [&](member_id id) { return crashed_.contains(id); };
+    if (line.size() < floor_of(in.rules) || std::ranges::any_of(in.voters, is_crashed))
+      return {};
+    const auto spare = (std::min<std::size_t>(line.size(), in.rules.max_voters) - 1) / 2;
+    if (in.joint() || running < in.voters.size() || (running - 1) / 2 < spare)
+      return "the cluster survives fewer crashes than a new one";
+    return {};
+  }
+
+  void check_data() {
+    const auto before = scheduler_.acknowledged();
+    if (!scheduler_.await([&] { return scheduler_.acknowledged() > before; }, ready_limit))
+      run_.fail_run("L13", "the remaining nodes take no write");
+    scheduler_.end_writes();
+    if (!scheduler_.await([&] { return run_.open_calls() == 0 && run_.settled(); }, ready_limit))
+      run_.fail_run("L2", "the nodes do not settle");
+    check_writes();
+    run_.check_all();
+    if (run_.machine(run_.leader()).query(tally::count{1}) < scheduler_.acknowledged())
+      run_.fail_run("I8", "an acknowledged write is lost");
+  }
+
+  [[nodiscard]] bool is_whole(const configuration& in) {
+    return std::ranges::all_of(in.voters, [&](member_id id) { return run_.runs(id); })
+           && std::ranges::all_of(ranked(in),
+                                  [&](member_id id) { return contains(in.voters, id); });
+  }
+
+  [[nodiscard]] const history& past() const {
+    return run_.rules().past(run_.rules().clusters().front());
+  }
+  [[nodiscard]] const configuration& committed() const {
+    return *past().configurations().back().content;
+  }
+
+  random_stream random_;
+  typed_cluster<tally> run_;
+  scheduler scheduler_;
+  bool has_zones_;
+  std::size_t started_ = 0;
+  std::set<member_id> stopped_; ///< by a signal, and not restarted
+  std::set<member_id> crashed_; ///< their disks are lost
+};
+
+} // namespace understudy::testing::detail

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts and stops simulated nodes as a scheduler does, which knows only readiness and signals.
+
+#include <understudy/status/report.hpp>
+#include <understudy/status/status_board.hpp>
+#include <understudy/testing/common/random.hpp>
+#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/testing/simulator/workload.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace understudy::testing::detail {
+
+/// Knows each node by its name. Callers write through the nodes that are ready and not stopping.
+class scheduler {
+public:
+  using names = std::vector<std::string>;
+
+  /// Each node serves for `drain` after its signal.
+  scheduler(typed_cluster<tally>& run, random_stream random, interval drain)
+      : run_{run}, random_{random}, drain_{drain} {
+    run_.replace = [this](member_id id) {
+      const auto own = std::ranges::find(nodes_, id, [](const auto& one) { return one.second.id; });
+      started(own->first, run_.restart(id));
+    };
+    write();
+  }
+
+  scheduler(const scheduler&) = delete;
+  scheduler& operator=(const scheduler&) = delete;
+
+  /// Called when a node that was started is ready.
+  std::function<void(const std::string&)> on_ready = {};
+
+  /// Starts a new node, or restarts a stopped one. The first node founds the cluster.
+  void start(const std::string& name) {
+    const auto known = nodes_.find(name);
+    started(name, nodes_.empty()          ? run_.found(name)
+                  : known == nodes_.end() ? run_.enter(name)
+                                          : run_.restart(known->second.id));
+  }
+
+  /// Sends the signal after `delay`.
+  void signal(const std::string& name, interval delay) {
+    serving_.erase(name);
+    const auto id = id_of(name);
+    run_.schedule(delay, [this, id] { run_.announce_stop(id); });
+    run_.schedule(delay + drain_, [this, id] { run_.step_aside(id); });
+  }
+
+  void kill(const std::string& name) {
+    serving_.erase(name);
+    run_.crash(id_of(name));
+  }
+
+  void remove_disk(const std::string& name) { run_.wipe(id_of(name)); }
+
+  /// Returns true if all of these nodes are ready within `limit`.
+  [[nodiscard]] bool await_ready(const names& all, interval limit) {
+    const auto probe = [&] {
+      for (const auto& name : all)
+        if (!serving_.contains(name) && is_ready(name)) {
+          serving_.insert(name);
+          if (on_ready)
+            on_ready(name);
+        }
+      return std::ranges::all_of(all, [&](const auto& name) { return serving_.contains(name); });
+    };
+    return await(probe, limit);
+  }
+
+  /// Returns true if the processes of all of these nodes end within `limit` after their drain.
+  [[nodiscard]] bool await_end(const names& all, interval limit) {
+    const auto runs = [&](const std::string& name) { return run_.runs(id_of(name)); };
+    return await([&] { return std::ranges::none_of(all, runs); }, drain_ + limit);
+  }
+
+  /// Polls `holds`, for at most `limit`.
+  [[nodiscard]] bool await(const std::function<bool()>& holds, interval limit) {
+    for (const auto end = run_.now() + limit; !holds(); run_.run_for(probe_pause))
+      if (run_.now() > end)
+        return false;
+    return true;
+  }
+
+  /// Excuses the writes that are open, and takes all nodes out of service until they are probed.
+  void expect_outage() {
+    serving_.clear();
+    ++outages_;
+  }
+
+  void end_writes() { writes_ = false; }
+
+  [[nodiscard]] member_id id_of(const std::string& name) const { return nodes_.at(name).id; }
+  [[nodiscard]] names serving() const { return {serving_.begin(), serving_.end()}; }
+  [[nodiscard]] std::uint64_t acknowledged() const { return acknowledged_; }
+  /// Returns the error of a write through a node that was in service; empty if there is none.
+  [[nodiscard]] const std::string& failed_write() const { return failed_write_; }
+
+private:
+  static constexpr interval probe_pause = std::chrono::milliseconds{10};
+  static constexpr interval write_pause = std::chrono::milliseconds{250};
+
+  struct node {
+    member_id id;
+    instant begun; ///< on its own clock
+  };
+
+  void started(const std::string& name, member_id id) {
+    serving_.erase(name);
+    nodes_.insert_or_assign(name, node{id, run_.clock_of(id)});
+  }
+
+  /// Builds the status that `/readyz` reads.
+  [[nodiscard]] bool is_ready(const std::string& name) {
+    const auto [id, begun] = nodes_.at(name);
+    const auto& seats = run_.part<monitor>(id);
+    status_board board{id, begun};
+    report(seats, board);
+    report(run_.part<replica>(id), board);
+    board.update([&](status_notes& notes) {
+      notes.core = seats.view();
+      notes.obstacle = seats.status().obstacle;
+    });
+    return board.read().ready;
+  }
+
+  void write() {
+    if (!writes_)
+      return;
+    run_.schedule(random_.between(interval{0}, 2 * write_pause), [this] { write(); });
+    if (serving_.empty())
+      return;
+    const auto all = serving();
+    const auto name = random_.pick(all);
+    const auto id = id_of(name);
+    run_.submit(id, tally::bump{1}, [=, this, outages = outages_](const expected<reply>& result) {
+      if (result)
+        ++acknowledged_;
+      else if (outages == outages_ && serving_.contains(name) && id_of(name) == id)
+        failed_write_ = "a write through " + name + " fails with "
+                        + std::string{to_string(result.error().code)};
+    });
+  }
+
+  typed_cluster<tally>& run_;
+  random_stream random_;
+  interval drain_;
+  std::map<std::string, node> nodes_;
+  std::set<std::string> serving_;
+  std::uint64_t acknowledged_ = 0;
+  std::uint64_t outages_ = 0;
+  std::string failed_write_;
+  bool writes_ = true;
+};
+
+} // namespace understudy::testing::detail
