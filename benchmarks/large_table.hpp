@@ -47,7 +47,7 @@ template <class Work> [[nodiscard]] seconds time_of(const Work& work) {
 
 /// Returns the options for nodes that share the processors of one host.
 [[nodiscard]] inline std::vector<std::string> crowded_node_flags() {
-  return {"--no-polling", "--leave-on-stop", "--drain", "0.2"};
+  return {"--no-polling", "--drain", "0.2"};
 }
 
 /// Each public function measures one row of `large_data_bench`.

@@ -197,11 +197,12 @@ private:
   }
 
   void settle() const {
-    await("the nodes do not come to rest", [this] {
+    const auto runs = [](const nlohmann::json& member) { return !member.value("stopping", false); };
+    await("the nodes do not come to rest", [&] {
       return std::ranges::all_of(nodes_, [&](const running_node& n) {
         const auto seen = status_of(n);
         return seen.is_object() && seen["ready"] == true && seen["changing"] == false
-               && seen["members"].size() == nodes_.size()
+               && std::cmp_equal(std::ranges::count_if(seen["members"], runs), nodes_.size())
                && seen["voters"].size() == std::min(seats, nodes_.size());
       });
     });

@@ -41,7 +41,8 @@ private:
 };
 
 /// Returns a caller that writes 256 bytes under its own key. It tries the ports in turn until a
-/// node acknowledges the write, and fails after 30 s.
+/// node acknowledges the write, and fails after 30 s. An attempt gets 250 ms, because etcd reports
+/// a write that a handover has dropped only after 7 s.
 [[nodiscard]] inline one_write through(const open_doors& doors, const served_store& store,
                                        std::size_t caller) {
   struct line {
@@ -55,7 +56,8 @@ private:
     for (;; ++turn) {
       if (const auto port = doors.at(turn); port != open->port || !open->to) {
         open->port = port;
-        open->to = std::make_unique<httplib::Client>(connection_to(port));
+        open->to = std::make_unique<httplib::Client>(
+            connection_to(port, std::chrono::milliseconds{250}));
       }
       if (store.put(*open->to, key, value))
         return true;

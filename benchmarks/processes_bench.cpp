@@ -48,10 +48,10 @@
 //              callers each write every 4 ms. An old node leaves (SIGTERM) or is killed once the
 //              new node has entered. `leave` and `kill` use the library's client, which starts with
 //              five nodes and discovers the rest. `leave_http` and `kill_http` use HTTP, and try
-//              the next node after a failed write. `etcd_leave` and `etcd_kill` use HTTP with three
-//              etcd members. A learner is added and promoted, then the old member is ended and
-//              removed. `gap_ms` is the longest time between two acknowledged writes, as the median
-//              of the rounds. `wait_max_ms` is the highest latency. `failed` should be 0.
+//              the next node after a failure or 250 ms. `etcd_leave` and `etcd_kill` do so with
+//              three etcd members. A learner is added and promoted, then the old member is ended
+//              and removed. `gap_ms` is the longest time between two acknowledged writes, as the
+//              median of the rounds. `wait_max_ms` is the highest latency. `failed` should be 0.
 //
 //   listeners  500 writes a second at three voters, alternately with and without listeners.
 //              `cpu_us` and `sent` (bytes) are the leader's cost per write with listeners.

@@ -97,6 +97,9 @@ public:
 
   [[nodiscard]] bool is_durable() const { return !options_.directory.empty(); }
 
+  /// Makes the nodes that start from now on keep their data below `directory`.
+  void use_directory(std::filesystem::path directory) { options_.directory = std::move(directory); }
+
   /// Adds clients for a node, and sends the new list of nodes to all clients.
   understudy::expected<void> add_clients(std::size_t beside) {
     auto& host = players_[beside];
@@ -169,22 +172,25 @@ public:
     understudy::testing::freeze(who.node);
   }
 
-  /// Makes a node leave. The result is ready when the node has left.
-  [[nodiscard]] std::future<understudy::expected<understudy::leave_result>> leave(player& who) {
-    auto result = who.node.leave();
+  /// Makes a node leave, or stops it as a signal stops a service. The result is ready at its end.
+  [[nodiscard]] std::future<understudy::expected<understudy::leave_result>> end(player& who,
+                                                                                bool leaves) {
+    auto result = leaves ? who.node.leave() : who.node.step_aside();
     who.alive = false;
     tell_clients();
     return result;
   }
 
-  /// Returns true if the leader's plan is settled, the roster has only running nodes, all nodes
+  /// Returns true if the leader's plan is settled, the roster has no lost node, all nodes
   /// follow the leader, and no log lags behind.
   [[nodiscard]] bool is_stable() {
     const auto* leads = leader();
     if (!leads)
       return false;
     const auto status = leads->node.status();
-    if (!status.plan_settled || status.members.size() != alive())
+    const auto running
+        = std::ranges::count(status.members, false, &understudy::member_status::stopping);
+    if (!status.plan_settled || std::cmp_not_equal(running, alive()))
       return false;
     const auto claims = std::min<std::size_t>(alive(), options_.rules.max_voters);
     const auto seats = claims - (claims % 2 == 0 ? 1 : 0);
@@ -224,7 +230,7 @@ public:
         result.voters.push_back(m.name);
       else if (m.role == role::temporary_listener)
         result.temporary_listeners.push_back(m.name);
-      else
+      else if (!m.stopping)
         result.listeners.push_back(m.name);
     }
     return result;

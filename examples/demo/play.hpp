@@ -9,6 +9,7 @@
 #include "demo_cluster.hpp"
 #include "load.hpp"
 #include "report.hpp"
+#include "scratch_directory.hpp"
 #include "screen.hpp"
 #include "verdict.hpp"
 
@@ -33,6 +34,7 @@ using namespace std::chrono_literals;
 
 /// Time that a caller waits at most on an idle host, in addition to stalls of the host.
 constexpr auto graceful_pause_max = 100ms;
+constexpr auto durable_pause_max = 1s; ///< other programs share the disk
 constexpr auto crash_pause_max = 1s;
 constexpr auto loss_pause_max = 5s; ///< all nodes load their data again
 
@@ -118,6 +120,11 @@ public:
     elect_listener();
     if (cluster_.is_durable())
       lose_all();
+    if (!cluster_.is_durable()) {
+      screen_.say("the next nodes keep their data in a temporary directory");
+      cluster_.use_directory(scratch_.path());
+      replace_everybody();
+    }
     replace_everybody();
     finish();
     return std::move(report_);
@@ -186,7 +193,7 @@ private:
         skip(step, "no other node can take over");
         continue;
       }
-      see_off(who->name);
+      see_off(who->name, true);
       enter();
       end(step, graceful_pause_max);
     }
@@ -272,7 +279,7 @@ private:
     end(step, crash_pause_max);
   }
 
-  /// Replaces all nodes as a rolling update does: a new node enters, then an old node leaves.
+  /// Replaces all nodes as a scheduler does: a new node enters, then an old node is stopped.
   void replace_everybody() {
     std::vector<std::string> names;
     for (auto p = cluster_.players().rbegin(); p != cluster_.players().rend(); ++p)
@@ -281,9 +288,9 @@ private:
     for (const auto& name : names) {
       auto step = begin("replace " + name, {"S3", "S4", "S8", "S10"});
       enter();
-      see_off(name);
-      heal(name + " has left");
-      end(step, graceful_pause_max);
+      see_off(name, false);
+      heal(name + " has stopped");
+      end(step, durable_pause_max);
     }
   }
 
@@ -347,15 +354,16 @@ private:
     await("a stable cluster after " + event, heal_limit, [this] { return cluster_.is_stable(); });
   }
 
-  void see_off(const std::string& name) {
-    auto leaving = cluster_.leave(*cluster_.named(name));
-    if (!await(name + " to leave", 15s,
+  void see_off(const std::string& name, bool leaves) {
+    auto leaving = cluster_.end(*cluster_.named(name), leaves);
+    if (!await(name + " to stop", 15s,
                [&] { return leaving.wait_for(0s) == std::future_status::ready; }))
       return;
     const auto how = leaving.get();
     if (!how)
-      report_.complaints.push_back(name + " did not leave: " + how.error().detail);
-    else if (how->how != understudy::leave_outcome::left)
+      report_.complaints.push_back(name + " did not stop: " + how.error().detail);
+    else if (leaves ? how->how != understudy::leave_outcome::left
+                    : how->how == understudy::leave_outcome::timed_out)
       report_.remarks.push_back(name + " stopped before it had left: " + how->detail);
   }
 
@@ -444,6 +452,7 @@ private:
   screen screen_;
   stall_meter stalls_;
   std::shared_ptr<load_control> control_;
+  scratch_directory scratch_;
   demo_cluster cluster_;
   caf::actor_system& system_;
   demo_report report_;

@@ -75,6 +75,8 @@ public:
   void leave(std::uint64_t id, interval limit = {}) { ask(id, leave_cluster{limit}); }
   void shut_down(std::uint64_t id, interval limit = {}) { ask(id, leave_cluster{limit, true}); }
 
+  void step_aside(std::uint64_t id) { ask(id, leave_cluster{{}, true, true}); }
+
   /// Returns the outcome of the leave of `id`, or nothing if it has not ended.
   [[nodiscard]] std::optional<leave_outcome> end_of(std::uint64_t id) {
     const auto& ends = node(id).ends;
@@ -102,6 +104,24 @@ public:
 
 private:
   std::uint64_t orders_ = 0;
+};
+
+/// Durable nodes with the names a, b and so on, which stop as a service does.
+class durable_drill : public drill {
+public:
+  explicit durable_drill(std::uint64_t n, std::uint32_t protocol = protocol_newest,
+                         stop_kind at_stop = stop_kind::step_aside) {
+    for (std::uint64_t id = 1; id <= n; ++id) {
+      auto o = named(id, std::string(1, static_cast<char>('a' + id - 1)));
+      o.self.durable = true;
+      o.self.protocol_version = protocol;
+      o.at_stop = at_stop;
+      start(o);
+      run(1s);
+    }
+  }
+
+  [[nodiscard]] bool is_marked(std::uint64_t id) { return find(content(), {id})->stopping; }
 };
 
 } // namespace membership_test

@@ -392,4 +392,53 @@ TEST_CASE("fewer seats keep the spread, whichever voter leads") {
   CHECK(bare(plan(all_ready(test_support::zoned("AABBC"), {1}))) == to({1, 3, 5}));
 }
 
+namespace {
+
+/// Returns the plan once the `stopping` members have drained, while the `silent` ones do not reply.
+plan_result in_a_stop(configuration now, std::initializer_list<std::uint64_t> stopping,
+                      std::initializer_list<std::uint64_t> silent = {}) {
+  for (const auto id : stopping)
+    at(now, id).stopping = true;
+  auto in = all_ready(now);
+  in.decides_stops = true;
+  for (const auto id : silent)
+    of(in, id) = {.id = {id}, .passed_over = true};
+  return bare(plan(in));
+}
+
+} // namespace
+
+TEST_CASE("a voter that stops gives its seat to a listener, or leaves min_voters behind") {
+  CHECK(in_a_stop(group(4, {1, 2, 3}), {2}) == to({1, 3, 4}));
+  CHECK(in_a_stop(group(2, {1}), {1}) == to({2}));
+  CHECK(in_a_stop(group(5, {1, 2, 3, 4, 5}), {2}) == to({1, 3, 4, 5}));
+  CHECK(in_a_stop(group(3, {1, 2, 3}), {2}) == idle(plan_reason::keeps_floor));
+}
+
+TEST_CASE("voters that stop together leave a running majority, even if its size is even") {
+  CHECK(in_a_stop(group(4, {1, 2, 3}), {2, 3}) == to({1, 2, 4}));
+  CHECK(in_a_stop(group(5, {1, 2, 3, 4, 5}), {3, 4, 5}) == to({1, 2, 3}));
+}
+
+TEST_CASE("a stop of all nodes keeps all voters") {
+  CHECK(in_a_stop(group(6, {1, 2, 3, 4, 5}), {1, 2, 3, 4, 5, 6}) == idle(plan_reason::keeps_floor));
+}
+
+TEST_CASE("a stop unseats silent voters down to the floor") {
+  CHECK(in_a_stop(group(5, {1, 2, 3, 4, 5}), {2}, {4, 5}) == to({1, 2, 3}));
+  CHECK(in_a_stop(group(4, {1, 2, 3}), {2}, {3}) == to({1, 2, 4}));
+}
+
+TEST_CASE("a voter keeps its seat while it drains") {
+  auto now = group(4, {1, 2, 3});
+  at(now, 2).stopping = true;
+  CHECK(bare(plan(all_ready(now))) == idle(plan_reason::under_way));
+}
+
+TEST_CASE("a voter that has stopped does not keep another voter from leaving") {
+  auto now = group(3, {1, 2, 3});
+  at(now, 3).status = standing::leaving;
+  CHECK(in_a_stop(now, {2}, {2}) == to({1}));
+}
+
 } // namespace plan_test

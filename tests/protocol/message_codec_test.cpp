@@ -324,4 +324,11 @@ TEST_CASE("temporary pins and relayed entries of version 7 keep their bytes") {
   CHECK(std::get<enter_request>(there_and_back(asked).what).newcomer == who);
 }
 
+TEST_CASE("the messages and the mark of version 8 keep their bytes") {
+  const auto all = protocol_samples::of_version_8();
+  check_golden("version_8.txt", all);
+  const auto& marked = *all.back().as<enter_reply>();
+  CHECK(*there_and_back(marked).roster.content == *marked.roster.content);
+}
+
 } // namespace message_codec_test

@@ -249,4 +249,28 @@ TEST_CASE("a node is unready while it trails, and while it waits for the seat of
   }
 }
 
+TEST_CASE("a node is unready from the announcement of its stop until its mark is gone") {
+  status_board board{{2}};
+  write(board, view_of(four()));
+  board.update([](status_notes& notes) { notes.announced_stop = true; });
+  CHECK(readiness_of(board.read()) == readiness::stopping);
+
+  auto in = *four();
+  in.members[1].stopping = true;
+  status_board returned{{2}};
+  write(returned, view_of(std::make_shared<const configuration>(in)));
+  CHECK_FALSE(returned.read().ready);
+  CHECK(returned.read().members[1].stopping);
+}
+
+TEST_CASE("a restarted node without a leader names the voters that it waits for") {
+  status_board board{{4}};
+  write(board, {.newest = {{4}, four()}});
+  CHECK(why_not_ready(board.read())
+        == "this node knows no leader, and waits for a majority of the voters a, b, c");
+  CHECK(problem_of(board.read()).ends_with("voters a, b, c"));
+  write(board, view_of(four()));
+  CHECK(board.read().awaited_voters.empty());
+}
+
 } // namespace status_test

@@ -45,7 +45,7 @@ struct versions_in_use {
 /// The settings that all nodes share. They are set at founding, and change only through the log.
 struct settings {
   std::uint32_t max_voters = 5;              ///< T, the maximum number of voters
-  std::uint32_t min_voters = 3;              ///< evictions do not take the group below this
+  std::uint32_t min_voters = 3;              ///< stops and evictions keep this many voters
   std::int64_t evict_after_ms = 10'000;      ///< silence before a member counts as gone
   std::uint32_t sessions_max = 100'000;      ///< open sessions in the whole cluster
   std::int64_t session_expiry_ms = 600'000;  ///< idle log time after which a session ends
@@ -71,8 +71,8 @@ struct settings {
   static constexpr void for_each_row(auto row) {
     // format, name, field, help, minimum, maximum
     row(0, "max_voters", &settings::max_voters, "maximum number of voters", 1, voters_limit);
-    row(0, "min_voters", &settings::min_voters, "automatic evictions keep this many voters", 1,
-        "max_voters");
+    row(0, "min_voters", &settings::min_voters,
+        "stops and automatic evictions keep this many voters", 1, "max_voters");
     row(0, "evict_after_ms", &settings::evict_after_ms,
         "time after which a silent member is evicted");
     row(0, "sessions_max", &settings::sessions_max,

@@ -244,6 +244,17 @@ inline std::vector<peer_message> messages_of_version_6() {
           relayed_requests{.forwarded = true, .batch = {{{11}, open_session{}, interval{12}}}}};
 }
 
+/// Returns samples of the messages that version 8 has added, and of the mark of a stop.
+inline std::vector<peer_message> of_version_8() {
+  const configuration marked{.cluster = {1},
+                             .members = {{.id = {2}, .pinned = true, .stopping = true}},
+                             .voters = {{2}},
+                             .protocol_version = 8};
+  return {stop_report{stop_kind::step_aside, stop_step::announced, {3}}, stop_decided{{4}},
+          silence_report{{{{5}, interval{6}}}},
+          enter_reply{.roster = {{7}, std::make_shared<const configuration>(marked)}}};
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
@@ -255,6 +266,8 @@ inline std::vector<peer_message> all() {
   for (auto& more : messages_of_version_6())
     some.push_back(std::move(more));
   for (auto& more : of_version_5())
+    some.push_back(std::move(more));
+  for (auto& more : of_version_8())
     some.push_back(std::move(more));
   return some;
 }

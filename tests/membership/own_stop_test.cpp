@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/membership/leaving/own_stop.hpp>
+
+#include <doctest/doctest.h>
+
+#include "drill.hpp"
+
+namespace own_stop_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+using membership_test::drill;
+using membership_test::durable_drill;
+using membership_test::ids;
+
+TEST_CASE("a voter has its seat during its drain, and then gives it to the listener") {
+  durable_drill b{4};
+  b.ask(1, stop_announced{});
+  b.run(5s);
+  CHECK(b.is_marked(1));
+  CHECK(b.leader() != member_id{1});
+  CHECK(b.voters() == ids({1, 2, 3}));
+  b.step_aside(1);
+  b.run(100ms);
+  CHECK(b.voters() == ids({2, 3, 4}));
+  REQUIRE(b.end_of(1) == leave_outcome::kept_seat);
+  CHECK(b.node(1).ends.back().gave_up_seat);
+  CHECK(b.node(1).ends.back().warning.empty());
+}
+
+TEST_CASE("a stop does not wait for a silent listener") {
+  durable_drill b{5};
+  b.stop(4);
+  b.step_aside(2);
+  b.run(2s);
+  CHECK(b.voters() == ids({1, 3, 5}));
+  CHECK(b.end_of(2) == leave_outcome::kept_seat);
+}
+
+TEST_CASE("the stop that ends the majority warns, and names the voters") {
+  durable_drill b{3};
+  b.step_aside(2);
+  b.run(1s);
+  REQUIRE(b.end_of(2) == leave_outcome::kept_seat);
+  CHECK_FALSE(b.node(2).ends.back().gave_up_seat);
+  CHECK(b.node(2).ends.back().warning.empty());
+  b.step_aside(3);
+  b.run(1s);
+  REQUIRE(b.end_of(3) == leave_outcome::kept_seat);
+  CHECK(b.node(3).ends.back().warning.starts_with(
+      "the other members take no writes until a majority of the voters a, b, c runs again"));
+}
+
+TEST_CASE("before protocol version 8, a voter keeps its seat and warns") {
+  durable_drill b{4, 7};
+  b.step_aside(2);
+  REQUIRE(b.end_of(2) == leave_outcome::kept_seat);
+  CHECK(b.node(2).ends.back().warning.ends_with("run use-protocol 8"));
+  b.run(1s);
+  CHECK_FALSE(b.is_marked(2));
+  CHECK(b.voters() == ids({1, 2, 3}));
+}
+
+TEST_CASE("a node without a directory leaves when it steps aside") {
+  drill b{3};
+  b.step_aside(3);
+  b.run(1s);
+  CHECK(b.end_of(3) == leave_outcome::left);
+  CHECK(b.voters() == ids({1, 2}));
+}
+
+} // namespace own_stop_test
