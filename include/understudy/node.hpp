@@ -184,8 +184,8 @@ public:
     this->body().before_leave(who.actor(), limit);
   }
 
-  /// Announces a `step_aside`, for a node that first drains its callers. The node still serves, but
-  /// is no longer ready, and receives no seat from other nodes that stop.
+  /// Announces a `step_aside`, for a node that first drains its callers. The node still takes
+  /// calls, but `status().serves()` is false. It receives no seat from other nodes that stop.
   void announce_stop() const { this->body().announce_stop(); }
 
   [[nodiscard]] node_status status() const { return this->body().status(); }

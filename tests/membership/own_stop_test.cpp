@@ -24,7 +24,7 @@ TEST_CASE("a voter has its seat during its drain, and then gives it to the liste
   b.run(100ms);
   CHECK(b.voters() == ids({2, 3, 4}));
   REQUIRE(b.end_of(1) == leave_outcome::kept_seat);
-  CHECK(b.node(1).ends.back().gave_up_seat);
+  CHECK(b.node(1).ends.back().without_seat);
   CHECK(b.node(1).ends.back().warning.empty());
 }
 
@@ -37,12 +37,27 @@ TEST_CASE("a stop does not wait for a silent listener") {
   CHECK(b.end_of(2) == leave_outcome::kept_seat);
 }
 
+TEST_CASE("a stop waits for a lagging listener only while no other listener is ready") {
+  durable_drill b{5};
+  b.lagging = {{4}};
+  b.step_aside(2);
+  b.run(4s);
+  CHECK(b.voters() == ids({1, 3, 5}));
+  b.step_aside(3);
+  b.run(6s);
+  CHECK_FALSE(b.end_of(3));
+  b.lagging = {};
+  b.show_all();
+  b.run(1s);
+  CHECK(b.voters() == ids({1, 4, 5}));
+}
+
 TEST_CASE("the stop that ends the majority warns, and names the voters") {
   durable_drill b{3};
   b.step_aside(2);
   b.run(1s);
   REQUIRE(b.end_of(2) == leave_outcome::kept_seat);
-  CHECK_FALSE(b.node(2).ends.back().gave_up_seat);
+  CHECK_FALSE(b.node(2).ends.back().without_seat);
   CHECK(b.node(2).ends.back().warning.empty());
   b.step_aside(3);
   b.run(1s);

@@ -429,6 +429,23 @@ TEST_CASE("a stop unseats silent voters down to the floor") {
   CHECK(in_a_stop(group(4, {1, 2, 3}), {2}, {3}) == to({1, 2, 4}));
 }
 
+TEST_CASE("crashed voters do not keep a listener from the seat of a voter that stops") {
+  CHECK(in_a_stop(group(6, {1, 2, 3, 4, 5}), {2, 3}, {4, 5}) == to({1, 2, 3}));
+  CHECK(in_a_stop(group(6, {1, 2, 3}), {2, 3}, {4, 5}) == to({1, 2, 6}));
+}
+
+TEST_CASE("of two voters that stop, the durable one keeps a seat") {
+  auto now = group(4, {1, 2, 3});
+  at(now, 3).durable = true;
+  CHECK(in_a_stop(now, {2, 3}) == to({1, 3, 4}));
+}
+
+TEST_CASE("a pin does not leave a group that depends on a voter that stops") {
+  auto now = group(3, {1, 2, 3});
+  at(now, 3).pinned = true;
+  CHECK(in_a_stop(now, {2}) == to({1}));
+}
+
 TEST_CASE("a voter keeps its seat while it drains") {
   auto now = group(4, {1, 2, 3});
   at(now, 2).stopping = true;

@@ -249,11 +249,12 @@ TEST_CASE("a node is unready while it trails, and while it waits for the seat of
   }
 }
 
-TEST_CASE("a node is unready from the announcement of its stop until its mark is gone") {
+TEST_CASE("a node is out of service from the announcement of its stop until its mark is gone") {
   status_board board{{2}};
   write(board, view_of(four()));
   board.update([](status_notes& notes) { notes.announced_stop = true; });
-  CHECK(readiness_of(board.read()) == readiness::stopping);
+  CHECK(board.read().ready); // its application continues during the drain
+  CHECK_FALSE(board.read().serves());
 
   auto in = *four();
   in.members[1].stopping = true;
@@ -265,7 +266,7 @@ TEST_CASE("a node is unready from the announcement of its stop until its mark is
 
 TEST_CASE("a restarted node without a leader names the voters that it waits for") {
   status_board board{{4}};
-  write(board, {.newest = {{4}, four()}});
+  write(board, {.newest = {{4}, four()}}, 10);
   CHECK(why_not_ready(board.read())
         == "this node knows no leader, and waits for a majority of the voters a, b, c");
   CHECK(problem_of(board.read()).ends_with("voters a, b, c"));

@@ -99,7 +99,7 @@ private:
     const auto* ended = notice.as<leave_ended>();
     if (!ended)
       return false;
-    left_ = leave_result{ended->how, ended->detail, ended->gave_up_seat, ended->warning};
+    left_ = leave_result{ended->how, ended->detail, ended->without_seat, ended->warning};
     return false; // the log writer retires the store
   }
 

@@ -11,7 +11,7 @@ namespace understudy {
 struct leave_result {
   leave_outcome how = leave_outcome::left;
   std::string detail = {};   ///< the unfinished step, if leaving timed out
-  bool gave_up_seat = false; ///< with `kept_seat`: the node stays a member, but no longer votes
+  bool without_seat = false; ///< with `kept_seat`: the node has stepped aside, and has no vote
   /// The harm that the stop may do to the other members, and the remedy; empty: none is known.
   std::string warning = {};
 };

@@ -527,7 +527,7 @@ struct leave_cluster {
 struct leave_ended {
   leave_outcome how = leave_outcome::left;
   std::string detail = {};
-  bool gave_up_seat = false; ///< as in `leave_result`
+  bool without_seat = false; ///< as in `leave_result`
   std::string warning = {};  ///< as in `leave_result`
 };
 

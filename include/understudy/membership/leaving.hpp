@@ -162,11 +162,11 @@ private:
     step_ = leave_step::ended;
     end_.how = how;
     end_.detail = std::move(detail);
-    end_.gave_up_seat = stop_.gave_up_seat(s);
+    end_.without_seat = stop_.is_without_seat(s);
     auto text = how == leave_outcome::left          ? std::string{"left"}
                 : how == leave_outcome::last_member ? std::string{"last member"}
                 : how == leave_outcome::timed_out   ? std::string{"timed out"}
-                : end_.gave_up_seat                 ? std::string{"gave up its seat"}
+                : end_.without_seat                 ? std::string{"stays a member without a seat"}
                                                     : std::string{"keeps its seat"};
     for (const auto& more : {end_.detail, end_.warning})
       if (!more.empty())

@@ -134,14 +134,16 @@ private:
     if (!stopping_.empty())
       unseat_silent(candidates);
     const auto floor = stopping_.empty() ? voter_floor(now_) : floor_in_a_stop();
-    std::ranges::stable_sort(candidates, {},
-                             [&](member_id id) { return !outlook_of(id).in_contact; });
+    std::ranges::stable_sort(candidates, {}, [&](member_id id) { // a node without a log leaves next
+      return std::pair{!outlook_of(id).in_contact,
+                       is_among(stopping_, id) && !find(now_, id)->durable};
+    });
     const auto without = next_.size();
     for (auto id : candidates) {
       if (next_.size() >= floor)
         break;
       next_.push_back(id);
-      if (!majority_in_contact(next_))
+      if (!majority_in_contact(next_) || strands_the_rest())
         next_.pop_back();
     }
     // Drops an even voter that is out of contact: four voters survive one loss, like three.
@@ -160,13 +162,26 @@ private:
     candidates.insert(candidates.begin(), silent.begin(), silent.end());
   }
 
-  /// Returns the number of voters that a stop leaves. If the running voters are too few even for
+  /// Returns the number of voters that a stop leaves. If the running members are too few even for
   /// the floor, a smaller group would only have fewer copies of the data.
   [[nodiscard]] std::size_t floor_in_a_stop() const {
-    const auto running
-        = std::ranges::count_if(next_, [&](auto id) { return !is_among(vacant_, id); });
+    const auto running = std::ranges::count_if(now_.members, [&](const member& m) {
+      return in_line(m)
+             && (is_among(sitting_, m.id) ? is_among(next_, m.id) : !outlook_of(m.id).passed_over);
+    });
     const auto floor = std::min(voter_floor(now_), now_.voters.size());
     return 2 * static_cast<std::size_t>(running) > floor ? floor : now_.voters.size();
+  }
+
+  /// Returns true if an operator takes a voter out of a group that would then depend on voters that
+  /// stop.
+  [[nodiscard]] bool strands_the_rest() const {
+    const auto is_taken_out
+        = [&](auto id) { return find(now_, id)->pinned && !is_among(next_, id); };
+    const auto continues
+        = [&](auto id) { return outlook_of(id).in_contact && !is_among(stopping_, id); };
+    return std::ranges::any_of(vacant_, is_taken_out)
+           && 2 * std::ranges::count_if(next_, continues) <= std::ssize(next_);
   }
 
   /// Removes voters above the limit. Also sorts the voters in join order.

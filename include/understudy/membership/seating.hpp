@@ -98,6 +98,7 @@ public:
             bool stop_is_due = false) {
     since_ = since_.value_or(s.now);
     has_decided_stops_ = false;
+    patience_ = stop_is_due ? options_->catch_up_limit / 4 : options_->catch_up_limit;
     find_absent(s);
     refresh_claims(s);
     track(substitutes, times_a_member(s) || must_stay, s.out);
@@ -148,10 +149,14 @@ private:
     bool noted = false; ///< the journal shows that it was passed over
   };
 
-  [[nodiscard]] bool passed_over(member_id id, instant now) const {
+  /// Returns true if `id` is absent, or has not caught up for `limit`.
+  [[nodiscard]] bool has_missed(interval limit, member_id id, instant now) const {
     const auto found = std::ranges::find(claims_, id, &claimant::id);
-    return (found != claims_.end() && now - found->since >= options_->catch_up_limit)
-           || detail::is_among(absent_, id);
+    return (found != claims_.end() && now - found->since >= limit) || detail::is_among(absent_, id);
+  }
+
+  [[nodiscard]] bool passed_over(member_id id, instant now) const {
+    return has_missed(patience_, id, now);
   }
 
   /// Updates `absent_`. A voter that stops cannot wait until a silent listener has missed
@@ -186,9 +191,11 @@ private:
     return false;
   }
 
-  /// Returns true if a plan with this reason expects no further change.
+  /// Returns true if a plan with this reason expects no further change. A claimant that was passed
+  /// over early may still take the seat.
   [[nodiscard]] bool is_final(plan_reason reason, const monitor_context& s) const {
-    const auto passed = [&](member_id id) { return passed_over(id, s.now); };
+    const auto passed
+        = [&](member_id id) { return has_missed(options_->catch_up_limit, id, s.now); };
     return reason == plan_reason::awaits_claimants ? claimants(s.roster(), passed).empty()
                                                    : is_at_rest(reason);
   }
@@ -253,7 +260,7 @@ private:
         asked(id, s.view);
     for (const auto& c : claims_)
       if (!passed(c.id))
-        s.out.wake(c.since + options_->catch_up_limit);
+        s.out.wake(c.since + patience_);
   }
 
   /// Returns true if a member is marked, silent or claims a seat, until all time limits of this
@@ -332,8 +339,9 @@ private:
   std::vector<member_id> invited_ = {}; ///< these do not ask, because no seat is open
   std::vector<member_id> absent_ = {};  ///< the silent listeners, while a voter stops
   std::vector<claimant> claims_ = {};
-  std::optional<track_members> tracked_ = {}; ///< the last lists sent to the core
-  std::optional<instant> since_ = {};         ///< start of this leadership
+  interval patience_ = options_->catch_up_limit; ///< for a claimant; shorter while a stop waits
+  std::optional<track_members> tracked_ = {};    ///< the last lists sent to the core
+  std::optional<instant> since_ = {};            ///< start of this leadership
   change_slot slot_ = {};
   std::optional<plan_result> last_ = {};
   bool has_decided_stops_ = false;

@@ -35,9 +35,7 @@ public:
   service_process(service_options options, const understudy::detail::application& what)
       : options_{std::move(options)}, application_{what} {
     options_.node.rejoin = options_.rejoin;
-    options_.node.monitor.at_stop = options_.leave_limit <= interval{0} ? stop_kind::shut_down
-                                    : options_.leave_on_stop            ? stop_kind::leave
-                                                                        : stop_kind::step_aside;
+    options_.node.monitor.at_stop = stop_at_signal();
     options_.admin.is_ready = [this, also = options_.admin.is_ready] {
       return (!application_.start || runner_.has_started()) && (!also || also());
     };
@@ -283,6 +281,14 @@ private:
            && options_.leave_limit > interval{0};
   }
 
+  /// Only a node without any store leaves by stepping aside.
+  [[nodiscard]] stop_kind stop_at_signal() const {
+    if (options_.leave_limit <= interval{0})
+      return stop_kind::shut_down;
+    const bool is_durable = !options_.node.directory.empty() || options_.node.store;
+    return is_durable && leaves_at_signal() ? stop_kind::leave : stop_kind::step_aside;
+  }
+
   [[nodiscard]] stop_kind way_to_stop() const {
     return main_.must_leave ? stop_kind::leave : options_.node.monitor.at_stop;
   }
@@ -329,8 +335,8 @@ private:
         return refuse(exit_code::undone, "not_left", why);
       // Callers without a response treat their outcome as unknown. The data is safe.
       main_.log.warn("calls_unanswered", why.detail);
-    } else if (how->gave_up_seat) {
-      main_.log.line(level::info, "gave_up_seat");
+    } else if (how->without_seat) {
+      main_.log.line(level::info, "without_seat");
     } else if (how->how == leave_outcome::kept_seat || how->how == leave_outcome::last_member) {
       main_.log.line(leaves ? level::warning : level::info, "kept_seat",
                      {{"detail", leaves && how->detail.empty()

@@ -30,7 +30,7 @@ enum class readiness : std::uint8_t {
     return readiness::ready;
   if (now.trouble.code != errc::none)
     return readiness::failed;
-  if (now.stopped || now.leaving != leave_step{} || now.draining)
+  if (now.stopped || now.leaving != leave_step{})
     return readiness::stopping;
   // A newcomer can reach a leader only with the roster from its snapshot.
   if (now.catch_up.loading > 0 || (!now.cluster && now.catch_up.is_active()))

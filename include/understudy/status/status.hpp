@@ -203,7 +203,7 @@ struct cluster_survey {
            + std::to_string(now.received * 100 / now.incoming) + " %)";
   if (now.loading > 0)
     return "loading a snapshot of " + mb(now.loading) + " MB";
-  if (s.ready || s.lag == 0 || s.leaving != leave_step{} || s.draining)
+  if (s.ready || s.lag == 0 || s.leaving != leave_step{})
     return {};
   return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
 }

@@ -229,10 +229,10 @@ inline void add_roster(node_status& s, const status_notes& notes) {
     s.obstacle = notes.obstacle;
   add_roster(s, notes);
   const auto* own = find(roster, self);
-  s.ready = !s.trails && !s.predecessor && own && own->status == standing::present && !own->stopping
-            && !notes.announced_stop && s.leader && !s.cut_off && s.applied >= own->entered
-            && has_caught_up(notes) && s.obstacle.code != errc::removed && s.leaving == leave_step{}
-            && !s.stopped && s.trouble.code == errc::none;
+  s.ready = !s.trails && !s.predecessor && own && own->status == standing::present
+            && (!own->stopping || notes.announced_stop) && s.leader && !s.cut_off
+            && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
+            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none;
   return s;
 }
 

@@ -60,15 +60,14 @@ public:
     if (!is_due_)
       s.out.wake(due_at);
     const auto& known = s.view.committed;
-    had_seat_ = had_seat_ || has_vote(*known.content, s.self);
     if (decided_ && known.index >= *decided_)
       return true;
     return s.own_entry()->stopping && known.index == s.view.newest.index
            && !has_vote(*known.content, s.self);
   }
 
-  [[nodiscard]] bool gave_up_seat(const monitor_context& s) const {
-    return had_seat_ && !has_vote(s.roster(), s.self);
+  [[nodiscard]] bool is_without_seat(const monitor_context& s) const {
+    return wants_mark(s) && !has_vote(s.roster(), s.self);
   }
 
   /// Returns the report for the leader; none if it has no news. The roster must list this node.
@@ -95,6 +94,7 @@ public:
     if (!find(in, s.self) || std::ranges::none_of(in.members, continues))
       return {};
     std::string text;
+    const auto is_durable = [&](member_id id) { return find(in, id)->durable; };
     const auto running
         = std::ranges::count_if(in.voters, [&](member_id id) { return continues(*find(in, id)); });
     if (has_vote(in, s.self) && 2 * running <= std::ssize(in.voters))
@@ -102,6 +102,11 @@ public:
              + names_among(in.members, in.voters)
              + " runs again. Keep this node's directory. To shrink a cluster, use leave, or first "
                "lower min_voters";
+    else if (is_without_seat(s) && options_->self.durable
+             && std::ranges::none_of(in.voters, is_durable))
+      text
+          = "no voter has a directory any more, so their stop would lose the data. Start the nodes "
+            "without a directory as listeners";
     if (announced_ && in.protocol_version < stop_marks_since)
       text += std::string{text.empty() ? "" : "; "} + "the cluster uses protocol version "
               + std::to_string(in.protocol_version)
@@ -120,7 +125,6 @@ private:
   std::optional<instant> announced_ = {};
   std::optional<log_index> decided_ = {}; ///< the configuration with the leader's decision
   bool is_due_ = false;
-  bool had_seat_ = false;
 };
 
 } // namespace understudy::detail
