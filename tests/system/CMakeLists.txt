@@ -61,6 +61,8 @@ if(TARGET orders)
     orders_test "${PROJECT_SOURCE_DIR}/examples/orders/releases")
   understudy_system_test(example.orders.kills 120
     "${tests}/system/orders" $<TARGET_FILE:orders> ${nodectl})
+  understudy_system_test(example.orders.deployment 200
+    "${tests}/system/orders_deployment" $<TARGET_FILE:orders>)
 endif()
 
 # An update of a cluster that begins with table version 1.
