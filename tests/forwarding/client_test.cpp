@@ -290,6 +290,7 @@ TEST_CASE("when its nodes change, a client stays where it is if it can") {
   s.it.update_nodes({c});
   CHECK(s.it.node() == c);
   s.it.update_nodes({});
+  static_cast<void>(s.asked());
   s.call(1, query{});
   CHECK(s.out.letters.empty());
   s.it.update_nodes({a});
@@ -297,11 +298,8 @@ TEST_CASE("when its nodes change, a client stays where it is if it can") {
   CHECK(s.sent().first == a);
 }
 
-TEST_CASE(
-    "a client that has called asks its node who is in the cluster, and one that has not, not") {
+TEST_CASE("a client asks its node for the members, and then the other nodes in turn") {
   fixture s;
-  s.pass(60s);
-  CHECK(s.out.letters.empty());
   s.call(1, query{});
   auto asked = s.asked();
   REQUIRE(asked.size() == 1);
@@ -448,6 +446,16 @@ TEST_CASE("a client continues at a member that its application never named") {
   const auto asked = s.asked();
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].first == member_id{8});
+}
+
+TEST_CASE("a client that has made no call follows the members") {
+  fixture s{.nodes = {a}};
+  s.pass(0s);
+  REQUIRE(s.asked().at(0).first == a);
+  s.tell_ids(a, 5, {a, b});
+  s.lose(a);
+  s.call(1, query{});
+  CHECK(s.sent().first == b);
 }
 
 TEST_CASE("a client leaves a node that is no member any more, and takes no older news") {

@@ -12,7 +12,7 @@
 /// A node may lack the entries that a session query or a watcher needs. Then only that query tries
 /// the other members.
 ///
-/// From its first call on, the client also long-polls its node for the member list. A node that
+/// From its start on, the client also long-polls its node for the member list. A node that
 /// stays silent may be cut off, so the client then polls the next node as well. Until the first
 /// reply it polls all nodes in turn, because older releases do not support this request.
 
@@ -69,7 +69,6 @@ public:
                                          : std::min(m.deadline, now + options_.calls.deadline_max);
     const auto* written = std::get_if<command>(&c.body);
     c.own = written && !written->session;
-    has_called_ = true;
     calls_.take(std::move(c));
   }
 
@@ -296,7 +295,7 @@ private:
   }
 
   void ask_for_members(instant now, outbox& out) {
-    if (!options_.follow_members || !has_called_ || closing_ || !current_)
+    if (!options_.follow_members || closing_ || !current_)
       return;
     const bool waits = asked_for_ == current_;
     const auto due = asked_at_ + (waits ? question_patience : pause_);
@@ -360,7 +359,6 @@ private:
   interval pause_{0}; ///< time from the last poll to the next, if a new poll is needed
   instant news_since_ = {};
   int news_ = 0;                     ///< newer member lists since `news_since_`
-  bool has_called_ = false;          ///< polling begins with the first call
   bool has_heard_ = false;           ///< any node has replied
   std::set<member_id> refused_ = {}; ///< seeds of another service
   std::size_t failures_ = 0;         ///< consecutive nodes that have failed
