@@ -503,8 +503,8 @@ template <single_machine M>
                                             bytes_pool* pool = nullptr) {
   const auto apply = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(detail::apply_to(machine, what, at),
-                                  {version, detail::newest_fields<M>}, pool);
+      return wire::detail::encode_result(detail::apply_to(machine, what, at),
+                                         {version, detail::newest_fields<M>}, pool);
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }

@@ -88,7 +88,7 @@ template <class More, class Step>
     else
       all.push_back(step(i));
   }
-  return wire::encode_layered(all, versions);
+  return wire::detail::encode_result(all, versions);
 }
 
 /// Returns the line for a structure that runs in the version `used`, with the step that raises it.

@@ -600,4 +600,14 @@ TEST_CASE("a source of an older release receives one request at a time") {
   CHECK(s.ask_in(s.question()).from.index == log_index{1});
 }
 
+TEST_CASE("a snapshot that the core has requested reaches it, and the puller asks again") {
+  fixture s;
+  s.listens({a}, a);
+  s.out = {};
+  s.reply(a, {.verdict = pull_verdict::snapshot, .chunk = snapshot_chunk{.size = 7}});
+  CHECK(s.out.notices.at(0).get<pulled_chunk>().chunk.size == 7);
+  s.stored(0, 0, 0);
+  CHECK(s.out.letters.at(0).what.is<pull_request>());
+}
+
 } // namespace puller_test

@@ -59,6 +59,21 @@ struct unwritable_diary : diary {
   }
 };
 
+/// A diary that takes a level of the archive for each note.
+struct nested_diary : diary {
+  struct page {
+    std::size_t left = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      if (left > 0)
+        archive(page{left - 1});
+    }
+  };
+  template <class Archive> void serialize(Archive& archive) {
+    archive(notes);
+    archive(page{notes.size()});
+  }
+};
+
 const member founder{.id = {9}, .name = "i", .start = 4};
 
 /// The log of a member of 1 (its voter), 2 and 3. Session 2 is a client's.
@@ -298,6 +313,21 @@ TEST_CASE("a machine that cannot apply the log founds nothing") {
   REQUIRE_FALSE(made);
   CHECK(made.error().code == errc::machine_stopped);
   CHECK(made.error().detail.find("it can not stand that") != std::string::npos);
+  CHECK(made.error().detail.find("nodectl rescue --before 3") != std::string::npos);
+}
+
+TEST_CASE("a recovery raises the protocol version only for a state that needs the depth") {
+  auto newer = founder;
+  newer.protocol_version = deep_states_since;
+  old_log log;
+  const auto made = [&](const member& by) {
+    return refound(log.left, by, {55}, make_port<nested_diary>(), some_day);
+  };
+  CHECK(made(newer).value().base->members.content->protocol_version == 1);
+  for (std::uint64_t i = 1; i <= 64; ++i)
+    log.note(i, "a");
+  CHECK(made(newer).value().base->members.content->protocol_version == deep_states_since);
+  CHECK(made(founder).error().detail.ends_with("use-protocol 8"));
 }
 
 TEST_CASE("remains without a cluster cannot found a new cluster") {

@@ -3,6 +3,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/replica.hpp>
+#include <understudy/storage/snapshot_writer.hpp>
 #include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
@@ -720,26 +721,90 @@ TEST_CASE("a frozen state machine keeps running, and serializes to the same byte
   CHECK(storage::encode_image(what.write) == expected_image->image);
 }
 
-TEST_CASE("a frozen state that cannot be written down stops the machine") {
-  bench b;
-  log_book log;
-  log.restock("apple", 3);
-  b.give(log.all());
-  b.give(not_written{"shy"});
-  const auto failed = b.take<machine_failed>();
-  REQUIRE(failed.size() == 1);
-  CHECK(failed[0].why.find("shy") != std::string::npos);
-}
-
-TEST_CASE("a machine that cannot be written stops, and says so instead of a snapshot") {
+TEST_CASE("a state machine that cannot be written reports that, and continues") {
   log_book log;
   bench b{{.refuses_to_be_written = true}};
   b.give(log.all());
   b.give(take_snapshot{});
   CHECK(b.take<snapshot_taken>().empty());
-  const auto failed = b.take<machine_failed>();
-  REQUIRE(failed.size() == 1);
-  CHECK(failed[0].why.find("shy") != std::string::npos);
+  CHECK(b.take<not_written>().at(0).why == "shy");
+  log.restock("apple", 3);
+  b.give(log.all());
+  CHECK(b.take<machine_failed>().empty());
+  CHECK(b.machine().stock.at("apple") == 3);
+}
+
+namespace {
+
+/// Each link takes two levels of an archive.
+struct chain {
+  std::vector<chain> next;
+  template <class Archive> void serialize(Archive& archive) { archive(next); }
+
+  static chain of_levels(int levels) {
+    chain first;
+    for (auto* last = &first; (levels -= 2) > 0;)
+      last = &last->next.emplace_back();
+    return first;
+  }
+};
+
+struct deep_machine : chain {
+  struct copy {
+    using reply = chain;
+    template <class Archive> void serialize(Archive&) {}
+  };
+  using commands = understudy::commands<copy>;
+  [[nodiscard]] chain apply(const copy&) const { return *this; }
+};
+
+struct frozen_deep_machine : deep_machine {
+  [[nodiscard]] chain freeze() const { return *this; }
+};
+
+/// Writes and loads a snapshot. Returns the reason for a failure.
+template <class M> std::string snapshot_trouble(int levels, std::uint32_t protocol) {
+  M machine;
+  machine.next = chain::of_levels(levels).next;
+  replica writer{make_port(std::move(machine))};
+  outbox out;
+  auto first = log_book{}.all();
+  writer.on(first, {}, out);
+  take_snapshot order{
+      {{1}, std::make_shared<const configuration>(configuration{.protocol_version = protocol})}};
+  writer.on(order, {}, out);
+  if (const auto* frozen = out.notices.back().as<write_down>()) {
+    auto job = *frozen;
+    snapshot_writer{}.on(job, {}, out);
+  }
+  if (const auto* failed = out.notices.back().as<not_written>())
+    return failed->why;
+  const auto& made = out.notices.back().get<snapshot_taken>();
+  restore_snapshot image{
+      std::make_shared<const snapshot>(snapshot{made.at, made.stamp, {}, made.image, made.digest})};
+  replica reader{make_port<M>()};
+  reader.on(image, {}, out);
+  CHECK(reader.digest() == writer.digest());
+  return reader.stopped() ? reader.stopped()->why : "";
+}
+
+} // namespace
+
+TEST_CASE_TEMPLATE("a snapshot is only as deep as all members can load", M, deep_machine,
+                   frozen_deep_machine) {
+  CHECK(snapshot_trouble<M>(64, 7) == "");
+  CHECK(snapshot_trouble<M>(66, 7)
+        == "values are nested more than 64 levels deep; more levels need use-protocol 8");
+  CHECK(snapshot_trouble<M>(4'096, 8) == "");
+  CHECK(snapshot_trouble<M>(4'098, 8) == "values are nested more than 4096 levels deep");
+}
+
+TEST_CASE("a reply that is nested too deep fails only its caller") {
+  deep_machine machine{chain::of_levels(66)};
+  const auto reply = apply_command(machine, encode_command<deep_machine>(deep_machine::copy{}), {});
+  CHECK(wire::decode_layered<chain>(reply.value().view(), "reply")
+            .error()
+            .detail.ends_with("if its values are nested more than 64 levels deep"));
 }
 
 TEST_CASE("a query waits until what it needs is applied") {

@@ -55,6 +55,8 @@ public:
   /// Takes the source's reply to the open request. Drops any other reply as late, because it could
   /// overlap with the data of a newer request (C10).
   void on(member_id from, pull_reply& m, instant now, outbox& out) {
+    if (m.ask == generation{})
+      return pass_to_core(from, m, out);
     if (!stream_ || stream_->is_late(from, m)) {
       ++counters_.late;
       return;
@@ -186,6 +188,17 @@ public:
 private:
   /// Number of source timeouts for which a node waits for the source of its snapshot.
   static constexpr int transfer_timeouts = 6;
+
+  /// Takes the reply to the core's own request for a snapshot (raft/snapshot_loan.hpp). At its
+  /// source, that request has replaced the open one.
+  void pass_to_core(member_id from, pull_reply& m, outbox& out) {
+    if (stream_ && stream_->source() == from)
+      stream_.reset();
+    if (!m.chunk)
+      return;
+    ++unstored_;
+    out.tell(pulled_chunk{std::move(*m.chunk), m.term});
+  }
 
   /// Handles a timeout or a lost connection. Other sources have other snapshots, so a transfer
   /// would begin again there.

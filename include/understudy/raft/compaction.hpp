@@ -3,6 +3,9 @@
 
 /// \file
 /// Decides when to take a snapshot, and follows it until it replaces the log (§7).
+///
+/// If the state machine throws, the log stays, and the node tries again. Meanwhile it takes the
+/// snapshots of other voters (snapshot_loan.hpp). If they have none either, the log becomes full.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
@@ -30,7 +33,7 @@ public:
     return is_staged_ && (!made_->file || made_->at.index <= state.durable.acknowledged());
   }
 
-  /// Returns true if the last snapshot did not fit on the disk.
+  /// Returns true if the last snapshot has failed, for example because it did not fit on the disk.
   [[nodiscard]] bool lacks_space() const { return pause_ > interval{0}; }
 
   void consider(core_state& state, instant now, outbox& out) {
@@ -47,6 +50,8 @@ public:
       out.wake(now);
     ask(state, now, out);
     orders_.answer(state.durable, out);
+    if (!state.why_no_snapshot.empty()) [[unlikely]]
+      limit_log(state, out);
   }
 
   /// Takes a snapshot of the applied state, however little the log has grown.
@@ -62,11 +67,19 @@ public:
     made_ = std::make_shared<const snapshot>(snapshot{taken.at, taken.stamp, asked_->members,
                                                       std::move(taken.image), taken.digest,
                                                       std::move(taken.file)});
-    if (is_overtaken(state))
-      return end(state, out);
-    is_staged_ = state.options.volatile_log || made_->file;
-    if (!is_staged_)
-      out.tell(stage_snapshot{made_});
+    stage(state, out);
+  }
+
+  /// Takes the exception of the state machine, in place of its snapshot.
+  UNDERSTUDY_RARE void on(const not_written& failed, core_state& state, instant now, outbox& out) {
+    if (!asked_ || made_)
+      return;
+    state.why_no_snapshot = "the state machine cannot write a snapshot: " + failed.why;
+    if (state.counts.snapshot_failures++ == 0)
+      warn(errc::rejected, state.why_no_snapshot + "; the node keeps its log, and tries again",
+           state, out);
+    orders_.refuse(errc::rejected, out, state.why_no_snapshot);
+    give_up(errc::rejected, state, now, out);
   }
 
   /// Takes the result of staging. On success the snapshot is on the disk and lacks only its final
@@ -89,7 +102,8 @@ public:
       state.replace_image(std::exchange(made_, nullptr));
       state.durable.snapshot_taken(state.image);
       appended_at_last_ = asked_->appended_bytes;
-      pause_ = {};
+      if (asked_->is_own || state.why_no_snapshot.empty())
+        forget_failures(state);
       ++state.counts.snapshots;
       retention_.follow_snapshot(state, needed_from);
       warn_of_size(state, out);
@@ -102,6 +116,7 @@ private:
   struct request {
     placed_configuration members;
     std::size_t appended_bytes;
+    bool is_own = false; ///< this node's state machine writes the snapshot
   };
 
   void ask(core_state& state, instant now, outbox& out) {
@@ -112,9 +127,12 @@ private:
     if (asked_)
       return;
     const auto turn = std::exchange(state.turn, turn_step::none);
+    const bool is_due = orders_.wait() || has_grown(state) || !state.why_no_snapshot.empty();
     // Wait until the last snapshot has its final name, or the next would replace it on the disk.
-    if (!(orders_.wait() || has_grown(state)) || !state.durable.has_snapshot())
+    if (!(is_due || state.borrowed) || !state.durable.has_snapshot())
       return;
+    if (state.borrowed)
+      return take_borrowed(state, out);
     if (!orders_.wait() && now < retry_at_)
       return out.wake(retry_at_);
     if (state.applied <= state.covered() && orders_.wait()
@@ -133,10 +151,28 @@ private:
   UNDERSTUDY_RARE void ask_replica(core_state& state, outbox& out) {
     const auto at = state.handed();
     asked_ = request{state.log.configuration_at(at),
-                     state.log.appended_bytes() - state.log.bytes_above(at)};
+                     state.log.appended_bytes() - state.log.bytes_above(at), true};
     orders_.asked();
     state.is_cold = state.is_cold || state.turn == turn_step::writing;
     out.tell(take_snapshot{asked_->members});
+  }
+
+  /// Continues with another node's snapshot as with an own one, once its entries are applied.
+  UNDERSTUDY_RARE void take_borrowed(core_state& state, outbox& out) {
+    if (state.applied < state.borrowed->at.index)
+      return;
+    made_ = std::exchange(state.borrowed, nullptr);
+    const auto later = state.log.bytes_above(std::max(made_->at.index, state.log.base().index));
+    asked_ = request{made_->members, state.log.appended_bytes() - later};
+    stage(state, out);
+  }
+
+  void stage(core_state& state, outbox& out) {
+    if (is_overtaken(state))
+      return end(state, out);
+    is_staged_ = state.options.volatile_log || made_->file;
+    if (!is_staged_)
+      out.tell(stage_snapshot{made_});
   }
 
   /// Stages the last snapshot again, because the disk may have space by now.
@@ -157,12 +193,34 @@ private:
     return made_ != state.image && made_->at.index <= state.covered();
   }
 
-  /// Leaves the log as it is. A timer retries, because nothing reports free space.
+  /// Leaves the log as it is. A timer retries, because nothing reports the end of the cause.
   UNDERSTUDY_RARE void give_up(errc why, core_state& state, instant now, outbox& out) {
     orders_.refuse(why, out);
     pause_ = std::clamp(pause_ * 2, pause_min, needs_turn(state) ? turn_pause_max : pause_max);
     retry_at_ = now + pause_;
     end(state, out);
+  }
+
+  void forget_failures(core_state& state) {
+    pause_ = {};
+    state.counts.snapshot_failures = 0;
+    state.why_no_snapshot.clear();
+    state.log_is_full = false;
+  }
+
+  UNDERSTUDY_RARE void limit_log(core_state& state, outbox& out) const {
+    const auto limit = std::max<std::uint64_t>(state.options.log_bytes_max,
+                                               state.image ? 2 * state.image->size() : 0);
+    const bool was_full = std::exchange(state.log_is_full, grown(state) >= limit);
+    if (state.log_is_full && !was_full)
+      warn(errc::storage_full, state.why_log_is_full(), state, out);
+  }
+
+  static void warn(errc code, std::string detail, const core_state& state, outbox& out) {
+    out.tell(node_event{.what = node_event::kind::snapshot_warning,
+                        .index = state.covered(),
+                        .code = code,
+                        .detail = std::move(detail)});
   }
 
   /// Allows the next snapshot.
@@ -189,11 +247,11 @@ private:
     const auto limit = state.options.snapshot_bytes_max;
     if (state.image->size() <= limit / 2 || (state.image->file && all_stream(state)))
       return;
-    out.tell(node_event{.what = node_event::kind::snapshot_warning,
-                        .index = state.covered(),
-                        .detail = "the snapshot has " + std::to_string(state.image->size())
-                                  + " bytes, and a node that keeps it in memory takes at most "
-                                  + std::to_string(limit) + ": raise core.snapshot_bytes_max"});
+    warn(errc::none,
+         "the snapshot has " + std::to_string(state.image->size())
+             + " bytes, and a node that keeps it in memory takes at most " + std::to_string(limit)
+             + ": raise core.snapshot_bytes_max",
+         state, out);
   }
 
   static constexpr interval pause_min = std::chrono::seconds{1};
@@ -204,9 +262,12 @@ private:
   /// Returns true if the log since the last snapshot has reached both `snapshot_after_bytes` and
   /// the size of that snapshot.
   [[nodiscard]] bool has_grown(const core_state& state) const {
-    const auto grown = state.log.appended_bytes() - appended_at_last_;
-    return grown >= state.options.snapshot_after_bytes
-           && (!state.image || grown >= state.image->size());
+    return grown(state) >= state.options.snapshot_after_bytes
+           && (!state.image || grown(state) >= state.image->size());
+  }
+
+  [[nodiscard]] std::size_t grown(const core_state& state) const {
+    return state.log.appended_bytes() - appended_at_last_;
   }
 
   snapshot_orders orders_;
@@ -216,7 +277,7 @@ private:
   bool is_staged_ = false;               ///< `made_` is on the disk, or needs no disk
   std::size_t appended_at_last_ = 0;
   std::uint64_t installs_ = 0;
-  interval pause_{0}; ///< backoff after consecutive snapshots that did not fit on the disk
+  interval pause_{0}; ///< backoff after consecutive snapshots that have failed
   instant retry_at_ = {};
 };
 

@@ -22,6 +22,7 @@
 #include <understudy/raft/pull_server.hpp>
 #include <understudy/raft/retention.hpp>
 #include <understudy/raft/roles.hpp>
+#include <understudy/raft/snapshot_loan.hpp>
 #include <understudy/raft/snapshot_turn.hpp>
 #include <understudy/raft/two_node_copy.hpp>
 #include <understudy/raft/voting.hpp>
@@ -45,6 +46,7 @@ public:
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
                   found_together, entries_stored, stored_read, chunk_stored>;
+  using later_notices = type_list<not_written>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -218,6 +220,11 @@ public:
   void on(snapshot_staged& m, instant now, outbox& out) { compaction_.on(m, state_, now, out); }
   void on(stored_read& m, instant, outbox&) { state_.reads.on(m); }
 
+  void on(not_written& m, instant now, outbox& out) {
+    compaction_.on(m, state_, now, out);
+    loan_.retry(state_, intake_, out);
+  }
+
   void on(entries_stored& m, instant, outbox&) {
     for (auto& run : m.runs)
       state_.log.add_stored(std::move(run));
@@ -226,6 +233,7 @@ public:
   /// The term of the chunk's sender was adopted when the chunk arrived.
   void on(chunk_stored& m, instant now, outbox& out) {
     take_in({}, [&] { intake_.on(m, state_, now, out); }, now, out);
+    loan_.advance(state_, intake_, out);
   }
 
   void on(machine_failed& m, instant now, outbox& out) {
@@ -442,10 +450,21 @@ private:
             .disk_fails = state_.durable.is_full() || state_.disk_stalls(now),
             .evicted_by_operator
             = own && own->status == standing::evicted && own->pinned && !keeps_pin,
-            .incoming = intake_.incoming(),
+            .incoming = incoming(),
             .founded_at = leader ? leader->founded_at() : instant{},
             .fresh_before = sight_.fresh_at(),
             .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt};
+  }
+
+  /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.
+  [[nodiscard]] incoming_snapshot incoming() const {
+    const bool is_loan = intake_.partial().at.index <= state_.commit(); // the node lacks no entry
+    auto all
+        = is_loan ? incoming_snapshot{.obstacle = intake_.incoming().obstacle} : intake_.incoming();
+    if (all.obstacle.code == errc::none && !state_.why_no_snapshot.empty())
+      all.obstacle = state_.log_is_full ? failure{errc::storage_full, state_.why_log_is_full()}
+                                        : failure{errc::rejected, state_.why_no_snapshot};
+    return all;
   }
 
   [[nodiscard]] instant next_wake(instant now) const {
@@ -458,6 +477,7 @@ private:
   pull_intake intake_;
   ballot_box ballots_;
   compaction compaction_;
+  detail::snapshot_loan loan_;
   snapshot_turn turn_;
   commit_notes commits_;
   two_node_copy copy_;

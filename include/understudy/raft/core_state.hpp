@@ -93,6 +93,10 @@ public:
   bool is_cold
       = false; ///< the replica has not caught up since it began to read or write a snapshot
   std::vector<std::shared_ptr<const snapshot>> replaced; ///< snapshots that wait to be discarded
+  /// The reason why the state machine has not written its last snapshot; empty if it has.
+  std::string why_no_snapshot;
+  bool log_is_full = false; ///< snapshots fail, and the log has reached `log_bytes_max`
+  std::shared_ptr<const snapshot> borrowed; ///< a voter's snapshot that waits to become `image`
 
   /// Restores the state that the store kept of the previous incarnation with the same id. It
   /// contains everything that this incarnation has confirmed. Entries that it never confirmed may
@@ -162,6 +166,16 @@ public:
 
   /// Returns the last index that the newest snapshot covers.
   [[nodiscard]] log_index covered() const { return image ? image->at.index : log_index{}; }
+
+  [[nodiscard]] std::string why_log_is_full() const {
+    return "the log has reached core.log_bytes_max, because " + why_no_snapshot;
+  }
+
+  /// Returns the index after which another node's snapshot is of use. A node that cannot write
+  /// snapshots also takes a snapshot of entries that it has.
+  [[nodiscard]] log_index needs_snapshot_after() const {
+    return why_no_snapshot.empty() ? commit_ : covered();
+  }
 
   /// Returns entries as `raft_log::slice` does, for any `from` after `log.oldest()`. Returns none
   /// while they are read from a file.
@@ -342,7 +356,7 @@ public:
     if (log.holds(what->at.index) && agrees_at(what->at))
       advance_commit(what->at.index);
     if (what->at.index <= commit_)
-      return out.tell(discard_later{std::move(what)});
+      return borrow(std::move(what), out);
     log.restart_from(*what);
     durable.restarted(what);
     commit_ = handed_ = what->at.index;
@@ -372,6 +386,14 @@ public:
   }
 
 private:
+  /// Keeps a snapshot of committed entries for the compaction if this node needs it.
+  void borrow(std::shared_ptr<const snapshot> what, outbox& out) {
+    if (what->at.index > needs_snapshot_after() && agrees_at(what->at))
+      borrowed.swap(what);
+    if (what)
+      out.tell(discard_later{std::move(what)});
+  }
+
   void truncate_above(log_index keep) {
     UNDERSTUDY_ASSERT(keep >= commit_, "committed entries are never truncated");
     log.truncate_above(keep);

@@ -14,6 +14,7 @@ struct core_counters {
   std::uint64_t lease_reads = 0;         ///< batches of reads served without a round
   std::uint64_t snapshots = 0;           ///< snapshots taken of this node's own state
   latency_histogram commit_latency = {}; ///< of proposals, in all terms that this node led
+  std::uint64_t snapshot_failures = 0;   ///< attempts in a row in which the state machine threw
 };
 
 } // namespace understudy

@@ -58,7 +58,10 @@ public:
       return out.tell(std::move(taken));
     }
     if (!replication_.can_store(state)) {
-      taken.why = {errc::storage_full, "too many voters have full disks: free space", state.self};
+      taken.why = {errc::storage_full,
+                   state.log_is_full ? state.why_log_is_full()
+                                     : "too many voters have full disks: free space",
+                   state.self};
       return out.tell(std::move(taken));
     }
     for (auto& what : m.what) {
@@ -95,6 +98,9 @@ public:
       return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
     if (*next == *base.content) // a retry of a change that is already in the log
       return out.tell(change_taken{m.id, base.index});
+    // Each replica writes a snapshot for a new version, and stops if that throws.
+    if (next->machine_version != base.content->machine_version && !state.why_no_snapshot.empty())
+      return out.tell(change_taken{m.id, fail(errc::rejected, state.why_no_snapshot)});
     replacement_ = replacement_in(m, *base.content, at);
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at, replacement_.has_value()});

@@ -68,6 +68,10 @@ struct core_options {
 
   /// Internal: the state machine has `freeze()`, so it continues while its snapshot is written.
   bool machine_freezes = false;
+
+  /// Size of the log after the last snapshot at which a leader refuses commands, if its state
+  /// machine cannot write a snapshot; > 0. The log may also reach twice the size of that snapshot.
+  std::size_t log_bytes_max = 256 << 20;
 };
 
 /// Time after which a node no longer keeps a replaced snapshot for a silent receiver.
@@ -119,6 +123,7 @@ inline constexpr interval transfer_patience = std::chrono::seconds{30};
   positive_size("snapshot_after_bytes", o.snapshot_after_bytes);
   positive_size("snapshot_chunk_bytes", o.snapshot_chunk_bytes);
   positive_size("snapshot_bytes_max", o.snapshot_bytes_max);
+  positive_size("log_bytes_max", o.log_bytes_max);
   return found;
 }
 

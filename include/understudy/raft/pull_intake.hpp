@@ -65,9 +65,12 @@ public:
 
   [[nodiscard]] incoming_snapshot incoming() const { return chunks_.progress(); }
 
+  /// Returns the key of the partial snapshot; empty if there is none.
+  [[nodiscard]] snapshot_key partial() const { return chunks_.key(); }
+
   /// Reports the next position to the puller, once the pulled data is durable.
   void report(const core_state& state, instant now, outbox& out) {
-    chunks_.committed(state.commit(), out);
+    chunks_.committed(state.needs_snapshot_after(), out);
     if (pieces_ > 0 || (has_news_ && waiting_.empty()))
       waiting_.push_back({state.durable.covering(), chunks_.sent(), std::exchange(pieces_, 0)});
     has_news_ = false;
@@ -98,7 +101,7 @@ private:
   };
 
   void take(const snapshot_chunk& chunk, const core_state& state, instant now, outbox& out) {
-    if (chunk.key.at.index > state.commit())
+    if (chunk.key.at.index > state.needs_snapshot_after())
       chunks_.take(chunk, now, out);
   }
 

@@ -112,8 +112,10 @@ public:
     });
   }
 
-  /// Returns true unless the disks known to be full prevent a commit (D5).
+  /// Returns true unless the disks known to be full prevent a commit (D5), or the log is full.
   [[nodiscard]] bool can_store(const core_state& state) const {
+    if (state.log_is_full)
+      return false;
     return quorum_of(*state.newest().content, [&](member_id id) {
       const auto* peer = find(id);
       return id == state.self ? !state.durable.is_full() : !(peer && peer->full);

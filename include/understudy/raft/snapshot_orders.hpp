@@ -9,6 +9,7 @@
 #include <understudy/raft/durability.hpp>
 
 #include <deque>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -33,10 +34,10 @@ public:
   void nothing_new(log_index covers, const durability& store) { leave(given_, covers, store); }
 
   /// Refuses all requests.
-  UNDERSTUDY_RARE void refuse(errc why, outbox& out) {
+  UNDERSTUDY_RARE void refuse(errc why, outbox& out, const std::string& detail = {}) {
     for (auto* all : {&asked_, &given_})
       for (const auto id : std::exchange(*all, {}))
-        out.tell(order_done{id, fail(why)});
+        out.tell(order_done{id, fail(why, detail)});
   }
 
   /// Replies to the requests whose snapshot is stored, or did not fit on the disk.

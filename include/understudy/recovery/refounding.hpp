@@ -36,11 +36,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <span>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -57,13 +56,35 @@ struct refounding_hooks {
 
 namespace detail {
 
-/// Drops all bytes.
-struct null_sink final : wire::byte_sink {
-  void take(std::span<const std::byte>) override {}
-};
+/// Returns the reason why `state` cannot write a snapshot for this `protocol` version, if any.
+[[nodiscard]] inline std::optional<std::string> why_unwritable(const replica& state,
+                                                               std::uint32_t protocol) {
+  storage::detail::null_sink nowhere;
+  wire::output_archive trial{nowhere};
+  const auto save = [&](wire::output_archive& to) { state.machine().save(to); };
+  return thrown_by([&] { storage::detail::write_loadable(protocol, trial, save); });
+}
+
+/// Returns the protocol version of the new cluster. It is that of the old cluster, unless only a
+/// later version allows the depth of the state.
+[[nodiscard]] inline std::uint32_t protocol_for(const replica& state, const configuration& old,
+                                                const member& founder) {
+  const bool can_raise
+      = old.protocol_version < deep_states_since && founder.protocol_version >= deep_states_since;
+  return can_raise && why_unwritable(state, old.protocol_version) ? deep_states_since
+                                                                  : old.protocol_version;
+}
 
 [[nodiscard]] inline tl::unexpected<failure> snapshot_threw(const std::string& why) {
   return fail(errc::machine_stopped, "the state machine threw while writing a snapshot: " + why);
+}
+
+[[nodiscard]] inline tl::unexpected<failure> cannot_replay(const machine_failed& what,
+                                                           const remains& from) {
+  const bool is_entry = !from.kept.base || from.kept.base->at.index < what.index;
+  const auto remedy = "; nodectl rescue --before " + std::to_string(what.index.value)
+                      + " makes a backup of the earlier entries";
+  return fail(errc::machine_stopped, what.why + (is_entry ? remedy : ""));
 }
 
 /// Begins the first snapshot of a store, whose log is empty.
@@ -75,15 +96,13 @@ struct null_sink final : wire::byte_sink {
 
 /// Opens the store, after the state machine has shown that it can write a snapshot. To open a store
 /// moves its old data aside.
-[[nodiscard]] inline expected<draft_maker> drafts_for(const replica& state,
+[[nodiscard]] inline expected<draft_maker> drafts_for(const replica& state, std::uint32_t protocol,
                                                       const refounding_hooks& hooks) {
   if (const auto& failed = state.stopped())
     return fail(errc::machine_stopped, failed->why);
   if (!hooks.open_store)
     return draft_maker{};
-  null_sink nowhere;
-  wire::output_archive trial{nowhere};
-  if (const auto why = thrown_by([&] { state.machine().save(trial); }))
+  if (const auto why = why_unwritable(state, protocol))
     return snapshot_threw(*why);
   return hooks.open_store();
 }
@@ -93,8 +112,8 @@ struct null_sink final : wire::byte_sink {
   outbox out;
   take_snapshot order{std::move(members)};
   state.on(order, {}, out);
-  if (const auto& failed = state.stopped())
-    return fail(errc::machine_stopped, failed->why);
+  if (const auto* failed = out.notices.back().as<not_written>())
+    return snapshot_threw(failed->why);
   const auto job = std::move(out.notices.back()).get<write_down>();
   if (job.write)
     if (const auto why = thrown_by([&] { storage::encode_image(job.write, *job.draft); }))
@@ -106,7 +125,8 @@ struct null_sink final : wire::byte_sink {
 
 /// Returns the state with which the founder of the new cluster starts, as if it had recovered from
 /// a crash. `machine` is a new state machine. `cluster` is a random id. The new cluster keeps the
-/// settings, the versions and the leader's zone of the old one.
+/// settings, the versions and the leader's zone of the old one. It raises the protocol version only
+/// for a state that is too deep for the old version.
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
 /// `version_unsupported` if the founder lacks a version that the cluster used.
@@ -135,13 +155,14 @@ refound(const remains& from, member founder, cluster_id cluster,
   replica state{std::move(machine), {}, {}, 0, begin_draft};
   if (auto done = replay(from, state, hooks.on_loading); !done)
     return tl::unexpected<failure>{std::move(done.error())};
+  if (const auto& failed = state.stopped())
+    return detail::cannot_replay(*failed, from);
 
   const auto term = std::max(from.kept.vote.term, from.last().term).next();
   const auto stamp
       = from.kept.entries.empty() ? from.kept.base->stamp : from.kept.entries.back().stamp;
   auto at = begin_of_history(from.last().index, now);
-  if (!state.stopped())
-    state.skip_to({at, from.last().term});
+  state.skip_to({at, from.last().term});
   std::vector<entry> last;
   const auto add = [&](auto what) {
     at = at.next();
@@ -156,7 +177,7 @@ refound(const remains& from, member founder, cluster_id cluster,
                         .members = {founder},
                         .voters = {founder.id},
                         .machine_version = old->machine_version,
-                        .protocol_version = old->protocol_version,
+                        .protocol_version = detail::protocol_for(state, *old, founder),
                         .leader_zone = old->leader_zone};
   fit_to_protocol(content);
   const auto first = std::make_shared<const configuration>(std::move(content));
@@ -165,7 +186,7 @@ refound(const remains& from, member founder, cluster_id cluster,
   outbox out;
   state.on(end, {}, out);
 
-  return detail::drafts_for(state, hooks)
+  return detail::drafts_for(state, first->protocol_version, hooks)
       .and_then([&](draft_maker opened) {
         drafts = std::move(opened);
         return detail::written_down(state, {at, first});

@@ -55,8 +55,8 @@ namespace understudy {
 class replica {
 public:
   using peer_messages = type_list<>;
-  using notices = type_list<apply_entries, restore_snapshot, take_snapshot, not_written,
-                            rebuild_state, ask_replica, compare_digests>;
+  using notices = type_list<apply_entries, restore_snapshot, take_snapshot, rebuild_state,
+                            ask_replica, compare_digests>;
 
   /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 16'384;
@@ -115,15 +115,8 @@ public:
     if (failed_)
       return;
     const auto why = thrown_by([&] { take({at_, stamp_, std::move(m.members), true}, out); });
-    if (why) {
-      not_written failed{*why};
-      on(failed, {}, out);
-    }
-  }
-
-  void on(not_written& m, instant, outbox& out) {
-    if (!failed_)
-      stop(at_.index.next(), "writing a snapshot threw: " + m.why, false, out);
+    if (why)
+      out.tell(not_written{*why});
   }
 
   /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying
@@ -217,7 +210,9 @@ public:
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 
   [[nodiscard]] replica_counters counters() const {
-    return {.watchers = feed_.waiting(), .machine_version = knows_};
+    return {.watchers = feed_.waiting(),
+            .machine_version = knows_,
+            .failed_entry = failed_ ? failed_->index : log_index{}};
   }
 
   /// Returns the entry and the reason if the state machine has stopped.
@@ -483,9 +478,12 @@ private:
   /// Freezes the state for the snapshot writer, or else encodes it here.
   void take(snapshot_head head, outbox& out) const {
     std::shared_ptr<snapshot_draft> draft = drafts_ ? drafts_(head) : nullptr;
+    const auto& members = head.members.content;
+    const auto protocol = members ? members->protocol_version : protocol_newest;
     if (auto state = machine_->freeze())
-      return out.tell(write_down{std::move(head), image_of(std::move(state)), std::move(draft)});
-    const auto write = [&](wire::output_archive& to) { write_image(to); };
+      return out.tell(
+          write_down{std::move(head), image_of(std::move(state), protocol), std::move(draft)});
+    const auto write = [&](wire::output_archive& to) { write_image(to, protocol); };
     if (draft) {
       storage::encode_image(write, *draft);
       return out.tell(write_down{.head = std::move(head), .draft = std::move(draft)});
@@ -502,19 +500,19 @@ private:
       to(*sum);
   }
 
-  void write_image(wire::output_archive& to) const {
+  void write_image(wire::output_archive& to, std::uint32_t protocol = protocol_newest) const {
     write_head(to);
-    machine_->save(to);
+    storage::detail::write_loadable(protocol, to, [this](auto& into) { machine_->save(into); });
   }
 
   /// Returns a function that writes an image of the current state, even after later entries.
   [[nodiscard]] std::function<void(wire::output_archive&)>
-  image_of(std::function<void(wire::output_archive&)> state) const {
+  image_of(std::function<void(wire::output_archive&)> state, std::uint32_t protocol) const {
     wire::output_archive first;
     write_head(first);
-    return [head = first.take(), state = std::move(state)](wire::output_archive& to) {
+    return [head = first.take(), state = std::move(state), protocol](wire::output_archive& to) {
       to.write(head.view().data(), head.size());
-      state(to);
+      storage::detail::write_loadable(protocol, to, state);
     };
   }
 

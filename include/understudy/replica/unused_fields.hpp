@@ -8,12 +8,11 @@
 /// value then depends on when the node was updated, and on the snapshot that it started from.
 
 #include <understudy/core/machine_port.hpp>
+#include <understudy/storage/image_stream.hpp>
 #include <understudy/wire/archive.hpp>
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <span>
 #include <utility>
 
 namespace understudy {
@@ -22,17 +21,15 @@ namespace understudy {
 /// `machine` into a copy of `blank`. Throws what the state machine throws.
 inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const machine_port& blank,
                                 std::uint32_t in_use) {
-  struct ignoring final : wire::byte_sink {
-    void take(std::span<const std::byte>) override {}
-  } nowhere;
+  storage::detail::null_sink nowhere;
   wire::output_archive probe{nowhere};
+  probe.allow_depth(wire::state_depth_max);
   machine->save(probe);
   if (!probe.skipped_fields())
     return;
-  wire::output_archive to;
-  machine->save(to);
-  const auto image = to.take();
+  const auto image = storage::encode_image([&](wire::output_archive& to) { machine->save(to); });
   wire::input_archive from{image.view()};
+  from.allow_depth(storage::detail::loaded_depth_max);
   auto fresh = blank.copy();
   if (in_use > 1)
     fresh->use_version(in_use);

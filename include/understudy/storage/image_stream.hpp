@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/log/snapshot_draft.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
@@ -15,11 +16,35 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace understudy::storage {
 
 namespace detail {
+
+/// A type's `load` can take more levels than its `save`, and must read all that was written.
+inline constexpr int loaded_depth_max = 2 * wire::state_depth_max;
+
+/// Drops all bytes.
+struct null_sink final : wire::byte_sink {
+  void take(std::span<const std::byte>) override {}
+};
+
+/// Calls `write(to)`, and allows the depth that all members with this `protocol` version can load.
+template <class Write>
+void write_loadable(std::uint32_t protocol, wire::output_archive& to, const Write& write) {
+  const bool is_deep = protocol >= deep_states_since;
+  to.allow_depth(is_deep ? wire::state_depth_max : wire::depth_max);
+  try {
+    write(to);
+  } catch (const wire::detail::too_deep& e) {
+    if (is_deep)
+      throw;
+    throw wire::malformed{std::string{e.what()} + "; more levels need use-protocol "
+                          + std::to_string(deep_states_since)};
+  }
+}
 
 /// Ends the encoding for a draft that has failed.
 struct draft_failed {};
@@ -69,6 +94,7 @@ private:
 /// Returns the bytes that `write(wire::output_archive&)` writes. Throws what `write` throws.
 template <class Write> [[nodiscard]] bytes encode_image(Write write) {
   wire::output_archive archive;
+  archive.allow_depth(wire::state_depth_max);
   write(archive);
   return archive.take();
 }
@@ -78,6 +104,7 @@ template <class Write> [[nodiscard]] bytes encode_image(Write write) {
 template <class Write> void encode_image(Write write, snapshot_draft& to) {
   detail::draft_sink sink{to};
   wire::output_archive archive{sink};
+  archive.allow_depth(wire::state_depth_max);
   try {
     write(archive);
     archive.drain();
@@ -89,11 +116,15 @@ template <class Write> void encode_image(Write write, snapshot_draft& to) {
 /// Calls `read(wire::input_archive&)`, which must read the whole image of `from`. Fails with
 /// `undecodable`, or with the error of the file.
 template <class Read> [[nodiscard]] expected<void> decode_image(const snapshot& from, Read read) {
+  const auto read_state = [&](wire::input_archive& archive) {
+    archive.allow_depth(detail::loaded_depth_max);
+    read(archive);
+  };
   if (!from.file)
-    return wire::read_all(from.image.view(), "image", read);
+    return wire::read_all(from.image.view(), "image", read_state);
   detail::file_source source{*from.file};
   wire::input_archive archive{source, static_cast<std::size_t>(from.size())};
-  auto done = wire::read_all(archive, "image", read);
+  auto done = wire::read_all(archive, "image", read_state);
   if (source.error())
     return tl::unexpected<failure>{*source.error()};
   return done;

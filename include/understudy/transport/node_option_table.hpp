@@ -37,7 +37,8 @@ public:
          {"listener", &node.listener, "start pinned, so that this node does not vote"},
          {"rejoin", &node.rejoin, "enter the cluster again after an eviction, unless =false"},
          {"max-voters", &node.rules.max_voters, "maximum number of voters in a new cluster"},
-         {"data", &node.directory, "existing directory for the data; default: memory", "DIR"}});
+         {"data", &node.directory, "existing directory for the data; default: memory", "DIR"},
+         {"log-bytes-max", &core.log_bytes_max, "size of the log while snapshots fail"}});
     table.add(
         "Between nodes",
         {{"listen", &tcp.listen, "address for connections from other nodes", "HOST:PORT"},

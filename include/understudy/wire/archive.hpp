@@ -34,8 +34,10 @@
 
 namespace understudy::wire {
 
-/// Maximum nesting depth of values. Bounds the stack use for hostile input.
+/// Maximum nesting depth of requests and replies. Bounds the stack use for hostile input.
 inline constexpr int depth_max = 64;
+/// Maximum nesting depth of a state machine in a snapshot, from protocol version 8 on.
+inline constexpr int state_depth_max = 4'096;
 
 /// The exception that the archives throw. `decode` turns it into `errc::undecodable`.
 struct malformed : cereal::Exception {
@@ -52,6 +54,12 @@ struct unknown_mark : malformed {
         version{mark} {}
 
   std::uint32_t version;
+};
+
+/// A value is nested deeper than its archive allows.
+struct too_deep : malformed {
+  explicit too_deep(int limit)
+      : malformed{"values are nested more than " + std::to_string(limit) + " levels deep"} {}
 };
 
 } // namespace detail
@@ -131,21 +139,23 @@ private:
   std::uint32_t newest_ = 1;
 };
 
-/// Tracks the nesting depth of an archive, and throws beyond `depth_max`.
+/// Tracks the nesting depth of an archive, and throws beyond a limit.
 class depth_gauge {
 public:
+  /// Replaces the limit `depth_max`. Call it outside of any value.
+  void allow_depth(int levels) { left_ = limit_ = levels; }
+
   void enter() {
-    if (++depth_ > depth_max)
+    if (--left_ < 0)
       refuse();
   }
-  void leave() { --depth_; }
+  void leave() { ++left_; }
 
 private:
-  [[noreturn]] static void refuse() {
-    throw malformed{"values are nested more than " + std::to_string(depth_max) + " levels deep"};
-  }
+  [[noreturn]] void refuse() const { throw too_deep{limit_}; }
 
-  int depth_ = 0;
+  int limit_ = depth_max;
+  int left_ = depth_max;
 };
 
 /// Copies `size` bytes between native and little-endian byte order. Each item has `width` bytes.
@@ -210,7 +220,8 @@ protected:
 /// A short value is built on the stack and copied once, into an allocation of its exact size. A
 /// long value grows in an allocation that `take` returns without a copy.
 class output_archive : public cereal::OutputArchive<output_archive, cereal::AllowEmptyClassElision>,
-                       public detail::field_selector<output_archive> {
+                       public detail::field_selector<output_archive>,
+                       public detail::depth_gauge {
 public:
   output_archive() : OutputArchive{this} {}
   /// Passes all bytes on to `sink` through a small buffer. Call `drain` at the end, and not `take`.
@@ -277,9 +288,6 @@ public:
     return pool ? pool->copy(written) : bytes{written};
   }
 
-  void enter() { depth_.enter(); }
-  void leave() { depth_.leave(); }
-
 private:
   static constexpr std::size_t small_bytes = 512;
 
@@ -330,14 +338,14 @@ private:
   std::byte* data_ = small_.data();
   std::size_t size_ = 0;
   std::size_t capacity_ = small_bytes;
-  detail::depth_gauge depth_;
   byte_sink* sink_ = nullptr;
   std::size_t drained_ = 0; ///< bytes that the sink has received
 };
 
 /// Reads values back. Throws `malformed` instead of reading past the end.
 class input_archive : public cereal::InputArchive<input_archive, cereal::AllowEmptyClassElision>,
-                      public detail::field_selector<input_archive> {
+                      public detail::field_selector<input_archive>,
+                      public detail::depth_gauge {
 public:
   explicit input_archive(std::span<const std::byte> from) : InputArchive{this}, left_{from} {}
   /// Reads `size` bytes from `source`. A result of `take` is then valid only until the next read.
@@ -420,9 +428,6 @@ public:
   /// Returns the number of unread bytes.
   [[nodiscard]] std::size_t left() const { return left_.size() + unread_; }
 
-  void enter() { depth_.enter(); }
-  void leave() { depth_.leave(); }
-
 private:
   template <class T> void read_value(T& value) {
     if constexpr (detail::plain_number<T>) {
@@ -463,7 +468,6 @@ private:
   std::size_t unread_ = 0; ///< bytes that the source has not provided yet
   const bytes* whole_ = nullptr;
   bool* duplicate_found_ = nullptr;
-  detail::depth_gauge depth_;
 };
 
 // -- functions that cereal requires --------------------------------------------------------------

@@ -123,6 +123,26 @@ template <codable T>
   return archive.take(pool);
 }
 
+namespace detail {
+
+/// Acts as `encode_layered`, but returns no bytes for a value that is nested too deep. The state
+/// has changed by then, so an exception would stop the state machine.
+template <codable T>
+[[nodiscard]] bytes encode_result(const T& value, field_versions versions,
+                                  bytes_pool* pool = nullptr) {
+  try {
+    return encode_layered(value, versions, pool);
+  } catch (const too_deep&) {
+    return {};
+  }
+}
+
+/// Returns the error of `decode_layered`, which has failed to read `data`.
+[[nodiscard]] UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data,
+                                                                 failure&& why);
+
+} // namespace detail
+
 /// Reads layered bytes. Skips the layers for which `T` has no fields.
 template <codable T>
 [[nodiscard]] expected<T> decode_layered(std::span<const std::byte> data, std::string_view what) {
@@ -140,7 +160,7 @@ template <codable T>
                              detail::value_reader{std::addressof(*result)});
   });
   if (!done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return detail::unreadable(data, std::move(done.error()));
   return result;
 }
 

@@ -96,6 +96,12 @@ UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size
   added.finish();
 }
 
+UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data, failure&& why) {
+  if (data.empty())
+    why.detail += "; a reply is left out if its " + std::string{too_deep{depth_max}.what()};
+  return tl::unexpected<failure>{std::move(why)};
+}
+
 UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy) {
   std::uint32_t needed = 1;
   for (const auto& [version, fields] : layers_of({}, value)) {

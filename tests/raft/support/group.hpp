@@ -124,6 +124,9 @@ public:
   /// snapshot.
   void stall_machine(std::uint64_t id) { at({id}).machine_stalled = true; }
 
+  /// Sets whether the state machine throws in place of writing a snapshot.
+  void fail_snapshots(std::uint64_t id, bool fails = true) { at({id}).snapshots_fail = fails; }
+
   void finish_machine(std::uint64_t id) {
     at({id}).machine_stalled = false;
     if (std::exchange(at({id}).owes_snapshot, false))
@@ -274,6 +277,7 @@ private:
     log_position applied = {};
     std::unique_ptr<snapshot_writer> writer = std::make_unique<snapshot_writer>();
     bool owes_snapshot = false;
+    bool snapshots_fail = false;
   };
 
   node& at(member_id id) { return *nodes_.at(id); }
@@ -327,6 +331,8 @@ private:
     report_applied(id, n);
   }
   void attend(member_id id, node& n, const take_snapshot&) {
+    if (n.snapshots_fail)
+      return tell(id.value, not_written{"no ink"});
     const bytes image{n.state};
     n.owes_snapshot = n.machine_stalled;
     if (!n.owes_snapshot)
