@@ -5,12 +5,15 @@
 
 #include "raft/support/entries.hpp"
 
+#include <cstdint>
 #include <memory>
+#include <vector>
 
 namespace backup_test {
 
 using namespace understudy;
 using support::entry_of;
+using support::made_of;
 
 namespace {
 
@@ -38,6 +41,39 @@ TEST_CASE("a backup keeps a snapshot that is newer than the requested entry") {
 TEST_CASE("a backup fails if the log ends before the requested entry") {
   CHECK(backup_of(lagging_node(), {8}));
   CHECK(backup_of(lagging_node(), {9}).error().code == errc::stale);
+}
+
+TEST_CASE("a backup before an entry has the earlier entries and their configuration") {
+  const std::vector log{entry_of(6, 1, made_of({1}, {1})),    entry_of(7, 1),  entry_of(8, 1),
+                        entry_of(9, 1, made_of({1, 2}, {1})), entry_of(10, 1), entry_of(11, 1)};
+  const auto run = [&](std::uint64_t first) {
+    const std::vector some{log[first - 6], log[first - 5]};
+    return stored_run{
+        {first}, {first + 1}, 1, [some] { return expected<std::vector<entry>>{some}; }};
+  };
+  const auto base = std::make_shared<const snapshot>(
+      snapshot{.at = {{5}, {1}},
+               .members = {{1}, std::make_shared<const configuration>(made_of({1}, {1}))}});
+  const remains in_memory{.kept = {.base = base, .entries = log}};
+  const remains in_files{.kept = {.base = base, .entries = {log[3], log[4], log[5]}},
+                         .stored = {run(6), run(8)}};
+  for (const auto* all : {&in_memory, &in_files})
+    for (std::uint64_t failed = 6; failed <= 11; ++failed) {
+      INFO("failed: ", failed, ", runs: ", all->stored.size());
+      const auto backup = backup_before(*all, {failed}).value();
+      CHECK(backup.last().index.value == failed - 1);
+      CHECK(backup.committed.value == failed - 1);
+      CHECK(backup.members().index.value == (failed == 6 ? 1 : failed <= 9 ? 6 : 9));
+      CHECK(entry_reader{backup}.count() == failed - 6);
+      CHECK(backup.loaded().value().kept.entries.size() == failed - 6);
+    }
+}
+
+TEST_CASE("a backup before an entry needs that entry in the log, and data before it") {
+  CHECK(backup_before(lagging_node(), {5}).error().code == errc::rejected);
+  CHECK(backup_before(lagging_node(), {9}).error().code == errc::stale);
+  const remains founder{.kept = {.entries = {entry_of(1, 1, made_of({1}, {1}))}}};
+  CHECK(backup_before(founder, {1}).error().detail == "the cluster has no data before entry 1");
 }
 
 } // namespace backup_test

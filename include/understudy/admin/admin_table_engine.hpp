@@ -11,6 +11,7 @@
 #include <understudy/admin/member_names.hpp>
 #include <understudy/admin/remains_answer.hpp>
 #include <understudy/admin/status_json.hpp>
+#include <understudy/api/rescue.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/http/error_answer.hpp>
@@ -20,6 +21,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <string>
 #include <utility>
@@ -86,16 +88,33 @@ inline void take_snapshot(const admin_call& call) {
   }));
 }
 
-inline void send_data(const admin_call& call, understudy::remains data) {
-  auto open = [data = std::move(data), accept = call.asked.header("Accept").value_or(""),
-               knows = protocol_of_caller(call.asked)]() mutable {
-    auto answer = remains_answer(std::move(data), accept, knows);
+/// Sends the result of `make`, which may wait for the disk.
+inline void send_made(const admin_call& call, std::function<expected<understudy::remains>()> make) {
+  auto open = [make = std::move(make), accept = call.asked.header("Accept").value_or(""),
+               knows = protocol_of_caller(call.asked)] {
+    auto answer = make().and_then(
+        [&](understudy::remains&& data) { return remains_answer(std::move(data), accept, knows); });
     return answer ? std::move(*answer) : error_answer(answer.error());
   };
   call.node.read_files(std::move(open), call.reply);
 }
 
+inline void send_data(const admin_call& call, understudy::remains data) {
+  send_made(call, [data = std::move(data)]() mutable { return std::move(data); });
+}
+
+inline void send_before_failure(const admin_call& call, const cluster_survey& all) {
+  const auto send = [all](const admin_call& c, understudy::remains data) {
+    send_made(c, [all, data = std::move(data)]() mutable {
+      return backup_before_failure(std::move(data), all);
+    });
+  };
+  call.node.remains(call.limit, call.on_success(send));
+}
+
 inline void get_backup(const admin_call& call) {
+  if (call["before_failure"].flag)
+    return call.node.survey(call.on_success(send_before_failure));
   call.node.backup(call.limit, call.on_success(send_data));
 }
 
@@ -351,7 +370,10 @@ inline const admin_request rows[]{
                  .sentence = "{name} has stored its state machine up to entry {index}"}},
 
     {.method = "GET", .name = "backup",
-     .help = "returns a backup with all writes that were acknowledged before the request",
+     .parameters = {{parameter_kind::flag, "before_failure", "--before-failure",
+                     "take the state before the entry at which the state machine has stopped"}},
+     .help = "returns a backup with all writes that were acknowledged before the request; "
+             "`before_failure=true` takes it from a stopped state machine",
      .serve = get_backup, .gives = "bytes",
      .command = {.help = "write a backup with all acknowledged writes, from any node",
                  .view = reply_view::backup}},

@@ -54,6 +54,9 @@ public:
       : node_{of}, end_{end_of_wait(std::chrono::steady_clock::now(), limit)} {}
 
   [[nodiscard]] expected<remains> take() const {
+    if (const auto trouble = node_.status().trouble; trouble.code == errc::machine_stopped)
+      return fail(trouble.code, "the state machine stopped " + trouble.detail
+                                    + "; ask another node, or use nodectl backup --before-failure");
     const auto newest = read_barrier();
     if (!newest)
       return fail(newest.error().code,

@@ -10,9 +10,13 @@
 
 #include "coordination/support/small_cluster.hpp"
 #include "support/child_process.hpp"
+#include "support/scratch.hpp"
 
 #include <array>
 #include <atomic>
+#include <cstdint>
+#include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,6 +24,7 @@
 #include <string>
 #include <thread>
 #include <unordered_set>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -49,6 +54,14 @@ struct branch {
 
 enum class grade : std::uint8_t { plain, gold };
 
+enum side : std::uint8_t { buy, sell };
+template <class Archive> char save_minimal(const Archive&, const side& value) {
+  return value == buy ? 'B' : 'S';
+}
+template <class Archive> void load_minimal(const Archive&, side& value, const char& code) {
+  value = code == 'B' ? buy : sell;
+}
+
 struct customer {
   std::set<std::string> tags;
   std::unordered_set<std::int8_t> days;
@@ -59,8 +72,13 @@ struct customer {
   percent share;
   opaque_percent secret;
   branch home;
+  std::multiset<side> orders;
+  std::set<double> rates;
+  std::deque<bytes> letters;
+  std::int16_t pin[2] = {};
   template <class Archive> void serialize(Archive& archive) {
-    archive(tags, days, grades, terms, number, flags, share, secret, home);
+    archive(tags, days, grades, terms, number, flags, share, secret, home, orders, rates, letters,
+            pin);
   }
 };
 
@@ -77,9 +95,15 @@ struct bank {
     customer who;
     template <class Archive> void serialize(Archive& archive) { archive(who); }
   };
+  struct totals {
+    using reply = std::pair<int, int>; ///< `paid` and `enrolled`
+    template <class Archive> void serialize(Archive&) {}
+  };
   using commands = understudy::commands<withdraw, enroll>;
+  using queries = understudy::queries<totals>;
 
   static constexpr int unlucky = 13; ///< `check` throws for these cents
+  static constexpr int fatal = 666;  ///< `apply` throws for these cents
 
   static inline std::atomic<int> checks = 0;
   static inline std::atomic<std::thread::id> checker;
@@ -94,17 +118,32 @@ struct bank {
     return std::nullopt;
   }
 
-  int apply(const withdraw& what) { return paid += what.cents; }
+  int apply(const withdraw& what) {
+    paid += what.cents;
+    if (what.cents == fatal && !is_mended)
+      throw std::runtime_error{"fatal"};
+    return paid;
+  }
 
   enroll::reply apply(const enroll& what) {
     customers[enrolled++ % 64] = what.who;
     return {{{what.who.home}}};
   }
 
+  [[nodiscard]] totals::reply query(const totals&) const { return {paid, enrolled}; }
+
+  // These two stand for the build of a node.
+  bool is_mended = false;
+  bool is_writable = true;
+
   int paid = 0;
   int enrolled = 0;
   std::map<int, customer> customers = {};
-  template <class Archive> void serialize(Archive& archive) { archive(paid, enrolled, customers); }
+  template <class Archive> void serialize(Archive& archive) {
+    if (Archive::is_saving::value && !is_writable)
+      throw std::runtime_error{"no ink"};
+    archive(paid, enrolled, customers);
+  }
 };
 
 } // namespace bank_support
@@ -125,11 +164,56 @@ inline admin_port ports_of(const node<bank>& served) {
   return ports;
 }
 
+/// Nodes with directories, which a test can restart.
+struct durable_banks {
+  durable_banks() = default;
+  durable_banks(const durable_banks&) = delete;
+  durable_banks& operator=(const durable_banks&) = delete;
+  ~durable_banks() { stop_all(); }
+
+  /// The first node founds the cluster, unless it resumes or recovers one.
+  node<bank> start(node_options options, bank build = {}) {
+    options.directory = files.make(options.name);
+    options.found = running.empty() && !options.recover;
+    if (!running.empty())
+      options.seeds = {running.front()};
+    options.log = [](std::string_view) {};
+    return running.emplace_back(spawn_node(system, std::move(options), std::move(build)).value());
+  }
+
+  void stop_all() {
+    for (const auto& one : running)
+      one.stop();
+    for (const auto& one : std::exchange(running, {}))
+      one.ended().wait();
+  }
+
+  test_support::scratch files;
+  understudy::config prepared;
+  caf::actor_system system{prepared};
+  std::vector<node<bank>> running;
+};
+
+inline void await(const node<bank>& at, const std::function<bool(const node_status&)>& condition) {
+  const auto reached = at.wait_until(condition, patience);
+  REQUIRE_MESSAGE(reached, at.status());
+}
+
+inline void await_ready(const node<bank>& at) {
+  await(at, [](const node_status& is) { return is.ready; });
+}
+
+/// Starts nodectl. `says` finds its output as well as its errors.
+inline test_support::child_process nodectl(std::vector<std::string> words) {
+  words.insert(words.begin(), {"/bin/sh", "-c", R"(exec "$0" "$@" >&2)", UNDERSTUDY_NODECTL});
+  return test_support::child_process{std::move(words)};
+}
+
 /// Starts nodectl for the node behind `ports`.
 inline test_support::child_process nodectl(const admin_port& ports,
                                            std::vector<std::string> words) {
-  words.insert(words.begin(), {UNDERSTUDY_NODECTL, "--admin", ports.address(), "--timeout", "60"});
-  return test_support::child_process{std::move(words)};
+  words.insert(words.begin(), {"--admin", ports.address(), "--timeout", "60"});
+  return nodectl(std::move(words));
 }
 
 } // namespace bank_support

@@ -20,6 +20,7 @@
 #include "node_asker.hpp"
 #include "options.hpp"
 #include "progress_line.hpp"
+#include "rescue.hpp"
 #include "restore.hpp"
 #include "tables.hpp"
 #include "top.hpp"
@@ -52,7 +53,10 @@ public:
       return verify();
     if (c == "restore")
       return restore();
-    return recover();
+    const auto all = open_paths();
+    if (!all)
+      return refuse(all.error());
+    return c == "rescue" ? rescue(*all) : recover(*all);
   }
 
 private:
@@ -254,14 +258,26 @@ private:
     return refuse(become_founder(told_));
   }
 
-  exit_code recover() {
+  [[nodiscard]] understudy::expected<std::vector<understudy::remains>> open_paths() const {
     std::vector<understudy::remains> all;
     for (const auto& path : told_.paths) {
       auto left = understudy::open_remains(path, progress_line{terminal_}.of("checking"));
       if (!left)
-        return refuse(left.error());
+        return tl::unexpected{left.error()};
       all.push_back(std::move(*left));
     }
+    return all;
+  }
+
+  exit_code rescue(const std::vector<understudy::remains>& all) {
+    const auto report = nodectl::rescue(all, told_);
+    if (!report)
+      return refuse(report.error());
+    out_ << printable(*report) << '\n';
+    return exit_code::done;
+  }
+
+  exit_code recover(const std::vector<understudy::remains>& all) {
     const auto best = understudy::inherit(all);
     if (!best)
       return refuse(best.error());

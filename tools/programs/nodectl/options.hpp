@@ -37,8 +37,9 @@ struct options {
   std::string command = {};
   std::vector<understudy::web::name_value> query = {}; ///< the arguments of an admin request
   std::string node = {};                      ///< name or id of the node to ask; may be empty
-  std::string file = {};                      ///< of `save`, `backup`, `verify` and `restore`
-  std::vector<std::string> paths = {};        ///< files and directories for `recover`
+  std::string file = {};                      ///< of the commands that write or read a backup
+  std::vector<std::string> paths = {};        ///< files and directories for `recover` and `rescue`
+  std::uint64_t before = 0;                   ///< the first entry that `rescue` leaves out
   nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
   bool replace = false;                       ///< `backup` may replace its file
   std::string program = {};                   ///< for `restore`; empty: search beside nodectl
@@ -88,6 +89,7 @@ EXAMPLES
   nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
   nodectl recover d.left /var/lib/a /var/lib/b
+  nodectl rescue --before 1742 rescued.backup /var/lib/a /var/lib/b
   nodectl --admin 127.0.0.1:9081 call mails.count key=mail
   nodectl --admin 127.0.0.1:9081 actor order acme/42
   nodectl --admin 127.0.0.1:9081 --token-file admin.token revive --all
@@ -298,7 +300,7 @@ inline void add_top(CLI::App& app, options& o) {
   top->add_option("--count", o.count, "end after this many tables; 0 is no limit")->type_name("N");
 }
 
-/// Adds the commands that only read files.
+/// Adds the commands that need only files.
 inline void add_file_commands(CLI::App& app, options& o) {
   auto* verify = app.add_subcommand("verify", "check a backup completely and show its contents");
   auto* restore = app.add_subcommand(
@@ -313,10 +315,18 @@ inline void add_file_commands(CLI::App& app, options& o) {
   restore->positionals_at_end()->footer(
       "Runs the program with --recover FILE and all arguments after FILE, in place of nodectl.\n"
       "Only a --config file may have found, expect and seed. Stop the old cluster first.");
-  app.add_subcommand("recover", "find the newest copy of the data and the possible losses, when a\n"
-                                "majority of the voters is lost for good; changes nothing")
-      ->add_option("PATH", o.paths, "files from save, or directories of nodes")
+  auto* recover = app.add_subcommand(
+      "recover", "find the newest copy of the data and the possible losses, when a\n"
+                 "majority of the voters is lost for good; changes nothing");
+  auto* rescue = app.add_subcommand(
+      "rescue", "write a backup from the data of nodes whose state machine has stopped");
+  rescue->add_option("--before", o.before, "the entry at which the state machine has stopped")
+      ->type_name("ENTRY")
+      ->check(CLI::PositiveNumber)
       ->required();
+  add_file(*rescue, "the new file, which must not exist", o);
+  for (auto* command : {recover, rescue})
+    command->add_option("PATH", o.paths, "files from save, or directories of nodes")->required();
 }
 
 } // namespace detail
