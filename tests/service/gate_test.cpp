@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/json/catalog.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/structures/mailboxes.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
 #include "service/support/bank.hpp"
-#include "support/environment.hpp"
-#include "support/scratch.hpp"
 #include <httplib.h>
 
+#include <algorithm>
 #include <future>
-#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -126,6 +125,31 @@ TEST_CASE_FIXTURE(cluster, "the leader checks a command once, and never in the p
   const auto replier = got(of_ports.get_future());
   CHECK(bank::checks == 3);
   CHECK(bank::checker.load() != replier);
+}
+
+struct branch_office {
+  static constexpr std::string_view kind_name = "office";
+  using messages = understudy::commands<bank::enroll>;
+  template <class Archive> void serialize(Archive&) {}
+};
+
+TEST_CASE("a message that its kind cannot decode is refused before it is sent") {
+  const auto all = web::detail::catalog::of(describe<structures::mailboxes, branch_office>());
+  const auto message = all.value().find("office/enroll").value();
+  CHECK(message.encode(R"({"who":{"tags":["tea","milk"]}})"));
+  for (const auto* body :
+       {R"({"who":{"tags":["tea","tea"]}})", R"({"who":{"share":{"value":101}}})"})
+    CHECK(message.encode(body).error().code == errc::undecodable);
+}
+
+TEST_CASE("the start logs each offered request that has an opaque part") {
+  std::string lines;
+  const web::event_log log{web::level::warning, [&](std::string_view one) { lines += one; }};
+  REQUIRE(admin_port::open(
+      {.log = log, .api = describe<bank>(json_form::readable), .offers = {"withdraw", "enroll"}}));
+  CHECK_MESSAGE(lines.ends_with("request_opaque detail=\"enroll: body.who.secret is opaque\"\n"),
+                lines);
+  CHECK(std::ranges::count(lines, '\n') == 1);
 }
 
 } // namespace gate_test

@@ -17,6 +17,7 @@
 #include <understudy/core/routing.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>
+#include <understudy/wire/polymorphic.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -165,18 +166,23 @@ private:
       shared_->board.update(
           [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
     if (hooks_.outdated_in && what.leader)
-      report_outdated_structures();
+      report_machine();
     if (hooks_.on_event)
       hooks_.on_event(what);
     for (const auto& who : subscribers_)
       post(origin_of(*this), forget_type(who), what);
   }
 
-  /// Logs them once, as soon as the node knows the version that its cluster uses.
-  void report_outdated_structures() {
-    if (const auto now = shared_->board.read(); now.member(now.id))
-      for (const auto& line : std::exchange(hooks_.outdated_in, nullptr)(now.machine_version))
-        complain(line);
+  /// Logs outdated structures and unsupported types once, as soon as the node knows the version
+  /// that its cluster uses.
+  void report_machine() {
+    const auto now = shared_->board.read();
+    if (!now.member(now.id))
+      return;
+    for (const auto& line : std::exchange(hooks_.outdated_in, nullptr)(now.machine_version))
+      complain(line);
+    for (const auto& line : wire::detail::unsupported_types())
+      complain(line);
   }
 
   template <class What> void complain(const What& what) {

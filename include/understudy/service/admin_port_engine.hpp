@@ -12,6 +12,7 @@
 #include <understudy/http/common_headers.hpp>
 #include <understudy/http/guarded_port.hpp>
 #include <understudy/http/port_checks.hpp>
+#include <understudy/json/obscure_parts.hpp>
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/served_node.hpp>
 
@@ -51,6 +52,12 @@ struct admin_port::parts {
   [[nodiscard]] static auto offers_of(const admin_options& from) {
     return web::detail::catalog::of(from.api).and_then(
         [&](const auto& all) { return all.offer(from.offers); });
+  }
+
+  static void log_obscure_parts(const web::detail::catalog_entry& offer, const web::event_log& to) {
+    for (const auto& [path, type] : {std::pair{"body", offer.fields}, {"reply", offer.reply}})
+      if (const auto text = type ? web::detail::obscure_parts(*type, path) : ""; !text.empty())
+        to.warn("request_opaque", offer.name + ": " + text);
   }
 
   [[nodiscard]] expected<void> bind() {
@@ -145,6 +152,8 @@ UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
   auto offers = check(options).and_then([&] { return parts::offers_of(options); });
   if (!offers)
     return tl::unexpected{std::move(offers.error())};
+  for (const auto& one : *offers)
+    parts::log_obscure_parts(one, options.log);
   auto all = std::make_unique<parts>(std::move(options), std::move(*offers));
   if (auto done = all->bind(); !done)
     return tl::unexpected{std::move(done.error())};

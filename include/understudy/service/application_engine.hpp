@@ -11,6 +11,7 @@
 #include <understudy/service/process.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
+#include <understudy/wire/polymorphic.hpp>
 
 #include <sys/resource.h>
 
@@ -44,6 +45,8 @@ UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config, service_op
     options.admin.api = what.outline;
   if (const auto good = web::detail::check_description(options.admin.api, what.outline); !good)
     return end_with(web::exit_code::bad_options, good.error().detail);
+  for (const auto& line : wire::detail::unsupported_types())
+    web::event_log{options.log_level}.warn("unsupported_type", line);
   options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {
     auto all = own ? own() : std::vector<metric>{};
     kept->append_to(all);
