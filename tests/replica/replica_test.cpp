@@ -770,8 +770,9 @@ template <class M> std::string snapshot_trouble(int levels, std::uint32_t protoc
   outbox out;
   auto first = log_book{}.all();
   writer.on(first, {}, out);
-  take_snapshot order{
-      {{1}, std::make_shared<const configuration>(configuration{.protocol_version = protocol})}};
+  take_snapshot order{{{1},
+                       std::make_shared<const configuration>(
+                           configuration{.cluster = {1}, .protocol_version = protocol})}};
   writer.on(order, {}, out);
   if (const auto* frozen = out.notices.back().as<write_down>()) {
     auto job = *frozen;
