@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full. Free some space."
 
+      - alert: UnderstudySnapshotFails
+        expr: understudy_snapshot_failures > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write a snapshot. Its status has the reason."
+
       - alert: UnderstudySlowDisk
         expr: histogram_quantile(0.99, rate(understudy_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m

@@ -91,7 +91,7 @@ if(TARGET nodectl AND UNDERSTUDY_CAF)
   set_tests_properties(service.json PROPERTIES LABELS service TIMEOUT 600 SKIP_RETURN_CODE 77)
 elseif(UNDERSTUDY_CAF)
   target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="")
-  set_tests_properties(service.gate PROPERTIES DISABLED ON)
+  set_tests_properties(service.gate service.rescue PROPERTIES DISABLED ON)
 endif()
 
 # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.

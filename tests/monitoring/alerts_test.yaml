@@ -305,6 +305,19 @@ tests:
               summary: The disk of a is full. Free some space.
       - {alertname: UnderstudyDiskFull, eval_time: 3m, exp_alerts: []}
 
+  - name: failed snapshots fire until an attempt succeeds
+    interval: 1m
+    input_series:
+      - {series: 'understudy_snapshot_failures{job="understudy",instance="a"}', values: 0 1 9 0}
+    alert_rule_test:
+      - alertname: UnderstudySnapshotFails
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy, instance: a}
+            exp_annotations:
+              summary: a cannot write a snapshot. Its status has the reason.
+      - {alertname: UnderstudySnapshotFails, eval_time: 3m, exp_alerts: []}
+
   - name: a certificate fires from 14 days before its end until it is renewed
     interval: 1m
     input_series:

@@ -92,8 +92,8 @@ public:
 
   /// Takes a snapshot of this node's state machine, and compacts the log, except for the entries
   /// kept for lagging members. Completes with the snapshot's last index once it is stored. Fails
-  /// with `machine_stopped` if the state machine has failed, and with `storage_full` if the disk is
-  /// full.
+  /// with `machine_stopped` if the state machine has failed, with `rejected` if it cannot write the
+  /// snapshot, and with `storage_full` if the disk is full.
   ///
   /// Nodes take snapshots automatically as the log grows. Use this before a backup, or before
   /// stopping a node that should restart quickly.

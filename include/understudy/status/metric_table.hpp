@@ -230,6 +230,9 @@ struct table {
       {"understudy_snapshots_total", counter, "snapshots",
        "snapshots that this node has taken or received",
        [](status s) -> samples { return s.measures.snapshots(); }},
+      {"understudy_snapshot_failures", gauge, "attempts",
+       "attempts in a row in which the state machine could not write a snapshot",
+       [](status s) -> samples { return s.measures.core.snapshot_failures; }},
       {"understudy_last_snapshot_timestamp_seconds", gauge, "seconds",
        "Unix time at which this node took or received its newest snapshot; 0 if it has none",
        [](status s) -> samples {

@@ -25,7 +25,7 @@ namespace understudy {
   if (now.disk_full && state != readiness::failed)
     return "its disk is full";
   if (state == readiness::ready && progress.empty())
-    return {};
+    return now.measures.core.snapshot_failures > 0 ? now.obstacle.detail.substr(0, 500) : "";
   if (state == readiness::failed)
     return now.trouble.detail.substr(0, 500);
   if (state == readiness::stopping)

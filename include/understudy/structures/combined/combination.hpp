@@ -299,7 +299,7 @@ private:
     transaction<M> all{run.machine, run.at, run.version};
     try {
       const typename C::reply result = M::apply(what, all);
-      auto reply = wire::encode_layered(result, {all.version(), version_of<M>});
+      auto reply = wire::detail::encode_result(result, {all.version(), version_of<M>});
       std::ranges::move(all.steps_, std::back_inserter(run.steps));
       run.steps.push_back({.member = wire::whole_machine, .reply = reply});
       return reply;

@@ -120,7 +120,7 @@ private:
       refuse(good.error().detail);
     auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
-    steps_.push_back({Tag::number, std::move(body), wire::encode_layered(reply, fields)});
+    steps_.push_back({Tag::number, std::move(body), wire::detail::encode_result(reply, fields)});
     return reply;
   }
 

@@ -8,6 +8,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
+#include <understudy/storage/image_stream.hpp>
 #include <understudy/testing/compatibility.hpp>
 #include <understudy/testing/releases/hex.hpp>
 #include <understudy/testing/releases/kinds_comparison.hpp>
@@ -132,6 +133,7 @@ private:
 
   [[nodiscard]] static std::string snapshot_of(const machine_port& machine) {
     wire::output_archive to;
+    to.allow_depth(wire::state_depth_max);
     if (const auto frozen = machine.freeze())
       frozen(to);
     else
@@ -150,6 +152,7 @@ private:
   [[nodiscard]] std::string switch_from(std::uint32_t older, const bytes& snapshot) const {
     auto machine = fresh(older);
     wire::input_archive from{snapshot.view()};
+    from.allow_depth(storage::detail::loaded_depth_max);
     machine->load(from);
     reset_unused_fields(machine, *build_.blank, older);
     machine->use_version(version_);
@@ -181,7 +184,10 @@ private:
     compare(line, "the snapshot", snapshot, snapshot_of(*machine_));
     const auto restored = fresh(version_);
     const auto read = wire::read_all(snapshot_bytes->view(), "cannot read the snapshot",
-                                     [&](wire::input_archive& from) { restored->load(from); });
+                                     [&](wire::input_archive& from) {
+                                       from.allow_depth(storage::detail::loaded_depth_max);
+                                       restored->load(from);
+                                     });
     if (!read)
       return report(line, read.error().detail);
     compare(line, "the restored snapshot", snapshot, snapshot_of(*restored));

@@ -27,6 +27,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 
@@ -144,6 +145,8 @@ private:
     auto made = std::make_shared<snapshot>();
     if (all_.stopped())
       return made;
+    if (const auto* failed = out.notices.back().as<not_written>())
+      throw std::runtime_error{failed->why};
     const auto fill = [&](const auto& from, bytes image) {
       made->at = from.at;
       made->stamp = from.stamp;
@@ -174,9 +177,7 @@ private:
   }
 
   [[nodiscard]] static bytes encoded(const machine_port& machine) {
-    wire::output_archive archive;
-    machine.save(archive);
-    return archive.take();
+    return storage::encode_image([&](wire::output_archive& to) { machine.save(to); });
   }
 
   [[nodiscard]] static std::string after(log_index i) {
