@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 
 namespace contender_test {
@@ -46,6 +47,30 @@ TEST_CASE_FIXTURE(asking, "a holder counts from the sending of its command, less
   CHECK(call_at(11s) == kind::renew);
   result_at(15s, holds);
   CHECK(one.held_until() == instant{38s});
+}
+
+TEST_CASE_FIXTURE(asking, "a lease that may lapse continues only if the same cluster confirms it") {
+  one = contender{{1}, {.lease = 30s, .lapse_limit = 20s}, {}};
+  call_at(0s);
+  result_at(0s, holds);
+  REQUIRE(call_at(40s) == kind::renew);
+  CHECK(one.held_until() == instant{27s});
+  CHECK(one.wake_time() == instant{47s});
+  SUBCASE("in time") {
+    result_at(46s, holds);
+    CHECK(one.held_until() == instant{67s});
+    return;
+  }
+  SUBCASE("too late") {
+    result_at(47s, holds);
+  }
+  SUBCASE("after its end") {
+    result_at(41s, lease_reply{});
+  }
+  SUBCASE("after a restore") {
+    result_at(41s, lease_reply{holds.token, false, {std::uint64_t{1} << 40}});
+  }
+  CHECK(one.state() == phase::lost);
 }
 
 TEST_CASE_FIXTURE(asking, "a holder without a renewal has lost for good, and releases on request") {

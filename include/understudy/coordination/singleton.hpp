@@ -24,8 +24,10 @@
 #include <understudy/structures/locks.hpp>
 #include <understudy/structures/singleton_runner.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <concepts>
+#include <cstdint>
 #include <functional>
 #include <future>
 #include <memory>
@@ -65,6 +67,9 @@ struct singleton_lock {
   std::shared_ptr<lease_handler> handler = nullptr;
   interval lease{0};
   std::function<void(const lease_call&, const lease_link&)> send = {}; ///< see `lease_order`
+  interval lapse_limit{0};                                             ///< see `contender_terms`
+  /// Counts the renewals that have ended a lapse. May be null.
+  std::shared_ptr<std::atomic<std::uint64_t>> lapses = nullptr;
 };
 
 } // namespace detail

@@ -122,7 +122,8 @@ private:
   // -- the driver of the runner -------------------------------------------------------------------
 
   void acquire_lock() override {
-    const contender waiter{lock_.handler->draw_id(), {.lease = lock_.lease}, lease_clock_now()};
+    const contender_terms terms{.lease = lock_.lease, .lapse_limit = lock_.lapse_limit};
+    const contender waiter{lock_.handler->draw_id(), terms, lease_clock_now()};
     order_ = lock_.handler->keep(std::make_shared<order>(shared_from_this()), waiter);
   }
 
@@ -133,7 +134,11 @@ private:
     aside([this, lease = singleton_lease{token, held_until_}] { spawn(lease); });
   }
 
-  void set_held_until(instant until) override { *held_until_ = until; }
+  void set_held_until(instant until) override {
+    const auto before = held_until_->exchange(until);
+    if (lock_.lapses && before < until && before <= lease_clock_now())
+      ++*lock_.lapses;
+  }
 
   void stop_actor() override {
     aside([this] {

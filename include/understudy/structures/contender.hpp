@@ -32,6 +32,9 @@ struct contender_terms {
   /// `wait` and `lease`, so that a short wait gets a free lease, however slow the commit is.
   std::optional<interval> timeout = {};
   bool gives_way = true; ///< false for a lease that repeated calls do not renew
+  /// Time after `held_until` for which a holder still tries to renew its lease. A reply with the
+  /// same token proves that no other holder has had the lease meanwhile.
+  interval lapse_limit{0};
 };
 
 /// A lease that another contender's command has got.
@@ -91,7 +94,8 @@ public:
   contender(holder_id who, const contender_terms& terms, instant now)
       : holder_{who}, lease_{terms.lease},
         limit_{end_of_wait(now, terms.timeout.value_or(std::max(terms.wait, terms.lease)))},
-        wait_until_{end_of_wait(now, terms.wait)}, send_at_{now}, gives_way_{terms.gives_way} {}
+        wait_until_{end_of_wait(now, terms.wait)}, lapse_limit_{terms.lapse_limit}, send_at_{now},
+        gives_way_{terms.gives_way} {}
 
   explicit contender(const lease_grant& held)
       : holder_{held.holder}, lease_{held.lease}, hold_until_{end_of_wait(held.sent, held.limit)},
@@ -134,7 +138,7 @@ public:
   [[nodiscard]] std::optional<instant> wake_time(bool may_call = true) const {
     if (phase_ == phase::lost || phase_ == phase::ended)
       return std::nullopt;
-    return sent_at_ || !may_call ? limit_ : std::min(limit_, send_at_);
+    return sent_at_ || !may_call ? end_of_phase() : std::min(end_of_phase(), send_at_);
   }
 
   [[nodiscard]] bool has_call_due(instant now) const {
@@ -176,6 +180,9 @@ public:
       return on_failure(result.error(), now);
     last_failure_ = {};
     pause_ = pause_min;
+    if (follows_restore(result->index) && phase_ == phase::holding && lapse_limit_ > interval{0})
+      give_up({errc::rejected, "the cluster was restored"}, now);
+    index_ = result->index;
     if (phase_ == phase::waiting)
       on_asked(*result, sent, now);
     else if (phase_ == phase::holding)
@@ -228,10 +235,19 @@ private:
     return result ? result->waits || result->token.value != 0 : !is_final(result.error().code);
   }
 
+  [[nodiscard]] instant end_of_phase() const {
+    return phase_ == phase::holding ? limit_ + lapse_limit_ : limit_;
+  }
+
+  /// A restored log skips more than 2^32 indexes. It may lack the end of a lease that has lapsed.
+  [[nodiscard]] bool follows_restore(log_index index) const {
+    return index.value >= index_.value + (std::uint64_t{1} << 32);
+  }
+
   void enforce_limit(instant now) {
     if (phase_ == phase::releasing && !sent_at_ && !may_have_lease_)
       phase_ = phase::ended;
-    if (now < limit_)
+    if (now < end_of_phase())
       return;
     if (phase_ == phase::waiting)
       give_up(timed_out("the time to wait has passed"), now);
@@ -311,6 +327,7 @@ private:
   phase phase_ = phase::waiting;
   instant limit_; ///< the end of the wait, of the lease, or of the release
   instant wait_until_ = {};
+  interval lapse_limit_{0};
   instant hold_until_ = instant::max();
   instant granted_at_ = {};
   instant send_at_;                     ///< the time of the next call
@@ -322,6 +339,7 @@ private:
   interval wasted_{0};         ///< time of the calls that may have held a grant without using it
   interval pause_ = pause_min; ///< time after the next failure
   fencing_token token_ = {};
+  log_index index_ = {};           ///< of the newest reply
   errc last_failure_ = errc::none; ///< of the newest result
   instant out_since_ = {};         ///< the first of consecutive `is_out_of_service` failures
   failure why_ = {};
