@@ -30,10 +30,7 @@ struct hosting : host_bench {
     start_host(format);
   }
 
-  void return_promise(const std::string& name) {
-    host->on_returned(actors.at(name)->open.value().of);
-    run();
-  }
+  void return_promise(const std::string& name) { report(name, handler_step::returned); }
 
   void send(const std::string& name, const std::string& body) {
     sender.add({name, {bytes{body}}}, false, time() + 1h, [this, name](const expected<bytes>& got) {
@@ -71,7 +68,7 @@ TEST_CASE_FIXTURE(hosting, "a trial waits for the verdict of a trial that has en
   delays = [](const command& what) {
     return std::holds_alternative<mail::finish>(decode_command<mailboxes>(what.body).value());
   };
-  host->on_returned(actors.at("k/0")->open.value().of);
+  host->on_step("k/0", actors.at("k/0")->start.number, handler_step::returned, time());
   end("k/0");
   run();
   CHECK_FALSE(runs("k/1"));
@@ -145,7 +142,7 @@ TEST_CASE_FIXTURE(hosting, "an error without a caller is counted, or is a failed
     end(name, {{.how = mail::ending::refused}});
     run();
   }
-  CHECK(errors == 1);
+  CHECK(records.at(0).outcome == structures::detail::attempt_outcome::refused);
   CHECK(machine.query(mail::list_aside{}).items.at(0).to == "strict/a");
 }
 
@@ -181,28 +178,24 @@ TEST_CASE_FIXTURE(hosting, "a host leaves only if a new actor gets no thread eit
   post("k/a");
   end("k/a");
   post("k/a");
-  for (const auto wanted : {errc::none, errc::timed_out}) {
-    actors.at("k/a")->is_blocked = true;
-    run(30s);
-    CHECK(unfit == wanted);
-  }
+  actors.at("k/a")->began.reset();
+  has_threads = false;
+  run(30s);
+  CHECK_FALSE(unfit);
+  run(30s);
+  CHECK(unfit == unfitness::lacks_threads);
 }
 
-TEST_CASE_FIXTURE(hosting, "a busy host ends only if the state machine of its own node stops") {
-  terms.active_max = 1;
+TEST_CASE_FIXTURE(hosting, "a host ends only if the state machine of its own node stops") {
   start_host();
   post("k/a");
-  end("k/a");
-  next_error = errc::timed_out;
-  post("k/a");
-  CHECK_FALSE(host->has_ended());
   end("k/a");
   next_error = errc::machine_stopped; // of the leader
   run();
   CHECK_FALSE(host->has_ended());
   host->on_event({.what = node_event::kind::machine_failed}, time());
   CHECK(host->has_ended());
-  CHECK(unfit == errc::machine_stopped);
+  CHECK(unfit == unfitness::machine_stopped);
 }
 
 TEST_CASE_FIXTURE(
@@ -259,7 +252,7 @@ TEST_CASE_FIXTURE(hosting, "a sender has several open commands, but a name keeps
 TEST_CASE_FIXTURE(hosting, "a host ends if its query meets a stopped state machine") {
   next_error = errc::machine_stopped;
   start_host(1);
-  CHECK(unfit == errc::machine_stopped);
+  CHECK(unfit == unfitness::machine_stopped);
 }
 
 TEST_CASE_FIXTURE(hosting, "the sender of a message learns of a full disk at once") {

@@ -27,6 +27,7 @@ using namespace structure_support;
 using namespace std::chrono_literals;
 using structures::fencing_token;
 using structures::mailboxes;
+using structures::detail::handler_step;
 
 /// The events of all runs, which show that the rules had something to check.
 struct totals {
@@ -36,10 +37,15 @@ struct totals {
   std::uint64_t takeovers = 0;
   std::uint64_t timers = 0;
   std::uint64_t erasures = 0;
+  std::uint64_t claims = 0;
+  std::uint64_t commands = 0; ///< that handlers have submitted
+  std::uint64_t lapses = 0;
+  std::uint64_t stalls = 0;
 };
 
-/// Three processes host ten names and send to them. Handlers pass messages on, set timers, fail
-/// and hang. Most runs update to version 2, early or late.
+/// Three processes host ten names and send to them. Handlers pass messages on, set timers, submit
+/// commands, block, fail and hang. The limits of the hosts are so low that ten names make a
+/// backlog. Most runs update to versions 2 and 3, early or late.
 class mail_run : public structure_run<updatable_mailboxes, mail_audit> {
 public:
   explicit mail_run(totals& all) : seen_{all} {}
@@ -59,20 +65,49 @@ private:
     modeled_actor(mail_run& run, std::shared_ptr<actor> own) : run_{run}, own_{std::move(own)} {}
 
     void handle(const mail::timed_work& what, std::uint32_t) override {
-      if (!own_->in->is_held())
-        return;
-      if (const auto message = test_message::in(what.body); message.is_deadly)
-        return run_.die_of(message, *own_->in);
-      own_->in->after({}, [weak = std::weak_ptr{own_}, of = what.of] {
-        if (const auto self = weak.lock())
-          self->in->host->on_returned(of);
-      });
-      later([&run = run_, what](actor& self) { run.handle(self, what); });
+      run_.require(own_->in->is_held(), "A10", "a handler begins while its lease has lapsed");
+      open_ = what;
+      began_ = own_->in->now();
+      if (run_.random().chance(0.2))
+        return report(handler_step::needs_thread);
+      report(handler_step::returned);
+      run();
     }
-    [[nodiscard]] bool has_begun() const override { return true; }
+
+    /// The pool has one thread for each process.
+    [[nodiscard]] bool take_thread() override {
+      auto& in_use = run_.threads_[own_->in];
+      if (!in_use.expired())
+        return false;
+      run_.require(own_->in->is_held(), "A10", "a handler blocks while its lease has lapsed");
+      in_use = thread_ = std::make_shared<bool>();
+      began_ = own_->in->now();
+      run();
+      return true;
+    }
+
+    [[nodiscard]] structures::detail::handler_times times(instant) const override {
+      return {began_};
+    }
     void stop() override { later(end); }
 
   private:
+    void report(handler_step what) {
+      own_->in->after({}, [weak = std::weak_ptr{own_}, what] {
+        if (const auto self = weak.lock())
+          self->in->host->on_step(self->start.name, self->start.number, what, self->in->now());
+      });
+    }
+
+    void run() {
+      if (const auto message = test_message::in(open_.body); message.is_deadly)
+        return run_.die_of(message, *own_->in);
+      later([this](actor& self) {
+        thread_ = nullptr;
+        run_.handle(self, open_);
+      });
+    }
+
     void later(const std::function<void(actor&)>& task) {
       const auto time = run_.random().between(0ms, run_.fails(0.05) ? 900ms : 3ms);
       own_->in->after(time, [task, weak = std::weak_ptr{own_}] {
@@ -83,6 +118,9 @@ private:
 
     mail_run& run_;
     std::shared_ptr<actor> own_;
+    mail::timed_work open_;
+    instant began_ = {};
+    std::shared_ptr<bool> thread_;
   };
 
   [[nodiscard]] bool fails(double chance) { return !is_stopped() && random().chance(chance); }
@@ -95,8 +133,8 @@ private:
       update_chance_ = random().chance(0.6) ? 0.5 : 0.005;
       keep_processes();
     }
-    if (!is_updated_ && random().chance(update_chance_))
-      send(any_caller(), mailboxes::raise_version{});
+    if (format_ < 3 && random().chance(format_ < 2 ? update_chance_ : update_chance_ / 2))
+      send(any_caller(), mailboxes::raise_version{format_ + 1});
     auto& process = *running_.at(random().below(running_.size()));
     if (random().chance(0.007))
       process.crash();
@@ -108,6 +146,12 @@ private:
       send(any_caller(), mailboxes::erase_names{.name = any_name()});
     else if (random().chance(0.015))
       process.pause_for(random().between(0ms, 1'500ms));
+    else if (random().chance(0.015))
+      process.isolate_for(random().between(0ms, 1'500ms));
+    else if (random().chance(0.005))
+      process.stall_for(random().chance(0.5) ? 1h : random().between(0ms, 4s));
+    else if (random().chance(0.03))
+      send_burst(process);
     else if (random().chance(0.01))
       send(any_caller(),
            mailboxes::set_limits{{.mailbox_max = 2 + random().below(20),
@@ -117,6 +161,11 @@ private:
     else
       for (auto count = random().below(3); count > 0; --count)
         process.after({}, [this, &process] { request(process); });
+  }
+
+  void send_burst(mail_process& from) {
+    for (std::uint64_t i = 0; i < 2 * names; ++i)
+      from.after({}, [this, &from] { request(from); });
   }
 
   /// Replaces each process that has ended. After the faults, the processes run
@@ -131,6 +180,10 @@ private:
         one->crash();
       if (ends || (one && !one->is_dead()))
         continue;
+      if (one) {
+        seen_.lapses += one->lapses;
+        seen_.stalls += one->has_stalled ? 1 : 0;
+      }
       if (one && random().chance(0.7))
         announce_end(*one);
       one = &add_process(one && random().chance(0.4) ? one->origin().node
@@ -170,7 +223,10 @@ private:
                                  2 + random().below(8),
                                  {always_on},
                                  {{"k", {3, {50ms, 300ms}, random().chance(0.3)}}},
-                                 {node, random().next(), "", random().chance(0.2)}};
+                                 {node, random().next(), "", random().chance(0.2)},
+                                 1 + random().below(4),
+                                 1 + random().below(3),
+                                 1 + random().below(2)};
     const auto lag = [this] { return fails(0.04) ? random().between(0ms, 2s) : 0ms; };
     auto& added = all_.emplace_back(
         mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag,
@@ -258,7 +314,7 @@ private:
     mail::timed_result done{{what.of, mail::ending::handled, what.body}};
     if (fails(0.03)) {
       done.how = mail::ending::refused;
-    } else if (is_updated_ && fails(0.04)) {
+    } else if (format_ >= 2 && fails(0.04)) {
       done.how = mail::ending::crashed;
       done.again = {.pause = random().between(0ms, 400ms), .is_deferral = true};
     } else {
@@ -275,9 +331,11 @@ private:
     done.erases = fails(0.03);
     if (done.erases)
       self.state = {};
+    if (format_ >= 3 && fails(0.2))
+      done.command = fails(0.2) ? bytes{"refused"} : wire::encode(any_letter(next_message()));
     if (fails(0.3))
       done.letters.push_back(any_letter(next_message()));
-    while (is_updated_ && fails(0.25)) {
+    while (format_ >= 2 && fails(0.25)) {
       auto& one = done.timers.emplace_back();
       one.key = std::to_string(random().below(2));
       one.delay = random().chance(0.3) ? 0ms : random().between(0ms, 600ms);
@@ -299,7 +357,10 @@ private:
         joined && hosts_.insert(joined->command.host).second)
       require(std::exchange(highest_, joined->reply) < joined->reply, "A5",
               "a token does not rise");
-    is_updated_ = is_updated_ || what.as<mailboxes::raise_version>();
+    if (const auto* raised = what.as<mailboxes::raise_version>())
+      format_ = std::max(format_, raised->command.version);
+    if (const auto* claimed = what.as<mail::claim>())
+      seen_.claims += claimed->command.turns.size();
     if (const auto* erased = what.as<mail::erase_names>())
       seen_.erasures += erased->reply.states;
     if (const auto* joined = what.as<mail::introduce>())
@@ -316,9 +377,13 @@ private:
       seen_.timers += ended->command.results.front().timers.size();
       follow_results(*ended);
     }
+    if (const auto* ended = what.as<mail::finish_submitting>()) {
+      seen_.commands += ended->command.carried().size();
+      follow_results(*ended);
+    }
   }
 
-  void follow_results(const applied<mail::finish>& ended) {
+  void follow_results(const auto& ended) {
     for (std::size_t i = 0; i < ended.reply.verdicts.size(); ++i) {
       const auto& one = ended.command.results[i];
       const auto verdict = ended.reply.verdicts[i];
@@ -332,7 +397,7 @@ private:
 
   void lose_history() override {
     is_restored_ = true;
-    is_updated_ = false;
+    format_ = 1;
     lost_tokens_ = highest_ + (std::uint64_t{1} << 32); // above all that the lost cluster drew
     newest_.clear();
   }
@@ -372,6 +437,7 @@ private:
   std::array<mail_process*, 3> running_ = {};
   std::map<const mail_process*, std::uint64_t> senders_;
   std::vector<std::weak_ptr<actor>> actors_;
+  std::map<const mail_process*, std::weak_ptr<bool>> threads_;
   std::map<mail::address, fencing_token> newest_; ///< of each name's actors
   fencing_token highest_;
   fencing_token lost_tokens_;
@@ -383,21 +449,24 @@ private:
   std::set<std::pair<member_id, fencing_token>> leases_;
   std::set<fencing_token> accused_; ///< the leases that a report may have ended
   double update_chance_ = 0;
-  bool is_updated_ = false;
+  std::uint32_t format_ = 1;
   bool is_restored_ = false;
   std::string undone_ = "A8: there is no leader";
   interval calm_for_{0};
 };
 
-TEST_CASE("A1 to A9: each message changes the state of its named actor once, under all faults") {
+TEST_CASE("A1 to A10: each message changes the state of its named actor once, under all faults") {
   totals seen;
   if (check_random_runs<mail_run>(20, seen) >= 10)
-    CHECK(std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials, seen.takeovers,
-                    seen.timers, seen.erasures})
-          > 0);
+    CHECK(
+        std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials, seen.takeovers,
+                  seen.timers, seen.erasures, seen.claims, seen.commands, seen.lapses, seen.stalls})
+        > 0);
   MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
           " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials, ", seen.takeovers,
-          " takeovers, ", seen.timers, " timers, ", seen.erasures, " erasures");
+          " takeovers, ", seen.timers, " timers, ", seen.erasures, " erasures, ", seen.claims,
+          " claims, ", seen.commands, " commands, ", seen.lapses, " lapses, ", seen.stalls,
+          " stalls");
 }
 
 } // namespace mailboxes_runs_test

@@ -4,12 +4,15 @@
 /// \file
 /// Connects a service with the helpers that run beside its node, such as hosts of named actors.
 
+#include <understudy/core/time.hpp>
 #include <understudy/core/tools/fresh_seed.hpp>
 
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +26,20 @@ public:
   using warning_sink = std::function<void(std::string_view event, std::string_view text)>;
   /// Returns the reason why a helper cannot serve, or an empty text.
   using condition = std::function<std::string()>;
+  using debug_sink = std::function<void(
+      std::string_view event, std::initializer_list<std::pair<std::string_view, std::string>>)>;
+
+  /// Both fields are empty outside a service.
+  struct service_terms {
+    std::optional<interval> stop_limit = {};
+    debug_sink debug = {}; ///< set only at the level `debug`
+  };
+
+  /// A helper that needs time to stop.
+  struct stopper {
+    interval needs{0};
+    std::function<void(interval limit)> stop = {}; ///< waits at most `limit` for the helper's end
+  };
 
   /// Identifies this start of the node.
   const std::uint64_t start = fresh_seed();
@@ -36,6 +53,32 @@ public:
   [[nodiscard]] warning_sink log() const {
     const std::lock_guard lock{mutex_};
     return log_;
+  }
+
+  void set_service(service_terms terms) {
+    const std::lock_guard lock{mutex_};
+    service_ = std::move(terms);
+  }
+
+  [[nodiscard]] service_terms service() const {
+    const std::lock_guard lock{mutex_};
+    return service_;
+  }
+
+  /// `added` counts while it exists.
+  void add(std::weak_ptr<const stopper> added) {
+    const std::lock_guard lock{mutex_};
+    std::erase_if(stoppers_, [](const auto& one) { return one.expired(); });
+    stoppers_.push_back(std::move(added));
+  }
+
+  [[nodiscard]] std::vector<stopper> stoppers() const {
+    const std::lock_guard lock{mutex_};
+    std::vector<stopper> all;
+    for (const auto& weak : stoppers_)
+      if (const auto one = weak.lock())
+        all.push_back(*one);
+    return all;
   }
 
   /// `added` counts while it exists.
@@ -58,6 +101,8 @@ public:
 private:
   mutable std::mutex mutex_;
   warning_sink log_;
+  service_terms service_;
+  std::vector<std::weak_ptr<const stopper>> stoppers_;
   std::vector<std::weak_ptr<const condition>> conditions_;
 };
 

@@ -6,46 +6,97 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/named/blocking_pool.hpp>
+#include <understudy/named/named_host.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/structures/mailboxes/host_driver.hpp>
 
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
+/// One kind in one process. It outlives a lease, as a blocking handler can.
+struct served_kind {
+  hosted_kind given;
+  std::shared_ptr<kind_counts> counts;
+  std::shared_ptr<blocking_pool> pool;
+};
+
+using served_kinds = std::map<std::string, served_kind, std::less<>>;
+
+/// Without `has_threads`, blocking handlers run in the thread of their actor.
+[[nodiscard]] inline served_kinds
+serve_kinds(caf::actor_system& system, const std::vector<hosted_kind>& kinds, bool has_threads) {
+  served_kinds all;
+  for (const auto& one : kinds) {
+    const auto counts = std::make_shared<kind_counts>();
+    const blocking_pool::terms terms{.threads_max = one.options.threads_max,
+                                     .has_threads = has_threads};
+    const std::shared_ptr<std::atomic<std::size_t>> used{counts, &counts->blocking};
+    all[one.name] = {one, counts, std::make_shared<blocking_pool>(system, terms, used)};
+  }
+  return all;
+}
+
 class actor_activation final : public mail::activation {
 public:
-  actor_activation(caf::actor actor, std::atomic<std::size_t>& count)
-      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)},
-        count_{count} {
-    ++count_;
+  /// `kind` must outlive this object.
+  actor_activation(caf::actor actor, const served_kind& kind)
+      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)}, kind_{kind} {
+    ++kind_.counts->actors;
   }
   actor_activation(const actor_activation&) = delete;
   actor_activation& operator=(const actor_activation&) = delete;
 
   ~actor_activation() override {
-    --count_;
+    --kind_.counts->actors;
     serving_.link->is_discarded = true;
+    serving_.link->grant.exchange({});
     understudy::detail::kill_urgently(forget_type(actor_));
+    if (const auto in_use = place_.lock())
+      in_use->request_stop();
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) override {
-    steps_before_ = std::exchange(is_new_, false) ? 0 : serving_.link->steps.load();
+    if (!std::exchange(is_new_, false))
+      serving_.link->clock.reset();
     post_from_outside(forget_type(actor_),
                       actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
   }
 
-  [[nodiscard]] bool has_begun() const override { return serving_.link->steps > steps_before_; }
+  [[nodiscard]] bool take_thread() override {
+    const auto place = kind_.pool->reserve();
+    if (!place)
+      return false;
+    place_ = place;
+    const auto run = [place](std::function<void()> task) {
+      place->run([place, task = std::move(task)] { task(); });
+    };
+    serving_.link->clock.reset();
+    serving_.link->grant.exchange(thread_grant::thread{run, place->stop_token()});
+    post_from_outside(forget_type(actor_), actor_task{[&to = serving_] { to.on_grant(); }});
+    return true;
+  }
+
+  [[nodiscard]] handler_times times(instant now) const override {
+    return serving_.link->clock.read(now);
+  }
+
   void stop() override { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
 
 private:
   caf::actor actor_;
   serving_actor& serving_;
-  std::atomic<std::size_t>& count_;
-  std::uint64_t steps_before_ = 0;
+  const served_kind& kind_;
+  std::weak_ptr<blocking_pool::place> place_;
   bool is_new_ = true;
 };
 

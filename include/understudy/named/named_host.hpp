@@ -7,34 +7,46 @@
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/named/kind_counts.hpp>
 #include <understudy/named/named_self.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/observe/metric.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
-#include <atomic>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
+#include <typeinfo>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures {
 
+namespace detail {
+
+/// Stands for 5 s, or for the `stop_limit` of a service. It differs from an explicit 5 s.
+inline constexpr interval default_stop_limit = std::chrono::seconds{5} + interval{1};
+
+template <class... Ms> [[nodiscard]] std::vector<const std::type_info*> types_in(commands<Ms...>) {
+  return {&typeid(Ms)...};
+}
+
+} // namespace detail
+
 struct host_options {
-  /// Time for which a silent host blocks its names. At least 100 ms, and well above the time of an
-  /// election, because the actors are killed if the lease is not renewed.
+  /// Time for which a silent host blocks its names. At least 100 ms. While it has lapsed, no
+  /// handler begins. The actors are killed if the cluster does not confirm it within 30 s.
   interval lease = std::chrono::seconds{10};
-  /// Time for one message, after which its actor is killed and the attempt counts.
+  /// Time from the start of a handler, after which its actor is killed and the attempt counts.
   interval handle_limit = std::chrono::seconds{30};
   interval idle_limit = std::chrono::minutes{2}; ///< time without a message until an actor stops
-  /// Time for the current message of a host that stops. Then the message runs again elsewhere.
-  interval stop_limit = std::chrono::seconds{5};
+  /// Time for the current message of a host that stops. Then the message runs again elsewhere. The
+  /// default is 5 s, and in a service its `stop_limit`.
+  interval stop_limit = detail::default_stop_limit;
   /// Number of actors beyond which idle actors stop. While so many are busy, other names wait.
   std::size_t active_max = 10'000;
   /// Takes warnings, such as a failed attempt; may be empty. In a service, the default stands for
@@ -53,6 +65,8 @@ struct kind_options {
   std::vector<interval> pauses = {std::chrono::seconds{1}, std::chrono::seconds{5}};
   /// An error in a message without a caller counts as a failed attempt.
   bool retries_errors = false;
+  /// Maximum number of blocking handlers that run in one host, from 1 to 10,000.
+  std::size_t threads_max = 256;
 };
 
 /// The result of `kind`.
@@ -61,6 +75,7 @@ struct hosted_kind {
   std::uint32_t version = 1;
   kind_options options = {};
   std::shared_ptr<const detail::serving_actor::starter> start = nullptr;
+  std::vector<const std::type_info*> messages = {}; ///< for the log
 };
 
 /// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,
@@ -73,51 +88,32 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
     return serve(static_cast<caf::event_based_actor*>(&self), named<K>{state});
   };
   return {std::string{K::kind_name}, version_of<K>, std::move(options),
-          std::make_shared<const detail::serving_actor::starter>(std::move(start))};
+          std::make_shared<const detail::serving_actor::starter>(std::move(start)),
+          detail::types_in(typename K::messages{})};
 }
-
-namespace detail {
-
-struct kind_counts {
-  std::atomic<std::size_t> actors = 0;
-  std::atomic<std::uint64_t> errors = 0;
-};
-
-using actor_counts = std::map<std::string, kind_counts, std::less<>>; ///< by kind
-
-} // namespace detail
 
 /// One process's part in the named actors. It stops like a `singleton`: with `stop`, with its last
 /// handle, and before its node leaves. Its actors first finish their current messages.
 class named_host : public singleton {
 public:
   /// Made by `spawn_host`.
-  named_host(singleton part, std::shared_ptr<const detail::actor_counts> counts)
-      : singleton{std::move(part)}, counts_{std::move(counts)} {}
+  named_host(singleton part, detail::counts_by_kind counts, std::shared_ptr<const void> kept)
+      : singleton{std::move(part)}, counts_{std::move(counts)}, kept_{std::move(kept)} {}
 
   /// Returns the number of actors that run here.
   [[nodiscard]] std::size_t actors() const {
     std::size_t sum = 0;
-    for (const auto& one : *counts_)
-      sum += one.second.actors;
+    for (const auto& one : counts_)
+      sum += one.second->actors;
     return sum;
   }
 
   /// `service::keep` adds these metrics to those of the node.
-  [[nodiscard]] std::vector<metric> metrics() const {
-    metric running{"understudy_named_actors{kind}", metric_kind::gauge, "actors",
-                   "named actors that run in this process"};
-    metric errors{"understudy_named_errors_total{kind}", metric_kind::counter, "messages",
-                  "messages without a caller that an error of their handler has consumed"};
-    for (const auto& [name, count] : *counts_) {
-      running.samples.push_back({{name}, count.actors.load()});
-      errors.samples.push_back({{name}, count.errors.load()});
-    }
-    return {running, errors};
-  }
+  [[nodiscard]] std::vector<metric> metrics() const { return detail::host_metrics(counts_); }
 
 private:
-  std::shared_ptr<const detail::actor_counts> counts_;
+  detail::counts_by_kind counts_;
+  std::shared_ptr<const void> kept_;
 };
 
 /// Runs a share of the named actors in this process. The messages of a kind that the host lacks

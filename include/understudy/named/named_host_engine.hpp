@@ -22,6 +22,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -48,8 +49,9 @@ public:
     const std::lock_guard lock{mutex_};
     return obstacle_;
   };
-  /// Keeps the host from joining again: see `host_driver::on_unfit`.
+  // These flags keep the host from joining again: see `host_driver::on_unfit`.
   std::atomic<bool> is_unfit = false;
+  std::atomic<bool> has_stalled = false; ///< until the node has applied all committed entries
 
 private:
   std::mutex mutex_;
@@ -59,12 +61,36 @@ private:
 /// The data that all leases of a host share.
 struct host_plan {
   mail_source source;
-  std::vector<hosted_kind> kinds;
+  served_kinds kinds;
   mail::host_terms terms;
-  std::shared_ptr<actor_counts> counts = std::make_shared<actor_counts>();
   log_sink warn = {};
+  understudy::detail::node_guests::debug_sink debug = {};
+  std::shared_ptr<std::atomic<std::uint64_t>> lapses
+      = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::shared_ptr<host_admission> admission = std::make_shared<host_admission>();
 };
+
+/// Writes the line of one attempt.
+inline void log_attempt(const host_plan& plan, const hosted_kind& kind, const mail::timed_work& of,
+                        const attempt_record& what) {
+  const auto in_ms = [](interval time) {
+    const auto micros = time / std::chrono::microseconds{1};
+    return std::to_string(micros / 1'000) + "." + std::to_string(1'000 + micros % 1'000).substr(1);
+  };
+  const auto parts = wire::split_request(of.body.view());
+  const bool is_known = parts && parts->tag < kind.messages.size();
+  const auto outcome = attempt_outcome_names[static_cast<std::size_t>(what.outcome)];
+  plan.debug("attempt",
+             {{"name", of.of.name},
+              {"type", is_known ? understudy::detail::readable_name(*kind.messages[parts->tag])
+                                : "unknown"},
+              {"id", std::to_string(of.id.value)},
+              {"try", std::to_string(of.failures + of.deferrals + 1)},
+              {"wait_ms", in_ms(what.waited)},
+              {"handler_ms", in_ms(what.handled)},
+              {"commit_ms", in_ms(what.committed)},
+              {"outcome", std::string{outcome}}});
+}
 
 /// Exists for one lease. An exit message makes it hand over its names.
 class host_actor final : public driving_actor<mail::host_driver> {
@@ -87,6 +113,8 @@ public:
   caf::behavior make_behavior() override {
     if (source.body->lives)
       source.body->subscribe(caf::actor_cast<caf::actor>(this));
+    for (const auto& [name, one] : plan_->kinds)
+      one.pool->notify(address());
     return driving_actor::make_behavior();
   }
 
@@ -111,40 +139,62 @@ private:
     plan_step();
   }
 
-  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
-    const auto tell = [to = forget_type(ctrl())](std::function<void()> task) {
+  /// Returns a function that runs a task in this actor, for any thread.
+  [[nodiscard]] auto teller() {
+    return [to = forget_type(ctrl())](std::function<void()> task) {
       post_from_outside(to, actor_task{std::move(task)});
     };
-    const auto report = [this, tell, number = what.number](mail::timed_result ended) {
+  }
+
+  [[nodiscard]] const served_kind& kind_of(const mail::address& name) const {
+    return plan_->kinds.find(mail::kind_in(name))->second;
+  }
+
+  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
+    const auto tell = teller();
+    const std::shared_ptr<host_link> link{
+        new host_link{what.name, what.token, lease_, source.id()}};
+    link->report = [this, tell, number = what.number](mail::timed_result ended) {
       tell([this, number, ended = std::move(ended)]() mutable {
         host_->on_handled(number, std::move(ended), clock().now());
       });
     };
-    const auto report_return
-        = [this, tell](const mail::attempt& of) { tell([this, of] { host_->on_returned(of); }); };
-    const std::shared_ptr<host_link> link{
-        new host_link{what.name, what.token, lease_, source.id(), report, report_return}};
-    const auto known
-        = std::ranges::find(plan_->kinds, mail::kind_in(what.name), &hosted_kind::name);
-    const auto actor = system().spawn<serving_actor>(link, known->start, what.state, what.version);
+    link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
+      tell([=, this] { host_->on_step(to, number, made, clock().now()); });
+    };
+    const auto& kind = kind_of(what.name);
+    const auto actor
+        = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
         [this, tell, to = what.name, number = what.number](const caf::error& why) {
           tell([=, this] { host_->on_ended(to, number, reason_of(why), clock().now()); });
         });
-    return std::make_unique<actor_activation>(actor, plan_->counts->at(known->name).actors);
+    return std::make_unique<actor_activation>(actor, kind);
   }
+
+  void probe_threads() override {
+    system().spawn([this, tell = teller()] { tell([this] { host_->on_probe(clock().now()); }); });
+  }
+
+  [[nodiscard]] lease_state lease() const override { return {lease_.time_left(), *plan_->lapses}; }
 
   void warn(const std::string& text) override { plan_->warn(text); }
 
-  void count_error(const mail::address& name) override {
-    ++plan_->counts->find(mail::kind_in(name))->second.errors;
+  void record(const mail::timed_work& of, const attempt_record& what) override {
+    const auto& kind = kind_of(of.of.name);
+    kind.counts->add(of, what);
+    if (plan_->debug)
+      log_attempt(*plan_, kind.given, of, what);
   }
 
-  void on_unfit(errc why) override {
-    if (why == errc::timed_out) {
-      warn("an actor has got no thread within handle_limit, so all names move");
+  void on_unfit(unfitness why) override {
+    if (why == unfitness::lacks_threads) {
+      warn("no actor has got a thread within handle_limit, so all names move");
       plan_->admission->is_unfit = true;
       system().spawn([admission = plan_->admission] { admission->is_unfit = false; });
+    } else if (why == unfitness::node_stalls) {
+      warn("the node applies no entries, so all names move until it has caught up");
+      plan_->admission->has_stalled = true;
     } else if (source.body->lives) { // a client continues at another node
       warn("the node's state machine has stopped, so all names move");
       plan_->admission->is_unfit = true;
@@ -168,17 +218,23 @@ private:
   for (const auto pause : o.pauses)
     if (auto bad = check_duration("a time in pauses", pause))
       return bad;
-  return check_range("attempts", o.attempts, 1, 1'000'000);
+  return first_of({check_range("attempts", o.attempts, 1, 1'000'000),
+                   check_range("threads_max", o.threads_max, 1, 10'000)});
 }
 
 /// Checks the arguments of `spawn_host`. The result has no `origin` yet.
-[[nodiscard]] inline expected<mail::host_terms> terms_for(const std::vector<hosted_kind>& kinds,
-                                                          const host_options& options) {
+[[nodiscard]] inline expected<mail::host_terms>
+terms_for(const std::vector<hosted_kind>& kinds, host_options options,
+          std::optional<interval> service_stop_limit = {}) {
+  if (options.stop_limit == default_stop_limit)
+    options.stop_limit
+        = std::min(service_stop_limit.value_or(std::chrono::seconds{5}), duration_max);
   if (auto bad
       = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
     return fail(errc::invalid_option, std::move(*bad));
   mail::host_terms terms{options.lease, options.handle_limit, options.idle_limit,
                          options.stop_limit, options.active_max};
+  terms.queued_max = std::max(options.active_max, mail::batch_max);
   for (const auto& one : kinds) {
     if (terms.kinds.contains(one.name))
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
@@ -206,16 +262,44 @@ private:
   };
 }
 
+/// Clears `has_stalled` if the node soon applies all entries that are committed now.
+inline void look_for_progress(const mail_source& at,
+                              const std::shared_ptr<host_admission>& admission, interval deadline) {
+  const auto ask_node = [route = at.route, deadline](const node_body& body, consistency how,
+                                                     log_index at_least, auto then) {
+    expected<request_body> what
+        = query{encode_query<mailboxes>(mail::read_states{}), how, at_least};
+    if (route)
+      understudy::detail::address_to(*route, what);
+    body.call(std::move(what), deadline, {false, [then](expected<reply>&& got) {
+                                            if (got)
+                                              then(got->index);
+                                          }});
+  };
+  ask_node(*at.body, consistency::linearizable, {},
+           [=, weak = std::weak_ptr{at.body}](log_index last) {
+             if (const auto body = weak.lock())
+               ask_node(*body, consistency::session, last,
+                        [admission](log_index) { admission->has_stalled = false; });
+           });
+}
+
 /// Implements `lease_order::send` for a host.
-inline void send_host_call(std::uint32_t version, const std::shared_ptr<host_admission>& admission,
-                           const lease_call& call, const lease_link& own) {
+inline void send_host_call(const mail_source& at, std::uint32_t version,
+                           const std::shared_ptr<host_admission>& admission, const lease_call& call,
+                           const lease_link& own) {
   const bool joins = call.what == lease_call::kind::ask;
   if (joins && admission->is_unfit)
     return own.refuse_call({errc::rejected, "this process cannot run actors"});
+  if (joins && admission->has_stalled) {
+    look_for_progress(at, admission, call.deadline);
+    return own.refuse_call({errc::rejected, "the node applies no entries"});
+  }
   const auto take = [=](const expected<answered<fencing_token>>& got) {
     if (joins)
       admission->on_join(got ? failure{} : got.error());
-    own.take_result(got.map([](const auto& one) { return lease_reply{one.value}; }));
+    own.take_result(
+        got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
   mail::submit_lease_call(
       call, version, [&](const auto& what) { own.call<mailboxes>(what, call.deadline, take); });
@@ -229,29 +313,39 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
                                                 const host_options& options) {
   using namespace detail;
   using namespace std::chrono_literals;
-  auto terms = terms_for(kinds, options);
+  auto& guests = *from.body().guests;
+  const auto service = guests.service();
+  auto terms = terms_for(kinds, options, service.stop_limit);
   if (!terms)
     return tl::unexpected{std::move(terms.error())};
-  const auto plan = std::make_shared<host_plan>();
-  plan->source = {from.body().shared_from_this(), from.route()};
-  plan->kinds = std::move(kinds);
-  plan->terms = std::move(*terms);
-  for (const auto& one : plan->kinds)
-    plan->counts->try_emplace(one.name);
-  auto& guests = *from.body().guests;
-  plan->terms.origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
-  plan->warn = host_log(options.log, from.body());
+  terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
+  terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
+  const auto plan
+      = std::make_shared<const host_plan>(host_plan{{from.body().shared_from_this(), from.route()},
+                                                    serve_kinds(system, kinds, true),
+                                                    std::move(*terms),
+                                                    host_log(options.log, from.body()),
+                                                    service.debug});
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
   singleton_lock lock{
       handler_for(system, lease_source{from}), options.lease,
-      std::bind_front(send_host_call, plan->kinds.front().version, plan->admission)};
+      std::bind_front(send_host_call, plan->source, kinds.front().version, plan->admission),
+      host_lapse_limit, plan->lapses};
   const auto spawn = [&system, plan](singleton_lease lease) {
     return system.spawn<host_actor, caf::detached>(plan, std::move(lease));
   };
-  return named_host{run_singleton(system, from.body(), {options.stop_limit + 1s, 100ms, 5s},
-                                  std::move(lock), {spawn, plan->warn}),
-                    plan->counts};
+  const auto stop_limit = plan->terms.stop_limit + 1s;
+  auto part = run_singleton(system, from.body(), {stop_limit, 100ms, 5s}, std::move(lock),
+                            {spawn, plan->warn});
+  const auto stopper = std::make_shared<const understudy::detail::node_guests::stopper>(
+      understudy::detail::node_guests::stopper{
+          stop_limit, [part](interval limit) { part.stop().wait_for(limit); }});
+  guests.add(stopper);
+  counts_by_kind counts;
+  for (const auto& [name, one] : plan->kinds)
+    counts[name] = one.counts;
+  return named_host{std::move(part), std::move(counts), stopper};
 }
 
 } // namespace understudy::structures

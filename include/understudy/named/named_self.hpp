@@ -11,17 +11,21 @@
 #include <understudy/core/refusal.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <algorithm>
 #include <cmath>
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#include <variant>
 
 namespace understudy::structures {
 
@@ -44,31 +48,77 @@ template <class M, class Value>
   return narrowed;
 }
 
-/// Returns `handler` with the exact signature for `M`. It turns `refuse` into an error.
+/// The result of `blocking`.
+template <class Handler> struct blocking_handler {
+  Handler handler;
+
+  template <class M>
+    requires std::invocable<Handler&, M&>
+  std::invoke_result_t<Handler&, M&> operator()(M& what) {
+    return handler(what);
+  }
+};
+
+template <class Handler> inline constexpr bool is_blocking = false;
+template <class Handler> inline constexpr bool is_blocking<blocking_handler<Handler>> = true;
+
+/// Calls the handler of `M`, and turns `refuse` into an error.
+template <class M, class Handler>
+[[nodiscard]] caf::result<mail::reply_of<M>> call_handler(Handler& handler, M& what,
+                                                          [[maybe_unused]] serving_state& own) {
+  using result_type = std::decay_t<std::invoke_result_t<Handler&, M&>>;
+  try {
+    if constexpr (std::is_void_v<result_type>) {
+      handler(what);
+      return caf::unit;
+    } else if constexpr (may_narrow<M, result_type>) {
+      return narrow_reply<M>(handler(what), own);
+    } else {
+      return handler(what);
+    }
+  } catch (const refusal& refused) {
+    return as_caf_error({errc::rejected, refused.what()});
+  }
+}
+
+/// Returns `handler` with the exact signature for `M`.
 template <class M, class Handler>
 [[nodiscard]] auto typed_handler(Handler handler, std::shared_ptr<serving_state> own) {
-  using result_type = std::decay_t<std::invoke_result_t<Handler&, M&>>;
-  auto call
-      = [handler](M& what,
-                  [[maybe_unused]] serving_state& in) mutable -> caf::result<mail::reply_of<M>> {
-    try {
-      if constexpr (std::is_void_v<result_type>) {
-        handler(what);
-        return caf::unit;
-      } else if constexpr (may_narrow<M, result_type>) {
-        return narrow_reply<M>(handler(what), in);
-      } else {
-        return handler(what);
-      }
-    } catch (const refusal& refused) {
-      return as_caf_error({errc::rejected, refused.what()});
-    }
-  };
-  return [call = std::move(call),
-          own = std::move(own)](M& what) mutable -> caf::result<mail::reply_of<M>> {
-    auto result = call(what, *own);
-    own->on_return();
+  return [handler, own = std::move(own)](M& what) mutable -> caf::result<mail::reply_of<M>> {
+    using result_type = std::invoke_result_t<Handler&, M&>;
+    auto result = call_handler<M>(handler, what, *own);
+    own->on_return(!std::is_convertible_v<result_type, mail::reply_of<M>>);
     return result;
+  };
+}
+
+/// Returns the reply or the error of a blocking handler.
+template <class Reply> [[nodiscard]] caf::message content_of(caf::result<Reply> got) {
+#if UNDERSTUDY_CAF_1
+  if (auto* reply = std::get_if<caf::message>(&got.get_data()))
+    return std::move(*reply);
+  if (auto* why = std::get_if<caf::error>(&got.get_data()))
+    return caf::make_message(std::move(*why));
+#else
+  if (got.flag == caf::rt_value)
+    return std::move(got.value);
+  if (got.flag == caf::rt_error)
+    return caf::make_message(std::move(got.err));
+#endif
+  throw std::logic_error{"a blocking handler must return its reply or an error"};
+}
+
+/// The call shares the handler, because `become` can replace the behavior until it has its thread.
+template <class M, class Handler>
+[[nodiscard]] auto typed_handler(blocking_handler<Handler> marked,
+                                 std::shared_ptr<serving_state> own) {
+  return [handler = std::make_shared<Handler>(std::move(marked.handler)),
+          own = std::move(own)](M& what) -> caf::result<mail::reply_of<M>> {
+    if (own->block([handler, what, &in = *own]() mutable {
+          return content_of(call_handler<M>(*handler, what, in));
+        }))
+      return caf::delegated<mail::reply_of<M>>{};
+    return as_caf_error({errc::rejected, "a blocking handler takes only messages to its name"});
   };
 }
 
@@ -85,6 +135,9 @@ void add_handler(caf::message_handler& all, const Handler& handler,
   };
   if constexpr ((has_handler<Ms, Handler> || ...))
     (add_for(std::type_identity<Ms>{}), ...);
+  else if constexpr (is_blocking<Handler>)
+    static_assert(understudy::detail::never<Handler>,
+                  "a blocking handler must take one of the kind's `messages`");
   else
     all = all.or_else(caf::message_handler{handler});
 }
@@ -126,11 +179,17 @@ constexpr bool explain_handlers([[maybe_unused]] commands<Ms...> all) {
 
 } // namespace detail
 
+/// Marks a handler for `named::behavior` that may block. It runs on a thread of its kind's pool,
+/// while no other code of its actor runs. It uses `me` as any other handler does, but never `self`.
+template <class Handler> [[nodiscard]] detail::blocking_handler<Handler> blocking(Handler handler) {
+  return {std::move(handler)};
+}
+
 /// A named actor's view of itself. Copy it into the handlers. Only `is_held` is thread-safe.
 ///
 /// A message is open until its handler returns a reply or fulfills its promise. The state, the
-/// reply, the timers and all calls of `send` and `erase` then commit together. An error discards
-/// them. A negative delay counts as 0.
+/// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. An error
+/// discards them. A negative delay counts as 0.
 template <actor_kind K> class named {
 public:
   /// Made by the host.
@@ -157,6 +216,15 @@ public:
   void send(std::string_view to, const M& what, interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
       effects->letters.push_back(letter_to<To>(to, what, std::max(delay, interval{0})));
+  }
+
+  /// Applies a command in the entry that stores the result of the open message. `To` is the
+  /// combined machine of the host, or the tag of a member. A result of `to_member` needs no `To`.
+  ///
+  /// A handler submits at most one command, and gets no reply. If the command is refused, the
+  /// attempt has failed. Needs version 3 of `mailboxes`.
+  template <class To = void, class Command> void submit(const Command& what) const {
+    own_->submit(detail::submission_of<To>(what));
   }
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
@@ -191,7 +259,11 @@ public:
     return as_caf_error({errc::rejected, "the message runs again later"});
   }
 
-  /// Returns the log time that the open message had spent in its mailbox when its host took it.
+  /// Returns a token that stops when the result of the running blocking handler is discarded: after
+  /// `handle_limit` or `stop_limit`, or with the lease. In any other handler it never stops.
+  [[nodiscard]] std::stop_token stop_token() const { return own_->current.stop; }
+
+  /// Returns the time that the open message had spent in its mailbox when this actor got it.
   [[nodiscard]] interval age() const { return own_->current.age; }
 
   /// Returns 1, plus the failed attempts and the calls of `retry_later` for the open message.

@@ -6,42 +6,31 @@
 ///
 /// The actor sends each message to itself as a request. So it also sees a reply that comes later by
 /// a promise, and then encodes its state in its own thread.
+///
+/// For a blocking handler, the actor leaves CAF's scheduler without reading its mailbox. CAF takes
+/// it for a running actor, so none of its code runs until the thread of the pool brings it back. An
+/// `await` would not suffice, because CAF 1.x handles system messages and actions meanwhile.
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/api/public_messages.hpp>
+#include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
-#include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
-
-/// Connects an actor with its host. Only the atomic fields change.
-struct host_link {
-  mail::address name;
-  fencing_token token;
-  singleton_lease lease;
-  std::pair<const node_body*, understudy::detail::member_route> source;
-  std::function<void(mail::timed_result)> report;
-  std::function<void(const mail::attempt&)> report_return; ///< see `host::on_returned`
-  bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
-  std::atomic<bool> is_discarded = false;
-  std::atomic<std::uint64_t> steps = 0; ///< counts the start and each message that has begun
-
-  [[nodiscard]] bool is_held() const { return !is_discarded && lease.is_held(); }
-};
 
 /// Returns the text of an error for a caller or the log.
 [[nodiscard]] inline std::string reason_of(const caf::error& why) {
@@ -58,6 +47,15 @@ struct open_message {
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
   std::string mistake = {}; ///< the reason to set the message aside
+  std::string refusal = {}; ///< the reason for which its command has failed its `check`
+  bool has_submitted = false;
+  std::stop_token stop = {}; ///< of a blocking handler
+};
+
+/// A blocking handler with its message.
+struct blocking_call {
+  std::function<caf::message()> run; ///< returns the reply or an error
+  caf::response_promise reply;
 };
 
 /// The data of an actor that is independent of its kind. It belongs to that actor.
@@ -71,7 +69,7 @@ public:
   }
 
   void begin(const mail::timed_work& what) {
-    ++link->steps;
+    link->clock.enter(self->clock().now());
     current = {what.id, what.age, what.failures + what.deferrals + 1, what.is_suspect};
     effects = mail::timed_result{{what.of}};
     deliver(what.body);
@@ -93,9 +91,32 @@ public:
     }
   }
 
-  void on_return() {
-    if (std::exchange(current.is_on_trial, false))
-      link->report_return(effects->of);
+  void submit(expected<bytes> command) {
+    auto* all = effects_of("submit");
+    if (all && std::exchange(current.has_submitted, true))
+      current.mistake = "a handler submits at most one command";
+    else if (all && command)
+      all->command = std::move(*command);
+    else if (all)
+      current.refusal = command_refusal(command.error().detail);
+  }
+
+  /// Without `may_stay_open`, the result follows at once, and makes a report needless.
+  void on_return(bool may_stay_open) {
+    link->clock.leave(self->clock().now());
+    if (effects && (std::exchange(current.is_on_trial, false) || may_stay_open))
+      link->report_step(handler_step::returned);
+  }
+
+  /// Keeps the current request open, and asks the host for a thread. Returns false if that request
+  /// has not come from the mailbox.
+  [[nodiscard]] bool block(std::function<caf::message()> run) {
+    if (!effects || blocked || self->current_sender() != self->ctrl())
+      return false;
+    blocked = {std::move(run), self->make_response_promise()};
+    link->clock.leave(self->clock().now());
+    link->report_step(handler_step::needs_thread);
+    return true;
   }
 
   void succeed(bytes reply) {
@@ -103,6 +124,8 @@ public:
       return end_with(mail::ending::crashed, {});
     if (!current.mistake.empty())
       return end_with(mail::ending::too_large, current.mistake);
+    if (!current.refusal.empty())
+      return end_with(mail::ending::crashed, current.refusal);
     if (effects->erases)
       start(std::nullopt);
     else if (auto now = save(); now.data != stored_.data)
@@ -135,6 +158,7 @@ public:
   std::uint32_t version = 1;
   open_message current;
   std::optional<mail::timed_result> effects; ///< set while a message is open
+  std::optional<blocking_call> blocked;      ///< until it has its thread
   bool has_behavior = false;
 
 private:
@@ -213,24 +237,50 @@ public:
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) {
-    if (!link->is_held()) // such as after a pause of this process. A kill follows
-      return;
+    if (!link->is_held()) { // such as after a pause of this process
+      link->clock.reset();  // so the host counts no attempt
+      return quit();
+    }
     state_->version = version;
     state_->begin(what);
+  }
+
+  /// The handler begins with the next `resume`, unless this message has caused the present one.
+  void on_grant() {
+    if (!state_->blocked || !link->grant.is_open())
+      return;
+    if (!link->is_held())
+      return quit();
+    post_to_self_at(*this, clock().now(), actor_task{[this] { on_grant(); }});
   }
 
   caf::behavior make_behavior() override {
     if (!link->is_held())
       return {};
-    ++link->steps;
+    link->clock.enter(clock().now());
     set_exception_handler([](std::exception_ptr& thrown) { return error_for(thrown); });
     auto handlers = (*start_)(*this);
+    link->clock.leave(clock().now());
     if (!state_->has_behavior)
       throw std::logic_error{"its function must return the result of named::behavior"};
     return handlers;
   }
 
+#if UNDERSTUDY_CAF_EVENTS
+  void resume(actor_runner* by, std::uint64_t event) override {
+    if (!begin_blocking())
+      caf::event_based_actor::resume(by, event);
+  }
+#else
+  caf::resumable::resume_result resume(actor_runner* by, std::size_t limit) override {
+    return begin_blocking() ? caf::resumable::awaiting_message
+                            : caf::event_based_actor::resume(by, limit);
+  }
+#endif
+
   void on_exit() override {
+    if (state_)
+      state_->blocked.reset(); // its handler has a copy of `me`
     state_ = nullptr;
     start_ = nullptr;
   }
@@ -240,6 +290,51 @@ public:
   const std::shared_ptr<host_link> link;
 
 private:
+  /// Returns true if a thread of the pool has taken over this actor.
+  [[nodiscard]] bool begin_blocking() {
+    if (!state_ || !state_->blocked || !link->is_held())
+      return false;
+    const auto thread = link->grant.exchange({});
+    if (!thread)
+      return false;
+    state_->current.stop = thread->stop;
+    link->clock.begin(clock().now());
+    try {
+      thread->run([this, own = forget_type(ctrl())] {
+        post_from_outside(own, run_blocked());
+        schedule_again();
+      });
+      return true;
+    } catch (const std::exception& e) {
+      const auto why = as_caf_error({errc::rejected, std::string{"it got no thread: "} + e.what()});
+      post_from_outside(forget_type(ctrl()), actor_task{[this, why] { quit(why); }});
+      return false;
+    }
+  }
+
+  /// Returns the task that ends the message.
+  [[nodiscard]] actor_task run_blocked() {
+    auto call = *std::exchange(state_->blocked, std::nullopt);
+    try {
+      return {[got = call.run(), reply = call.reply]() mutable { reply.deliver(std::move(got)); }};
+    } catch (...) { // the task keeps the promise, which must end in this actor
+      return {[this, why = error_for(std::current_exception()), reply = call.reply] { quit(why); }};
+    }
+  }
+
+  /// The scheduler takes a reference to the actor.
+  void schedule_again() {
+#if UNDERSTUDY_CAF_EVENTS
+    system().scheduler().schedule({this, caf::add_ref}, caf::resumable::default_event_id);
+#elif UNDERSTUDY_CAF_1
+    ref_resumable();
+    system().scheduler().schedule(this);
+#else
+    intrusive_ptr_add_ref(ctrl());
+    system().scheduler().enqueue(this);
+#endif
+  }
+
   static caf::error error_for(const std::exception_ptr& thrown) {
     try {
       std::rethrow_exception(thrown);

@@ -27,6 +27,8 @@ namespace structure_support {
 
 using namespace understudy;
 namespace mail = structures::mail;
+using structures::detail::handler_step;
+using structures::detail::unfitness;
 
 class host_bench : public stepped<structures::mailboxes>, public mail::host_driver {
 public:
@@ -38,14 +40,29 @@ public:
     actor& operator=(const actor&) = delete;
     ~actor() override { bench.actors.erase(start.name); }
 
-    void handle(const mail::timed_work& what, std::uint32_t) override { open = what; }
-    [[nodiscard]] bool has_begun() const override { return !is_blocked; }
+    void handle(const mail::timed_work& what, std::uint32_t) override {
+      open = what;
+      began = bench.has_threads ? std::optional{bench.time()} : std::nullopt;
+      bench.handled.push_back(start.name);
+    }
+    [[nodiscard]] bool take_thread() override {
+      if (bench.pool_places == 0)
+        return false;
+      --bench.pool_places;
+      began = bench.time();
+      return has_thread = true;
+    }
+    [[nodiscard]] structures::detail::handler_times times(instant) const override {
+      return {began, on_thread};
+    }
     void stop() override { stops = true; }
 
     host_bench& bench;
     mail::activation_start start;
     std::optional<mail::timed_work> open;
-    bool is_blocked = false;
+    std::optional<instant> began;
+    interval on_thread{0};
+    bool has_thread = false;
     bool stops = false;
   };
 
@@ -74,9 +91,14 @@ public:
     tick();
     while (true) {
       step();
+      if (returns_at_once && std::exchange(is_probed, false)) {
+        host->on_probe(time());
+        continue;
+      }
       const auto next = std::ranges::find_if(calls, [&](const open_call& one) {
         const auto* asked = std::get_if<query>(&one.what);
-        return asked ? asked->at_least <= now.index : !delays(std::get<command>(one.what));
+        return asked ? asked->at_least <= now.index && !is_stalled
+                     : !delays(std::get<command>(one.what));
       });
       if (next == calls.end())
         return;
@@ -99,6 +121,11 @@ public:
     run();
   }
 
+  void report(const std::string& name, handler_step what) {
+    host->on_step(name, actors.at(name)->start.number, what, time());
+    run();
+  }
+
   /// Ends the open message of a name.
   void end(const std::string& name, mail::timed_result how = {}) {
     auto& one = *actors.at(name);
@@ -113,8 +140,12 @@ public:
     return std::make_unique<actor>(*this, what);
   }
   void warn(const std::string& line) override { warnings.push_back(line); }
-  void count_error(const mail::address&) override { ++errors; }
-  void on_unfit(errc why) override { unfit = why; }
+  void probe_threads() override { is_probed = true; }
+  [[nodiscard]] structures::detail::lease_state lease() const override { return own_lease; }
+  void record(const mail::timed_work&, const structures::detail::attempt_record& what) override {
+    records.push_back(what);
+  }
+  void on_unfit(unfitness why) override { unfit = why; }
 
   mail::host_terms terms{std::chrono::hours{1},
                          std::chrono::seconds{30},
@@ -125,13 +156,21 @@ public:
                          {{"k", {3, {std::chrono::seconds{1}, std::chrono::seconds{5}}}}},
                          {{1}, 1}};
   std::function<bool(const command&)> delays = [](const command&) { return false; };
+  std::function<bool(const command&)> gate = [](const command&) { return true; };
   errc next_error = errc::none; ///< fails one call
   std::list<open_call> calls;
   std::map<mail::address, actor*> actors;
   std::vector<std::string> warnings;
-  int errors = 0;
+  std::vector<mail::address> handled; ///< in the order of `activation::handle`
+  std::vector<structures::detail::attempt_record> records;
+  structures::detail::lease_state own_lease{std::chrono::hours{1}};
+  bool has_threads = true;     ///< false: no handler begins
+  bool returns_at_once = true; ///< false: the handlers hold their threads, so a probe waits
+  bool is_probed = false;
+  bool is_stalled = false; ///< no query gets a reply
+  int pool_places = 0;
   int oversized = 0; ///< commands
-  errc unfit = errc::none;
+  std::optional<unfitness> unfit;
   mail::sender sender{*this, {7}};
   std::optional<mail::host> host;
 
@@ -147,6 +186,8 @@ private:
       ++oversized;
       return fail(errc::too_large, "from the test");
     }
+    if (!gate(std::get<command>(what)))
+      return fail(errc::rejected, "from the test");
     ++now.index;
     return apply_command(machine, body, now).map(as_reply);
   }

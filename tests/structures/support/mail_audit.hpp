@@ -46,14 +46,36 @@ struct test_state {
   template <class Archive> void serialize(Archive& archive) { archive(count, mark, previous_mark); }
 };
 
-/// Begins version 2 at `raise_version`, so that a run can update at any time.
+/// Begins a version at `raise_version`, so that a run can update at any time. It applies a
+/// submitted command as a combined machine would, if that command is a letter.
 struct updatable_mailboxes : structures::mailboxes {
   using mailboxes::apply;
-  mail::usage apply(const raise_version&, const applied_at&) {
-    mailboxes::use_version(2);
+
+  mail::usage apply(const raise_version& what, const applied_at&) {
+    format = std::max(format, what.version);
+    mailboxes::use_version(format);
     return {};
   }
+
+  carrier::reply apply(const carrier& what, const applied_at& at) {
+    return apply_carrier(what, at, [&](const bytes& submitted) -> expected<void> {
+      try {
+        return wire::decode<mail::letter>(submitted.view()).map([&](const mail::letter& one) {
+          mailboxes::apply(one, at);
+        });
+      } catch (const refusal& refused) {
+        return fail(errc::rejected, refused.what());
+      }
+    });
+  }
+
   static void use_version(std::uint32_t) {}
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<mailboxes&>(*this), format);
+  }
+
+  std::uint32_t format = 1;
 };
 
 class mail_audit {
@@ -133,6 +155,10 @@ private:
     marks_[what.name] = 0;
   }
 
+  void follow(const mail::finish_submitting& what, const mail::finish_submitting::reply& reply) {
+    follow(what, static_cast<const mail::finish::reply&>(reply));
+  }
+
   void follow(const auto& what, const mail::finish::reply& reply) {
     for (std::size_t i = 0; i < what.results.size(); ++i) {
       const mail::timed_result one{what.results[i]};
@@ -159,6 +185,8 @@ private:
     require(std::exchange(marks_[what.of.name], what.erases ? 0 : state.mark)
                 == state.previous_mark,
             "A3: a state does not derive from the stored state");
+    if (!what.command.empty())
+      accept(wire::decode<mail::letter>(what.command.view()).value());
     for (const auto& one : what.letters)
       accept(one);
     if (what.erases)

@@ -59,6 +59,10 @@ public:
   [[nodiscard]] const mail::host_origin& origin() const { return terms_.origin; }
 
   void pause_for(interval time) { resumes_ = std::max(resumes_, in_.run->now() + time); }
+  /// Its queries get no reply for that time, as at a node with a full disk.
+  void stall_for(interval time) { stalls_until_ = in_.run->now() + time; }
+  /// Its calls are lost for that time, as in a partition.
+  void isolate_for(interval time) { isolated_until_ = in_.run->now() + time; }
   void crash() { is_dead_ = true; }
   void leave() {
     after({}, [this] { runner_.stop(now()); });
@@ -81,6 +85,8 @@ public:
   const member_id at;
   mail::sender sender;
   std::optional<mail::host> host;
+  std::uint64_t lapses = 0; ///< that the cluster has ended
+  bool has_stalled = false; ///< its host has given up for that reason
 
 private:
   /// Drops the replies for a host that has ended.
@@ -106,9 +112,21 @@ private:
       return in_.in_.start(in_, what);
     }
     void warn(const std::string&) override {}
-    void count_error(const mail::address&) override {}
-    /// A real host does not join again through a node whose state machine has stopped.
-    void on_unfit(errc) override { in_.leave(); }
+    void probe_threads() override {
+      in_.after(std::chrono::milliseconds{1}, [this, token = in_.token_] {
+        if (in_.host && in_.token_ == token)
+          in_.host->on_probe(in_.now());
+      });
+    }
+    [[nodiscard]] structures::detail::lease_state lease() const override {
+      return {in_.is_held() ? in_.held_until_ - in_.now() : interval{0}, in_.lapses};
+    }
+    void record(const mail::timed_work&, const structures::detail::attempt_record&) override {}
+    /// A real host does not join again while its node is unfit.
+    void on_unfit(structures::detail::unfitness why) override {
+      in_.has_stalled = why == structures::detail::unfitness::node_stalls;
+      in_.leave();
+    }
 
   private:
     static char timed_tag() {
@@ -147,8 +165,9 @@ private:
   void step_lease() {
     if (const auto due = lease_->next_call(now())) {
       const auto take = [this, holder = holder_](const expected<reply>& got, instant time) {
-        const auto as_lease
-            = [](structures::fencing_token token) { return structures::lease_reply{token}; };
+        const auto as_lease = [&](structures::fencing_token token) {
+          return structures::lease_reply{token, false, got->index};
+        };
         if (lease_ && holder == holder_)
           lease_->on_result(got.map(&reply::body).and_then(decode_reply<mail::join>).map(as_lease),
                             time);
@@ -180,6 +199,9 @@ private:
               then(got, now());
           };
     after(deadline, [end] { end(fail(errc::outcome_unknown)); });
+    if (in_.run->now() < isolated_until_
+        || (in_.run->now() < stalls_until_ && std::holds_alternative<query>(what)))
+      return;
     in_.run->schedule(lag, [this, what, end] {
       if (has_node())
         in_.run->call(at, in_.convert(what), [this, end, what](const expected<reply>& got) {
@@ -193,7 +215,8 @@ private:
 
   void acquire_lock() override {
     ++holder_.value;
-    lease_.emplace(holder_, structures::contender_terms{terms_.lease}, now());
+    const structures::contender_terms terms{.lease = terms_.lease, .lapse_limit = 3 * terms_.lease};
+    lease_.emplace(holder_, terms, now());
   }
   void release_lock() override { lease_->release(now()); }
 
@@ -203,7 +226,10 @@ private:
     host.emplace(driver_, token, terms_);
     after({}, [] {});
   }
-  void set_held_until(instant until) override { held_until_ = until; }
+  void set_held_until(instant until) override {
+    const auto before = std::exchange(held_until_, until);
+    lapses += before < until && before <= now() ? 1 : 0;
+  }
   void stop_actor() override { host->stop(now()); }
 
   /// The kill is slow, so that the host continues for a while without its lease.
@@ -227,6 +253,8 @@ private:
   instant held_until_ = instant::min();
   instant timer_ = instant::max();
   instant resumes_ = {};
+  instant stalls_until_ = {};
+  instant isolated_until_ = {};
   instant failing_since_ = instant::max();
   bool is_on_node_ = std::ranges::count(in_.run->nodes(), at) > 0;
   bool is_dead_ = false;

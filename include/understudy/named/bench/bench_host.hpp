@@ -12,9 +12,7 @@
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/mailboxes/host.hpp>
 
-#include <algorithm>
 #include <atomic>
-#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -37,9 +35,10 @@ struct bench_context {
 
 class bench_host final : public bench_driver<mail::host_driver> {
 public:
-  bench_host(bench_context& context, std::vector<hosted_kind> kinds, fencing_token token,
+  bench_host(bench_context& context, const std::vector<hosted_kind>& kinds, fencing_token token,
              mail::host_terms terms)
-      : bench_driver{context.boxes}, context_{context}, kinds_{std::move(kinds)},
+      : bench_driver{context.boxes}, context_{context},
+        kinds_{serve_kinds(context.system, kinds, false)},
         lease_{token, std::make_shared<std::atomic<instant>>(instant::max())},
         host_{*this, token, std::move(terms)} {}
 
@@ -59,28 +58,38 @@ public:
 private:
   using report_queue = std::deque<std::function<void()>>;
 
-  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
-    const auto tell = [to = std::weak_ptr{reports_}](std::function<void()> task) {
-      if (const auto reports = to.lock()) // an actor can outlive its host
+  /// Returns a function that queues a report. An actor can outlive its host.
+  [[nodiscard]] auto teller() const {
+    return [to = std::weak_ptr{reports_}](std::function<void()> task) {
+      if (const auto reports = to.lock())
         reports->push_back(std::move(task));
     };
+  }
+
+  std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
+    const auto tell = teller();
     const std::shared_ptr<host_link> link{
-        new host_link{what.name, {what.token.value + context_.failovers}, lease_, {}, {}, {}}};
+        new host_link{what.name, {what.token.value + context_.failovers}, lease_, {}}};
     link->refuses_narrowing = true;
     link->report = [this, tell, own = std::weak_ptr{link},
                     number = what.number](const mail::timed_result& ended) {
       tell([this, by = own.lock(), number, ended] { on_result(*by, number, ended); });
     };
-    link->report_return
-        = [this, tell](const mail::attempt& of) { tell([this, of] { host_.on_returned(of); }); };
-    const auto known = std::ranges::find(kinds_, mail::kind_in(what.name), &hosted_kind::name);
+    link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
+      tell([=, this] { host_.on_step(to, number, made, now_); });
+    };
+    const auto& kind = kinds_.find(mail::kind_in(what.name))->second;
     const auto actor
-        = context_.system.spawn<serving_actor>(link, known->start, what.state, what.version);
+        = context_.system.spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
         [this, tell, to = what.name, number = what.number](const caf::error& why) {
           tell([=, this] { host_.on_ended(to, number, reason_of(why), now_); });
         });
-    return std::make_unique<actor_activation>(actor, actors_);
+    return std::make_unique<actor_activation>(actor, kind);
+  }
+
+  void probe_threads() override {
+    context_.system.spawn([this, tell = teller()] { tell([this] { host_.on_probe(now_); }); });
   }
 
   void on_result(host_link& by, generation actor, const mail::timed_result& what) {
@@ -88,7 +97,7 @@ private:
     if (fails_over) {
       repeated_.insert(what.of.turn);
       ++context_.failovers;
-      by.steps = 0; // the host repeats a message that has not begun, and counts no attempt
+      by.clock.reset(); // the host repeats a message that has not begun, and counts no attempt
     } else {
       host_.on_handled(actor, what, now_);
     }
@@ -97,15 +106,15 @@ private:
   }
 
   void warn(const std::string& text) override { context_.warnings.push_back(text); }
-  void count_error(const mail::address&) override {} // the host also warns of it
-  void on_unfit(errc) override {}                    // `bench_log::health` has the reason
+  [[nodiscard]] lease_state lease() const override { return {interval::max()}; }
+  void record(const mail::timed_work&, const attempt_record&) override {}
+  void on_unfit(unfitness) override {} // `bench_log::health` has the reason
 
   bench_context& context_;
-  std::vector<hosted_kind> kinds_;
+  served_kinds kinds_;
   singleton_lease lease_;
   std::shared_ptr<report_queue> reports_ = std::make_shared<report_queue>();
   std::set<mail::turn_number> repeated_; ///< the attempts that are in their second run
-  std::atomic<std::size_t> actors_ = 0;
   instant now_ = {};
   instant wake_ = instant::max();
   mail::host host_;

@@ -7,9 +7,11 @@
 #include <understudy/structures/mailboxes/host_requests.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace understudy::structures::detail {
@@ -23,6 +25,40 @@ namespace understudy::structures::detail {
   return what.how == mail::ending::refused && !of.has_caller;
 }
 
+/// Returns the reason for an attempt whose submitted command is refused.
+[[nodiscard]] inline std::string command_refusal(const std::string& why) {
+  return "its command was refused: " + why;
+}
+
+enum class attempt_outcome : std::uint8_t {
+  handled,
+  refused, ///< the handler has returned an error
+  deferred,
+  failed,
+  set_aside,
+  discarded, ///< the name has moved or was erased, or the verdict is lost
+};
+
+inline constexpr std::array<std::string_view, 6> attempt_outcome_names{
+    "handled", "refused", "deferred", "failed", "set_aside", "discarded"};
+
+[[nodiscard]] inline attempt_outcome outcome_of(const mail::timed_result& what, mail::verdict got) {
+  using enum attempt_outcome;
+  if (got == mail::verdict::done)
+    return what.how == mail::ending::handled ? handled : refused;
+  if (got == mail::verdict::repeated)
+    return what.again.is_deferral ? deferred : failed;
+  return got == mail::verdict::set_aside ? set_aside : discarded;
+}
+
+/// One attempt, for the metrics and the log.
+struct attempt_record {
+  attempt_outcome outcome = {};
+  interval waited{0};    ///< from the arrival in the mailbox until the handler began
+  interval handled{0};   ///< until the result
+  interval committed{0}; ///< until the verdict
+};
+
 /// See `kind_options`.
 struct failure_policy {
   std::uint32_t attempts = mail::attempts_max;
@@ -35,6 +71,8 @@ struct failure_policy {
       const std::string feature = what.again.is_deferral ? "retry_later" : "a timer";
       what = {{what.of, mail::ending::too_large, bytes{feature + " needs version 2 of mailboxes"}}};
     }
+    if (format < 3 && !what.command.empty())
+      what = {{what.of, mail::ending::too_large, bytes{"submit needs version 3 of mailboxes"}}};
     if (what.how != mail::ending::handled)
       what.reply = what.reply.part(0, mail::reason_bytes_max);
     if (retries_errors && is_unheard_error(what, of))

@@ -7,6 +7,7 @@
 #include <understudy/structures/mailboxes/host_driver.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <variant>
 
@@ -26,7 +27,7 @@ public:
 
   void on_machine_stopped() {
     if (!std::exchange(is_lost_, true))
-      driver_.on_unfit(errc::machine_stopped);
+      driver_.on_unfit(unfitness::machine_stopped);
   }
 
   void call(request_body what, interval deadline, taker then) override {
@@ -67,12 +68,16 @@ private:
   bool is_lost_ = false;
 };
 
-/// Converts the reply of a node that lacks `take_timed`.
-[[nodiscard]] inline mail::take_timed::reply as_timed(mail::take::reply got) {
-  mail::take_timed::reply timed{std::move(got.slots), {}, got.seen, got.has_more, got.version};
-  for (auto& one : got.first)
-    timed.first.push_back({std::move(one)});
-  return timed;
-}
+/// The data that all parts of a host share.
+struct host_context {
+  mail::host_driver& driver;
+  fencing_token token; ///< of the lease
+  mail::host_terms terms;
+  host_calls calls{driver, static_cast<bool>(terms.origin.node)};
+  std::uint32_t version = 1; ///< of the kinds
+  std::uint32_t format = 1;  ///< the version of `mailboxes`
+  log_index known = {};      ///< of the newest work or verdict, which each later query must see
+  bool is_held = true;       ///< false while the lease has lapsed
+};
 
 } // namespace understudy::structures::detail

@@ -7,6 +7,7 @@
 #include <understudy/structures/mailboxes/channel.hpp>
 #include <understudy/structures/mailboxes/failure_policy.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -16,6 +17,33 @@
 #include <string>
 #include <vector>
 
+namespace understudy::structures::detail {
+
+/// Time for which a host waits for the cluster to confirm a lease that has lapsed.
+inline constexpr interval host_lapse_limit = std::chrono::seconds{30};
+
+/// The progress of an actor with its open message. The start of a new actor counts too.
+struct handler_times {
+  std::optional<instant> began = {};
+  interval on_thread{0}; ///< time for which it has held a thread of CAF
+};
+
+/// A report of an actor whose message stays open.
+enum class handler_step : std::uint8_t {
+  returned,     ///< with a promise, or in a trial
+  needs_thread, ///< the handler is marked as blocking
+};
+
+struct lease_state {
+  interval left{0};         ///< 0: the lease has lapsed
+  std::uint64_t lapses = 0; ///< changes whenever a lapse ends
+};
+
+/// The reason why a process cannot serve names.
+enum class unfitness : std::uint8_t { lacks_threads, node_stalls, machine_stopped };
+
+} // namespace understudy::structures::detail
+
 namespace understudy::structures::mail {
 
 /// One run of a named actor. Its destructor kills the actor, whose `is_held` is then false.
@@ -23,11 +51,12 @@ class activation {
 public:
   virtual ~activation() = default;
 
-  /// Leads to `host::on_handled`. `version` is the version of the kinds that is in use. A suspect
-  /// message also leads to `host::on_returned`.
+  /// Leads to `host::on_handled`, perhaps after `host::on_step`. `version` is the version of the
+  /// kinds that is in use. The actor ends instead if the lease has lapsed.
   virtual void handle(const timed_work& what, std::uint32_t version) = 0;
-  /// Returns false while the actor has run neither its start nor a handler for that message.
-  [[nodiscard]] virtual bool has_begun() const = 0;
+  /// Begins the blocking handler. Returns false if the pool of its kind is full.
+  [[nodiscard]] virtual bool take_thread() = 0;
+  [[nodiscard]] virtual detail::handler_times times(instant now) const = 0;
   /// Sends the actor an exit message that it may handle.
   virtual void stop() = 0;
 };
@@ -44,12 +73,14 @@ class host_driver : public call_driver {
 public:
   /// Calls `host::on_ended` when the actor ends, even if its start has failed.
   virtual std::unique_ptr<activation> start(const activation_start& what) = 0;
+  /// Queues a task behind the actors that wait for a thread. It calls `host::on_probe`.
+  virtual void probe_threads() = 0;
+  [[nodiscard]] virtual detail::lease_state lease() const = 0;
+
   virtual void warn(const std::string& text) = 0;
-  /// Counts an error that has consumed a message without a caller.
-  virtual void count_error(const address& name) = 0;
-  /// Reports that this process cannot serve names, so the host ends. `timed_out`: no actor has got
-  /// a thread. `machine_stopped`: the node applies no entries.
-  virtual void on_unfit(errc why) = 0;
+  virtual void record(const timed_work& of, const detail::attempt_record& what) = 0;
+  /// Reports that the host gives up its names, and ends.
+  virtual void on_unfit(detail::unfitness why) = 0;
 
 protected:
   ~host_driver() = default;
@@ -65,6 +96,9 @@ struct host_terms {
   std::vector<address> always_on = {};
   std::map<std::string, detail::failure_policy, std::less<>> kinds = {};
   host_origin origin = {};
+  std::size_t threads = 4;            ///< an estimate of the threads of CAF
+  std::size_t queued_max = batch_max; ///< messages of one lane that wait in the host
+  std::size_t window_min = 16;        ///< see `host_claims::window`
 };
 
 } // namespace understudy::structures::mail

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,8 @@ inline constexpr std::size_t label_bytes_max = 256; ///< a longer label of a hos
 inline constexpr interval retry_pause_min = std::chrono::milliseconds{100};
 /// A restored log skips more indexes than this, and no lease lasts for as many entries.
 inline constexpr std::uint64_t restore_gap = std::uint64_t{1} << 32;
+/// Begins the reason for a trial that is set aside.
+inline constexpr std::string_view two_deaths = "two hosts have died with it";
 
 // -- messages -------------------------------------------------------------------------------------
 
@@ -159,17 +162,23 @@ struct introduce {
   template <class Archive> void serialize(Archive& archive) { archive(host, origin); }
 };
 
-/// Records messages that a host may begin. If it dies while its claims are complete, no other
-/// message is suspect.
+/// Records messages that a host may begin. If it dies while its newest claim is complete, only
+/// these messages are suspect: those of all its claims, those of its allowance, and those in the
+/// slots that it has got after `placement`.
 struct claim {
   static constexpr structure_version since{3};
-  using reply = bool; ///< false: the lease has ended
+  struct reply {
+    std::vector<turn_number> outdated = {}; ///< ascending. These turns have ended
+    template <class Archive> void serialize(Archive& archive) { archive(outdated); }
+  };
   fencing_token host = {};
   std::uint64_t number = 0; ///< rises with each claim of the host
-  bool is_complete = false; ///< the host has claimed all that it has begun, and begins nothing else
+  bool is_complete = false; ///< the host has begun no other message, and will begin none
   std::vector<turn_number> turns = {};
+  std::uint64_t placement = 0; ///< as in `take::position`
+  std::uint64_t allowance = 0; ///< number of the host's oldest first messages that need no claim
   template <class Archive> void serialize(Archive& archive) {
-    archive(host, number, is_complete, turns);
+    archive(host, number, is_complete, turns, placement, allowance);
   }
 };
 

@@ -13,6 +13,7 @@
 #include <understudy/structures/mailboxes/mail_store.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -85,23 +86,46 @@ inline void begin_trial(mail_store& in, const mail::attempt& of) {
   in.slots.set_trial(of);
 }
 
-inline void record_claim(mail_store& in, holder_id host, const mail::claim& c) {
-  for (const auto turn : c.turns)
-    in.messages.claim(turn);
-  if (auto& newest = in.claims[host]; c.number > newest.number)
-    newest = {c.number, c.is_complete};
+inline mail::claim::reply record_claim(mail_store& in, const mail::claim& c) {
+  const auto host = in.slots.host_with(c.host);
+  mail::claim::reply reply;
+  for (const auto turn : c.turns) {
+    if (host && in.messages.first().contains(turn))
+      in.messages.claim(turn);
+    else
+      reply.outdated.push_back(turn);
+  }
+  std::ranges::sort(reply.outdated);
+  if (host && c.number > in.claims[host].number)
+    in.claims[host] = {c.number, c.is_complete, c.placement, c.allowance};
+  return reply;
 }
 
-inline void suspect_claims_of(mail_store& in, holder_id host) {
+/// Marks the messages that a host has claimed, and those of its allowance.
+inline void suspect_claims_of(mail_store& in, holder_id host, const newest_claim& terms) {
+  const auto& all = in.messages.first();
+  std::vector<mail::turn_number> found;
+  for (auto i = all.begin(); i != all.end() && found.size() < terms.allowance; ++i) {
+    const auto& [turn, one] = *i;
+    const auto& slot = in.slots.of(one.what.to);
+    // `find_work` can hide a message that pauses or is suspect, so the host does not count it.
+    if (slot.owner == host && slot.token.value <= terms.placement && !one.pauses()
+        && !one.is_suspect && turn > slot.suspect_through)
+      found.push_back(turn);
+  }
   for (const auto turn : in.messages.claimed())
-    if (in.slots.of(in.messages.first().at(turn).what.to).owner == host)
-      in.messages.mark_suspect(turn);
+    if (in.slots.of(all.at(turn).what.to).owner == host)
+      found.push_back(turn);
+  for (const auto turn : found)
+    in.messages.mark_suspect(turn);
 }
 
-/// The turns up to `suspect_through` in the host's slots may have ended it.
+/// The turns up to `suspect_through` may have ended the host, in the slots that it has got after
+/// `spared_placement`.
 inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspect_through,
-                        const applied_at& at) {
-  in.slots.remove(host, suspect_through, at);
+                        const applied_at& at, std::uint64_t spared_placement = 0) {
+  in.slots.suspect(host, spared_placement, suspect_through);
+  in.slots.remove(host, at);
   in.takeovers.forget(host);
   in.claims.erase(host);
 }
@@ -113,20 +137,22 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
   if (in.format >= 2 && in.takeovers.precedes_restore(host, in.slots, at))
     return remove_host(in, host, {}, at);
   const auto newest = in.messages.newest_turn();
+  const auto* stored = in.claims.find_value(host);
+  const auto claim = stored && stored->is_complete ? *stored : newest_claim{};
+  if (claim.is_complete)
+    suspect_claims_of(in, host, claim);
   const auto trials = open_trials(in, host);
   for (const auto& one : trials) {
-    std::string why = "two hosts have died with it";
+    std::string why{mail::two_deaths};
     if (const auto last = trials.back().turn; one.turn != last)
       why += ", probably because of " + mail_store::label_of(in.messages.first().at(last));
     in.set_aside(one.turn, why, at);
   }
-  if (const auto* claim = in.claims.find_value(host); !claim || !claim->is_complete)
-    return remove_host(in, host, defers_trials ? in.messages.newest_turn() : newest, at);
   for (const auto& one : trials)
-    if (const auto box = in.messages.mailbox_of(one.name); defers_trials && box.size > 0)
+    if (const auto box = in.messages.mailbox_of(one.name);
+        claim.is_complete && defers_trials && box.size > 0)
       in.messages.mark_suspect(box.turn);
-  suspect_claims_of(in, host);
-  remove_host(in, host, {}, at);
+  remove_host(in, host, defers_trials ? in.messages.newest_turn() : newest, at, claim.placement);
 }
 
 /// Removes hosts before the deadlines of their leases.

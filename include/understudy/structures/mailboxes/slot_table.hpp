@@ -94,8 +94,14 @@ public:
     return own.token;
   }
 
-  /// The turns up to `suspect_through` in the host's slots may have ended it.
-  void remove(holder_id id, turn_number suspect_through, const applied_at& at) {
+  /// Makes the turns up to `through` suspect in the slots that a host has got after `placement`.
+  void suspect(holder_id id, std::uint64_t placement, turn_number through) {
+    for (auto& one : slots_)
+      if (one.owner == id && one.token.value > placement)
+        one.suspect_through = std::max(one.suspect_through, through);
+  }
+
+  void remove(holder_id id, const applied_at& at) {
     const auto* own = hosts_.find_value(id);
     if (!own)
       return;
@@ -103,7 +109,7 @@ public:
     hosts_.erase(id);
     for (auto& one : slots_)
       if (one.owner == id)
-        one = {.suspect_through = std::max(one.suspect_through, suspect_through)};
+        one = {.suspect_through = one.suspect_through};
     place(at);
   }
 

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Holds the data that a named actor shares with its host.
+
+#include <understudy/api/member_route.hpp>
+#include <understudy/api/node_body.hpp>
+#include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/structures/mailboxes/host_driver.hpp>
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+/// Measures the open message of an actor. Its host reads the times from another thread.
+class handler_clock {
+public:
+  void reset() {
+    began_.store(never, relaxed);
+    entered_.store(never, relaxed);
+    spent_.store({}, relaxed);
+  }
+
+  /// A blocking handler begins.
+  void begin(instant now) { began_.store(now, relaxed); }
+
+  /// Code of the application begins in a thread of CAF.
+  void enter(instant now) {
+    begin(now);
+    entered_.store(now, relaxed);
+  }
+
+  void leave(instant now) {
+    const auto spent = read(now).on_thread;
+    entered_.store(never, relaxed);
+    spent_.store(spent, relaxed);
+  }
+
+  [[nodiscard]] handler_times read(instant now) const {
+    const auto began = began_.load(relaxed);
+    const auto entered = entered_.load(relaxed);
+    return {began == never ? std::nullopt : std::optional{began},
+            spent_.load(relaxed) + (entered < now ? now - entered : interval{0})};
+  }
+
+private:
+  static constexpr instant never = instant::max();
+  static constexpr auto relaxed = std::memory_order_relaxed;
+
+  std::atomic<instant> began_ = never;
+  std::atomic<instant> entered_ = never;
+  std::atomic<interval> spent_ = interval{0};
+};
+
+/// Passes the thread for a blocking handler from the host to the actor. Thread-safe.
+class thread_grant {
+public:
+  struct thread {
+    std::function<void(std::function<void()>)> run = {}; ///< throws if no thread can start
+    std::stop_token stop = {};
+  };
+
+  [[nodiscard]] bool is_open() const {
+    const std::lock_guard lock{mutex_};
+    return granted_.has_value();
+  }
+
+  /// Returns the previous grant.
+  std::optional<thread> exchange(std::optional<thread> next) {
+    const std::lock_guard lock{mutex_};
+    return std::exchange(granted_, std::move(next));
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::optional<thread> granted_;
+};
+
+/// Only the last three fields change.
+struct host_link {
+  mail::address name;
+  fencing_token token;
+  singleton_lease lease;
+  std::pair<const node_body*, understudy::detail::member_route> source;
+  std::function<void(mail::timed_result)> report = {};
+  std::function<void(handler_step)> report_step = {};
+  bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
+  std::atomic<bool> is_discarded = false;
+  handler_clock clock = {};
+  thread_grant grant = {};
+
+  [[nodiscard]] bool is_held() const { return !is_discarded && lease.is_held(); }
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Counts the actors and the attempts of each kind in one host, and reports them as metrics.
+
+#include <understudy/core/tools/latency_histogram.hpp>
+#include <understudy/observe/metric.hpp>
+#include <understudy/structures/mailboxes/failure_policy.hpp>
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// Thread-safe.
+class kind_counts {
+public:
+  struct attempts {
+    std::array<std::uint64_t, attempt_outcome_names.size()> outcomes = {};
+    std::uint64_t unheard_errors = 0;
+    latency_histogram waits = {};
+    latency_histogram handling = {};
+  };
+
+  void add(const mail::timed_work& of, const attempt_record& what) {
+    const std::lock_guard lock{mutex_};
+    ++all_.outcomes[static_cast<std::size_t>(what.outcome)];
+    all_.unheard_errors += what.outcome == attempt_outcome::refused && !of.has_caller ? 1 : 0;
+    if (of.failures + of.deferrals == 0) // a pause is no wait for the host
+      all_.waits.add(what.waited);
+    all_.handling.add(what.handled);
+  }
+
+  [[nodiscard]] attempts read() const {
+    const std::lock_guard lock{mutex_};
+    return all_;
+  }
+
+  std::atomic<std::size_t> actors = 0;
+  std::atomic<std::size_t> blocking = 0; ///< handlers that have a thread of the pool
+
+private:
+  mutable std::mutex mutex_;
+  attempts all_;
+};
+
+using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>;
+
+[[nodiscard]] inline std::vector<metric> host_metrics(const counts_by_kind& kinds) {
+  using enum metric_kind;
+  metric actors{"understudy_named_actors{kind}", gauge, "actors",
+                "named actors that run in this process"};
+  metric errors{"understudy_named_errors_total{kind}", counter, "messages",
+                "messages without a caller that an error of their handler has consumed"};
+  metric outcomes{"understudy_named_attempts_total{kind,outcome}", counter, "attempts",
+                  "runs of handlers, by their outcome"};
+  metric waits{"understudy_named_wait_seconds{kind}", histogram, "seconds",
+               "time from the arrival of a message in its mailbox until its first attempt"};
+  metric handling{"understudy_named_handler_seconds{kind}", histogram, "seconds",
+                  "time from the start of a handler until its result"};
+  metric blocked{"understudy_named_blocking_handlers{kind}", gauge, "handlers",
+                 "blocking handlers that have a thread, of at most threads_max"};
+  for (const auto& [name, counts] : kinds) {
+    const auto seen = counts->read();
+    actors.samples.push_back({{name}, counts->actors.load()});
+    errors.samples.push_back({{name}, seen.unheard_errors});
+    for (std::size_t i = 0; i < seen.outcomes.size(); ++i)
+      outcomes.samples.push_back({{name, attempt_outcome_names[i]}, seen.outcomes[i]});
+    waits.samples.push_back({{name}, seen.waits});
+    handling.samples.push_back({{name}, seen.handling});
+    blocked.samples.push_back({{name}, counts->blocking.load()});
+  }
+  return {actors, errors, outcomes, waits, handling, blocked};
+}
+
+} // namespace understudy::structures::detail

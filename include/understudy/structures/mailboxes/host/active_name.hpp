@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Defines what a host knows about a name, and the lanes in which its messages wait.
+
+#include <understudy/structures/mailboxes/host/slots.hpp>
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+
+namespace understudy::structures::detail {
+
+enum class name_phase : std::uint8_t {
+  // Each lane has a queue for these phases.
+  waiting, ///< for a place below `active_max`
+  suspect, ///< waits for other trials
+  ready,   ///< waits for a thread of CAF
+  blocked, ///< waits for a thread of its kind's pool
+
+  // These phases have no message.
+  idle,
+  resting, ///< always on
+  pausing, ///< always on, and without an actor
+  stopping,
+
+  // These phases wait for the cluster.
+  beginning, ///< for the reply to `begin`
+  begun,     ///< for the verdicts of other trials
+  claiming,
+  loading,
+  concluded, ///< for the next `finish`
+  finishing,
+
+  running,
+  backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
+};
+
+inline constexpr std::size_t lane_phase_count = 4;
+inline constexpr std::size_t phase_count = 16;
+
+/// Time for which one round of handlers may occupy each thread of CAF.
+inline constexpr interval thread_slice = std::chrono::milliseconds{10};
+
+struct active_name;
+using name_list = std::list<active_name>;
+using name_place = name_list::iterator;
+
+/// The messages of one kind and type, either with or without a caller, and either suspect or not.
+/// Lanes take turns for each scarce resource, so a backlog delays only its own lane.
+struct mail_lane {
+  /// The turns that the host has skipped, because the lane was full.
+  struct gap {
+    mail::turn_number after = {};
+    mail::turn_number through = {};
+  };
+
+  const failure_policy* policy = nullptr;
+  std::array<name_list, lane_phase_count> queues = {};
+  std::array<bool, lane_phase_count> takes_turns = {};
+  std::optional<gap> skipped = {};
+  std::size_t served = 0;   ///< names that count towards `active_max`
+  std::size_t prepared = 0; ///< served names whose handlers have yet to begin
+
+  interval cost = thread_slice;      ///< an estimate of the time for which a handler holds a thread
+  interval charged{0};               ///< the costs of its handlers in the present round
+  instant warns_at = instant::min(); ///< the earliest time of the next warning about a slow handler
+};
+
+/// The first message of a mailbox.
+struct held_message {
+  mail::timed_work work;
+  mail_lane* lane = nullptr;
+  instant aged = {};       ///< the time to which `work.age` refers
+  bool is_allowed = false; ///< it may begin without a claim
+};
+
+/// The data of a name that lasts for one message.
+struct attempt_data {
+  std::optional<std::optional<mail::payload>> loaded = {}; ///< the state for its next actor
+  interval charge{0};                                      ///< its part of `mail_lane::charged`
+  std::uint64_t round = 0;                                 ///< of `charge`
+  bool has_returned = false;
+  bool is_on_trial = false;
+  bool goes_alone = false; ///< the cluster has refused a batch with its command
+  instant began = {};
+  instant ended = {};
+  mail::timed_result result = {};
+};
+
+struct active_name {
+  mail::address name;
+  host_slot* home = nullptr;
+  name_phase in = name_phase::idle;
+  instant since = {};    ///< in the phase `backing_off`: its end
+  std::size_t asked = 0; ///< its position in the open call of its phase, from 1
+  bool is_always_on = false;
+  std::unique_ptr<mail::activation> actor = nullptr;
+  generation actor_number = {};
+  bool is_new = false;    ///< the actor has concluded no message
+  bool has_state = false; ///< the actor has loaded or committed a state
+  mail::turn_number newest = {};
+  mail::message_number passed = {}; ///< this host has survived an attempt of that message
+  std::optional<held_message> current = {};
+  std::optional<held_message> next = {}; ///< can arrive before the reply to `finish`
+  attempt_data attempt = {};
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Reads the slots and the messages of a host, and notices if its node applies no entries.
+///
+/// One reader stays at the newest message, so the host sees a caller behind any backlog. It skips
+/// the messages of a full lane. A second reader fetches them when that lane has space.
+
+#include <understudy/structures/mailboxes/host/claims.hpp>
+#include <understudy/structures/mailboxes/host/trials.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+class host_intake {
+public:
+  using enum name_phase;
+
+  host_intake(host_context& in, host_slots& slots, name_table& names, name_lifecycle& life,
+              host_claims& claims)
+      : in_{in}, slots_{slots}, names_{names}, life_{life}, claims_{claims} {}
+
+  /// Each renewal is an entry, and ends the wait of the first reader. So a long silence under a
+  /// held lease means that the node applies nothing. A node that only lags still replies.
+  [[nodiscard]] bool is_stalled(instant held_since) const {
+    return failed_at_
+           >= std::max(replied_at_, held_since) + std::max(in_.terms.lease * 3 / 2, stall_min);
+  }
+
+  void step(instant now) {
+    if (slots_.leaves())
+      return;
+    if (newest_.is_free(now))
+      read_newest(now);
+    if (!gaps_.empty() && skipped_.is_free(now))
+      read_skipped(now);
+    fatal_trials_.step(now);
+  }
+
+  [[nodiscard]] instant wake_time(instant now) const {
+    return std::min(
+        {newest_.wake_time(now), skipped_.wake_time(now), fatal_trials_.wake_time(now)});
+  }
+
+private:
+  using work_reply = mail::take_timed::reply;
+
+  /// Minimum time without an entry after which a node counts as stalled.
+  static constexpr interval stall_min = std::chrono::seconds{3};
+  /// Time after which the host tries `take_timed` again, if a node has not known that query.
+  static constexpr interval probe_pause = std::chrono::seconds{1};
+  /// Maximum number of missing kinds that the host logs.
+  static constexpr std::size_t lacked_max = 100;
+
+  /// Converts the reply of a node that lacks `take_timed`.
+  [[nodiscard]] static work_reply as_timed(mail::take::reply got) {
+    work_reply timed{std::move(got.slots), {}, got.seen, got.has_more, got.version};
+    for (auto& one : got.first)
+      timed.first.push_back({std::move(one)});
+    return timed;
+  }
+
+  [[nodiscard]] static std::size_t queued_in(const mail_lane& lane) {
+    return lane.queues[static_cast<std::size_t>(waiting)].size()
+           + lane.queues[static_cast<std::size_t>(suspect)].size();
+  }
+
+  /// Calls `send(query, taker)` with the query that the node knows.
+  template <class Send, class Then>
+  void read(mail::take::position from, instant now, Send send, Then then) {
+    const mail::take query{in_.token, from};
+    if (now < probe_at_)
+      return send(query, [then](expected<mail::take::reply> got, instant time) {
+        return then(std::move(got).map(as_timed), time);
+      });
+    send(mail::take_timed{query}, [this, then](expected<work_reply> got, instant time) {
+      if (!got && contender::is_final(got.error().code) && in_.format < 2)
+        probe_at_ = time + probe_pause;
+      return then(std::move(got), time);
+    });
+  }
+
+  // -- the first reader ---------------------------------------------------------------------------
+
+  void read_newest(instant now) {
+    const auto send = [this](const auto& query, auto then) {
+      newest_.await(query, in_.terms.lease / 2, std::move(then));
+    };
+    read(seen_, now, send, [this](expected<work_reply> got, instant time) {
+      const bool has_replied
+          = got || got.error().code == errc::overloaded || contender::is_final(got.error().code);
+      (has_replied ? replied_at_ : failed_at_) = time;
+      return got && on_newest(*got, time);
+    });
+  }
+
+  bool on_newest(work_reply& got, instant now) {
+    seen_ = got.seen;
+    in_.version = got.version;
+    in_.format = got.format;
+    in_.known = std::max(in_.known, newest_.index());
+    if (!got.slots.empty())
+      follow_placement(got, now);
+    if (in_.calls.is_lost())
+      return false;
+    for (auto& first : got.first) {
+      auto& home = slots_.of(first.of.name);
+      auto* lane = lane_of(first, home);
+      if (!lane)
+        ++ignored_;
+      else if (lane->skipped || queued_in(*lane) >= in_.terms.queued_max)
+        skip(*lane, first.of.turn);
+      else
+        accept({std::move(first), lane, now, claims_.allows(count_older())}, home, now);
+    }
+    return !got.slots.empty() || !got.first.empty();
+  }
+
+  /// The first reader now begins again with the oldest message.
+  void follow_placement(const work_reply& got, instant now) {
+    fatal_trials_.add(slots_.follow(got, now));
+    claims_.follow(got.seen.placement);
+    ignored_ = 0;
+    for (auto* one : std::exchange(gaps_, {}))
+      one->skipped.reset();
+    for (const auto& name : in_.terms.always_on) {
+      if (auto& home = slots_.of(name); may_start(name, home) && !names_.find(name)) {
+        const auto added = names_.add(name, home, now);
+        added->is_always_on = true;
+        names_.move(added, loading, now);
+      }
+    }
+  }
+
+  /// Returns an upper bound for the unfinished messages that precede the first reader.
+  [[nodiscard]] std::size_t count_older() const {
+    if (!gaps_.empty() || slots_.is_closing())
+      return SIZE_MAX;
+    return ignored_ + names_.count_except({idle, resting, pausing});
+  }
+
+  void skip(mail_lane& lane, mail::turn_number turn) {
+    if (!lane.skipped) {
+      lane.skipped = mail_lane::gap{{turn.value - 1}};
+      gaps_.push_back(&lane);
+    }
+    lane.skipped->through = turn;
+  }
+
+  // -- the second reader --------------------------------------------------------------------------
+
+  void read_skipped(instant now) {
+    const auto found = std::ranges::find_if(
+        gaps_, [this](const auto* one) { return queued_in(*one) <= in_.terms.queued_max / 2; });
+    if (found == gaps_.end())
+      return;
+    auto& lane = **found;
+    std::rotate(found, found + 1, gaps_.end());
+    const auto send = [this](const auto& query, auto then) {
+      skipped_.ask(query, in_.known, in_.terms.lease, std::move(then));
+    };
+    read({seen_.placement, lane.skipped->after}, now, send,
+         [this, &lane, placement = seen_.placement,
+          through = lane.skipped->through](expected<work_reply> got, instant time) {
+           if (got && got->slots.empty() && placement == seen_.placement)
+             on_skipped(lane, *got, through, time);
+         });
+  }
+
+  /// The reply has seen all entries with a turn up to `through`.
+  void on_skipped(mail_lane& lane, work_reply& got, mail::turn_number through, instant now) {
+    in_.known = std::max(in_.known, skipped_.index());
+    auto& gap = *lane.skipped;
+    gap.after = got.has_more ? got.seen.turn : std::max(got.seen.turn, through);
+    for (auto& first : got.first) {
+      auto& home = slots_.of(first.of.name);
+      if (first.of.turn > gap.through || lane_of(first, home) != &lane)
+        continue;
+      if (queued_in(lane) >= in_.terms.queued_max) {
+        gap.after = {first.of.turn.value - 1};
+        break;
+      }
+      accept({std::move(first), &lane, now, claims_.allows(SIZE_MAX)}, home, now);
+    }
+    if (gap.after >= gap.through) {
+      lane.skipped.reset();
+      std::erase(gaps_, &lane);
+    }
+  }
+
+  // -- messages -----------------------------------------------------------------------------------
+
+  /// Nothing fences the start of a name that is always on, so it waits for the old lease.
+  [[nodiscard]] bool may_start(const mail::address& name, const host_slot& home) const {
+    return !home.closes
+           && (!home.is_contested || std::ranges::count(in_.terms.always_on, name) == 0);
+  }
+
+  /// Returns null for a message that cannot run here. Logs a missing kind once.
+  [[nodiscard]] mail_lane* lane_of(const mail::work& first, const host_slot& home) {
+    if (!may_start(first.of.name, home))
+      return nullptr;
+    const auto kind = mail::kind_in(first.of.name);
+    if (const auto known = in_.terms.kinds.find(kind); known != in_.terms.kinds.end())
+      return &names_.lane(known->second, first);
+    if (lacked_.size() < lacked_max && lacked_.emplace(kind).second)
+      in_.driver.warn("it lacks the kind " + std::string{kind} + ", so those messages wait");
+    return nullptr;
+  }
+
+  void accept(held_message what, host_slot& home, instant now) {
+    const auto& of = what.work.of;
+    const auto known = names_.find(of.name);
+    const auto one = known ? *known : names_.add(of.name, home, now);
+    if (of.turn <= one->newest)
+      return;
+    one->newest = of.turn;
+    life_.offer(one, std::move(what), now);
+  }
+
+  host_context& in_;
+  host_slots& slots_;
+  name_table& names_;
+  name_lifecycle& life_;
+  host_claims& claims_;
+  fatal_trial_log fatal_trials_{in_};
+  mail::channel newest_{in_.calls};
+  mail::channel skipped_{in_.calls};
+  mail::take::position seen_;
+  std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
+  std::size_t ignored_ = 0;      ///< messages of this placement that cannot run here
+  std::set<std::string> lacked_;
+  instant probe_at_ = instant::min();
+  instant replied_at_ = instant::min();
+  instant failed_at_ = instant::min();
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Moves the names of a host between their phases, and starts and ends their actors.
+
+#include <understudy/structures/mailboxes/host/name_table.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+class name_lifecycle {
+public:
+  using enum name_phase;
+
+  struct trial_count {
+    std::size_t open = 0;
+    const active_name* newest = nullptr; ///< until its handler has returned
+  };
+
+  name_lifecycle(host_context& in, name_table& names) : in_{in}, names_{names} {}
+
+  [[nodiscard]] const trial_count& trials() const { return trials_; }
+  /// Returns true if neither a new actor nor any other has had a thread for `handle_limit`.
+  [[nodiscard]] bool lacks_threads() const { return lacks_threads_; }
+
+  // -- messages -----------------------------------------------------------------------------------
+
+  /// Takes a newer first message of a name.
+  void offer(name_place one, held_message what, instant now) {
+    one->next = std::move(what);
+    const auto in = one->in;
+    if (in == idle || in == resting || in == pausing || in == waiting || in == suspect)
+      proceed(one, now);
+  }
+
+  /// Drops the current message of a name, and gives it its next task.
+  void proceed(name_place one, instant now) {
+    const bool has_stopped = one->in == stopping;
+    names_.move(one, idle, now);
+    end_trial(*one);
+    one->attempt = {};
+    one->current = std::exchange(one->next, std::nullopt);
+    const auto* work = one->current ? &one->current->work : nullptr;
+    if (work && work->is_stateless && one->has_state)
+      one->actor = nullptr; // an operator has erased its state
+    if (work && !one->home->closes)
+      names_.move(one, work->is_suspect && work->id != one->passed ? suspect : waiting, now);
+    else if (one->home->closes || has_stopped)
+      retire(one, now);
+    else if (one->is_always_on)
+      names_.move(one, one->actor ? resting : pausing, now);
+  }
+
+  /// Lets the current message run as soon as it has a state and a thread.
+  void prepare(name_place one, instant now) {
+    if (one->home->closes)
+      proceed(one, now);
+    else
+      names_.move(one, one->actor || one->attempt.loaded ? ready : loading, now);
+  }
+
+  void conclude(name_place one, mail::timed_result what, instant now) {
+    const auto& work = one->current->work;
+    one->current->lane->policy->complete(what, work, in_.format);
+    if (is_failure(what) || is_unheard_error(what, work))
+      warn_of(*one, "has failed: " + std::string{what.reply.text()});
+    one->attempt.result = std::move(what);
+    one->is_new = false;
+    names_.move(one, concluded, now);
+  }
+
+  /// Version 1 of `mailboxes` stores no pause, so the host keeps it.
+  void back_off(name_place one, instant now) {
+    end_trial(*one);
+    names_.move(one, backing_off, now + one->attempt.result.again.pause);
+  }
+
+  void begin_trial(name_place one, instant now) {
+    one->attempt.is_on_trial = true;
+    trials_ = {trials_.open + 1, &*one};
+    names_.move(one, beginning, now);
+  }
+
+  void record(const active_name& one, attempt_outcome outcome, instant now) {
+    const auto& own = one.attempt;
+    const auto waited = one.current->work.age + (own.began - one.current->aged);
+    in_.driver.record(one.current->work, {outcome, std::max(waited, interval{0}),
+                                          own.ended - own.began, now - own.ended});
+  }
+
+  void warn_of(const active_name& one, const std::string& text) {
+    in_.driver.warn("message " + std::to_string(one.current->work.id.value) + " to " + one.name
+                    + " " + text);
+  }
+
+  // -- actors -------------------------------------------------------------------------------------
+
+  void start_actor(active_name& one) {
+    auto state = *std::exchange(one.attempt.loaded, std::nullopt);
+    one.actor_number = ++last_actor_;
+    one.is_new = true;
+    one.has_state = state.has_value();
+    one.actor
+        = in_.driver.start({one.name, last_actor_, one.home->token, std::move(state), in_.version});
+  }
+
+  void note_progress(instant now) { progress_at_ = now; }
+
+  void on_step(name_place one, handler_step what, instant now) {
+    note_progress(now);
+    if (trials_.newest == &*one)
+      trials_.newest = nullptr;
+    measure(*one, now);
+    names_.refund(*one);
+    if (what == handler_step::needs_thread)
+      one->home->closes ? interrupt(one, now) : names_.move(one, blocked, now);
+  }
+
+  void on_handled(name_place one, mail::timed_result what, instant now) {
+    note_progress(now);
+    measure(*one, now);
+    conclude(one, std::move(what), now);
+  }
+
+  /// Kills the actor. An open message that has begun counts a failed attempt.
+  void discard(name_place one, const std::string& reason, instant now) {
+    if (one->in == resting || one->in == idle)
+      in_.driver.warn(one->name + " has ended: " + reason);
+    if ((one->in != running && one->in != blocked) || !measure(*one, now))
+      return interrupt(one, now);
+    one->actor = nullptr;
+    conclude(one, {{one->current->work.of, mail::ending::crashed, bytes{reason}}}, now);
+  }
+
+  /// Kills the actor, and counts no attempt.
+  void interrupt(name_place one, instant now) {
+    if (one->in == running && measure(*one, now))
+      record(*one, attempt_outcome::discarded, now);
+    one->actor = nullptr;
+    if (one->in == running || one->in == blocked || one->in == ready)
+      prepare(one, now);
+    else if (one->in == resting || one->in == stopping)
+      proceed(one, now);
+  }
+
+  // -- time ---------------------------------------------------------------------------------------
+
+  /// Empties the closed slots. After `stop_limit` it also kills the actors that still block a slot.
+  /// They may be waiting for a name that is served again only after its move.
+  void vacate(instant now) {
+    for (const auto one : names_.select([](const active_name& of) { return of.home->closes; })) {
+      const auto in = one->in;
+      const bool is_busy = in == running || in == stopping;
+      if (is_busy && one->home->vacate_by <= now)
+        in_.driver.warn(one->name + " is killed after stop_limit, because it moves");
+      if (in == blocked || (is_busy && one->home->vacate_by <= now))
+        interrupt(one, now);
+      else if (!is_busy && in != concluded && in != finishing)
+        proceed(one, now);
+    }
+  }
+
+  void step(instant now) {
+    const auto& terms = in_.terms;
+    const auto each_overdue = [&](name_phase in, interval limit, auto act) {
+      names_.each_overdue(in, limit, now, act);
+    };
+    while (names_.count(idle) > 0
+           && names_.count_except({stopping, waiting, suspect, backing_off}) > terms.active_max)
+      retire(names_.list(idle).begin(), now);
+    each_overdue(backing_off, {}, [&](name_place one) { proceed(one, now); });
+    each_overdue(idle, terms.idle_limit, [&](name_place one) { retire(one, now); });
+    each_overdue(running, terms.handle_limit, [&](name_place one) { on_overdue(one, now); });
+    each_overdue(stopping, terms.handle_limit, [&](name_place one) { interrupt(one, now); });
+    each_overdue(pausing, restart_pause, [&](name_place one) { names_.move(one, loading, now); });
+  }
+
+  [[nodiscard]] instant wake_time() const {
+    const auto& terms = in_.terms;
+    return std::min({names_.end_of(backing_off, {}), names_.end_of(idle, terms.idle_limit),
+                     names_.end_of(running, terms.handle_limit),
+                     names_.end_of(stopping, terms.handle_limit),
+                     names_.end_of(pausing, restart_pause)});
+  }
+
+private:
+  /// Time after which a name that is always on starts again.
+  static constexpr interval restart_pause = std::chrono::seconds{1};
+  /// Time on a thread of CAF from which a handler is logged.
+  static constexpr interval slow_handler = std::chrono::seconds{1};
+  /// Minimum time between two such warnings for one lane.
+  static constexpr interval warning_pause = std::chrono::minutes{1};
+
+  /// Stops the actor of an idle name, or removes a name without an actor.
+  void retire(name_place one, instant now) {
+    one->current.reset();
+    if (!one->actor)
+      return names_.erase(one);
+    names_.move(one, stopping, now);
+    one->actor->stop();
+  }
+
+  void end_trial(active_name& one) {
+    if (trials_.newest == &one)
+      trials_.newest = nullptr;
+    if (std::exchange(one.attempt.is_on_trial, false))
+      --trials_.open;
+  }
+
+  /// Reads the times of the open message. Returns false if its handler has not begun.
+  bool measure(active_name& one, instant now) {
+    const auto [began, on_thread] = one.actor->times(now);
+    one.attempt.began = began.value_or(now);
+    one.attempt.ended = now;
+    if (!began || std::exchange(one.attempt.has_returned, true))
+      return began.has_value();
+    auto& lane = *one.current->lane;
+    lane.cost += (std::min(on_thread, 8 * thread_slice) - lane.cost) / 8;
+    if (on_thread >= slow_handler && now >= lane.warns_at) {
+      lane.warns_at = now + warning_pause;
+      warn_of(one, "has held a thread of CAF for "
+                       + std::to_string(on_thread / std::chrono::milliseconds{1})
+                       + " ms, which delays other names: mark its handler with "
+                         "structures::blocking");
+    }
+    return true;
+  }
+
+  /// An older actor may be in an `await`, so only a new actor shows a lack of threads.
+  void on_overdue(name_place one, instant now) {
+    const auto limit = in_.terms.handle_limit;
+    const auto began = one->actor->times(now).began;
+    if (began && *began + limit > now)
+      return names_.postpone(one, *began);
+    lacks_threads_ = lacks_threads_ || (!began && one->is_new && progress_at_ + limit <= now);
+    discard(one, "it has exceeded handle_limit", now);
+  }
+
+  host_context& in_;
+  name_table& names_;
+  trial_count trials_;
+  generation last_actor_ = {};
+  instant progress_at_ = instant::min();
+  bool lacks_threads_ = false;
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Commits the results of a host in batches, and acts on their verdicts.
+
+#include <understudy/structures/mailboxes/host/lifecycle.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// Only the reply to a batch moves its names.
+class host_results {
+public:
+  using enum name_phase;
+
+  host_results(host_context& in, name_table& names, name_lifecycle& life)
+      : in_{in}, names_{names}, life_{life} {}
+
+  void step(instant now) {
+    while (names_.count(concluded) > 0 && calls_.is_free(now))
+      send(take_batch(now));
+  }
+
+  [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
+
+private:
+  struct batch {
+    std::vector<name_place> names = {};
+    std::uint32_t format = 1; ///< was in use when the batch was sent
+    bool is_timed = false;
+    bool submits = false;
+  };
+
+  [[nodiscard]] batch take_batch(instant now) {
+    batch taken{.format = in_.format};
+    auto space = calls_.space();
+    for (bool is_closed = false; !is_closed && names_.count(concluded) > 0;) {
+      const auto one = names_.list(concluded).begin();
+      const auto& what = one->attempt.result;
+      const auto size = what.size() + what.timer_bytes() + what.command.size();
+      is_closed = one->attempt.goes_alone;
+      if (!space.admits(size) || (is_closed && !taken.names.empty()))
+        break;
+      space.add(size);
+      taken.is_timed = taken.is_timed || !what.timers.empty() || what.how == mail::ending::crashed;
+      taken.submits = taken.submits || !what.command.empty();
+      taken.names.push_back(one);
+      names_.move(one, finishing, now);
+    }
+    return taken;
+  }
+
+  /// Uses the oldest command that suffices, because the watchers of all releases can read `finish`.
+  void send(batch sent) {
+    if (sent.submits)
+      submit<mail::finish_submitting>(std::move(sent));
+    else if (sent.is_timed && sent.format >= 2)
+      submit<mail::finish_timed>(std::move(sent));
+    else
+      submit<mail::finish>(std::move(sent));
+  }
+
+  template <class Command> void submit(batch sent) {
+    Command all;
+    all.results.reserve(sent.names.size());
+    for (const auto one : sent.names) {
+      if constexpr (std::is_same_v<Command, mail::finish_submitting>)
+        all.results.push_back({one->attempt.result});
+      else
+        all.results.push_back(one->attempt.result);
+    }
+    using reply = typename Command::reply;
+    calls_.submit(all, in_.terms.lease,
+                  [this, sent = std::move(sent)](const expected<reply>& got, instant now) {
+                    got ? on_reply(sent, *got, now) : on_failure(sent, got.error(), now);
+                  });
+  }
+
+  template <class Reply> void on_reply(const batch& sent, const Reply& got, instant now) {
+    in_.known = std::max(in_.known, calls_.index());
+    for (std::size_t i = 0; i < sent.names.size(); ++i) {
+      if constexpr (requires { got.refusals; }) {
+        if (const auto& reason = got.refusals.at(i)) {
+          fail_command(sent.names[i], *reason, now);
+          continue;
+        }
+      }
+      on_verdict(sent.names[i], got.verdicts.at(i), sent.format, now);
+    }
+  }
+
+  /// The gate refuses a whole batch for one command. So each command is then sent alone.
+  void on_failure(const batch& sent, const failure& why, instant now) {
+    const bool is_refused = why.code != errc::too_large && contender::is_final(why.code);
+    if (is_refused && !sent.submits)
+      return in_.calls.lose(); // a restore has returned to version 1
+    if (is_refused && sent.names.size() == 1)
+      return fail_command(sent.names[0], why.detail, now);
+    for (const auto one : sent.names) {
+      auto& own = one->attempt;
+      if (why.code == errc::too_large && sent.names.size() == 1)
+        own.result = {{own.result.of, mail::ending::too_large, bytes{why.detail}}};
+      own.goes_alone = own.goes_alone || (is_refused && !own.result.command.empty());
+      names_.move(one, concluded, now);
+    }
+  }
+
+  void fail_command(name_place one, const std::string& reason, instant now) {
+    const bytes text{command_refusal(reason)};
+    life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, text}}, now);
+  }
+
+  void on_verdict(name_place one, mail::verdict got, std::uint32_t format, instant now) {
+    const auto& result = one->attempt.result;
+    life_.record(*one, outcome_of(result, got), now);
+    if (got == mail::verdict::set_aside)
+      life_.warn_of(*one, "is set aside");
+    if (got == mail::verdict::repeated)
+      one->passed = one->current->work.id; // before version 3, it stays suspect in `mailboxes`
+    if (got == mail::verdict::done)
+      one->has_state = !result.erases && (one->has_state || result.state);
+    else if (got != mail::verdict::repeated || !result.again.is_deferral)
+      one->actor = nullptr;
+    if (got == mail::verdict::repeated && format < 2 && !one->home->closes)
+      life_.back_off(one, now);
+    else
+      life_.proceed(one, now);
+  }
+
+  host_context& in_;
+  name_table& names_;
+  name_lifecycle& life_;
+  mail::channel calls_{in_.calls, mail::channel::pipelined};
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Shares the places, the threads of CAF and the pools of a host among its lanes.
+///
+/// The host gives CAF one round of handlers at a time: one for each thread, or as many quick
+/// handlers as fit a `thread_slice`. So CAF's queues stay short, and a new message soon has its
+/// turn. A handler that returns makes space in the round. A new round begins when a probe has
+/// passed through those queues, because an actor in an `await` never returns.
+
+#include <understudy/structures/mailboxes/host/claims.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+class host_scheduler {
+public:
+  using enum name_phase;
+
+  host_scheduler(host_context& in, name_table& names, name_lifecycle& life,
+                 const host_claims& claims)
+      : in_{in}, names_{names}, life_{life}, claims_{claims} {}
+
+  void on_probe(instant now) {
+    is_probing_ = false;
+    life_.note_progress(now);
+    names_.begin_round();
+  }
+
+  void step(instant now) {
+    if (in_.is_held) {
+      names_.serve_in_turns(blocked, [&](name_place one) { return unblock(one, now); });
+      do
+        names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
+      while (names_.serve_in_turns(ready, [&](name_place one) { return run(one, now); }));
+      if (names_.count(ready) > 0 && !std::exchange(is_probing_, true))
+        in_.driver.probe_threads();
+    }
+    if (names_.count(loading) > 0 && loads_.is_free(now))
+      load_states();
+  }
+
+  [[nodiscard]] instant wake_time(instant now) const { return loads_.wake_time(now); }
+
+private:
+  /// A lane leaves one place free for so many that it has.
+  static constexpr std::size_t places_per_spare = 16;
+  /// Maximum number of handlers for each thread in a round, in case a quick type becomes slow.
+  static constexpr int handlers_max = 64;
+
+  bool admit(name_place one, instant now) {
+    const auto& lane = *one->current->lane;
+    const auto busy = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off});
+    const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
+    if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window())
+      return false;
+    if (one->current->is_allowed)
+      life_.prepare(one, now);
+    else
+      names_.move(one, claiming, now);
+    return true;
+  }
+
+  bool run(name_place one, instant now) {
+    auto& message = *one->current;
+    const auto& lane = *message.lane;
+    const auto cost = std::clamp(lane.cost, thread_slice / handlers_max, thread_slice);
+    const auto share = thread_slice * static_cast<interval::rep>(in_.terms.threads)
+                       / static_cast<interval::rep>(names_.lanes_in(ready));
+    if (lane.charged > interval{0} && lane.charged + cost > share)
+      return false;
+    if (!one->actor)
+      life_.start_actor(*one);
+    names_.move(one, running, now);
+    names_.charge(*one, cost);
+    message.work.age += now - std::exchange(message.aged, now);
+    one->actor->handle(message.work, in_.version);
+    return true;
+  }
+
+  bool unblock(name_place one, instant now) {
+    if (!one->actor->take_thread())
+      return false;
+    names_.move(one, running, now);
+    return true;
+  }
+
+  void load_states() {
+    mail::read_states batch;
+    auto space = loads_.space();
+    auto& all = names_.list(loading);
+    for (auto i = all.begin(); i != all.end() && !space.is_full(); ++i) {
+      batch.names.push_back(i->name);
+      space.add(i->name.size());
+      i->asked = batch.names.size();
+    }
+    loads_.ask(batch, in_.known, in_.terms.lease,
+               [this](expected<mail::read_states::reply> got, instant now) {
+                 names_.each_asked(loading, [&](name_place one, std::size_t position) {
+                   if (got && position < got->states.size())
+                     on_loaded(one, std::move(got->states[position]), now);
+                 });
+               });
+  }
+
+  /// Only a name that is always on has no message.
+  void on_loaded(name_place one, std::optional<mail::payload> state, instant now) {
+    one->attempt.loaded.emplace(std::move(state));
+    if (one->current)
+      return life_.prepare(one, now);
+    if (in_.is_held && !one->home->closes)
+      life_.start_actor(*one);
+    life_.proceed(one, now);
+  }
+
+  host_context& in_;
+  name_table& names_;
+  name_lifecycle& life_;
+  const host_claims& claims_;
+  mail::channel loads_{in_.calls};
+  bool is_probing_ = false;
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Follows the slots of one host, and hands over those that it must give up.
+
+#include <understudy/structures/mailboxes/host_calls.hpp>
+
+#include <algorithm>
+#include <array>
+#include <bitset>
+#include <cstddef>
+#include <functional>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+struct host_slot {
+  fencing_token token = {};
+  bool closes = false; ///< takes no further message under this token
+  bool is_returned = false;
+  bool is_surplus = false;
+  bool is_contested = false; ///< starts no name that is always on
+  std::size_t names = 0;
+  std::size_t handlers = 0;           ///< names in the phase `running`
+  instant vacate_by = instant::max(); ///< the time at which its actors are killed
+};
+
+using slot_set = std::bitset<mail::slot_count>;
+
+class host_slots {
+public:
+  explicit host_slots(host_context& in) : in_{in} {}
+
+  [[nodiscard]] host_slot& of(const mail::address& name) { return all_[mail::slot_of(name)]; }
+  [[nodiscard]] bool leaves() const { return leaves_; }
+  /// Returns true if a slot of the present placement has closed.
+  [[nodiscard]] bool is_closing() const { return is_closing_; }
+
+  [[nodiscard]] instant wake_time(instant now) const {
+    return std::min(vacate_by_, returns_.wake_time(now));
+  }
+
+  /// Takes a new placement, and returns the slots that the host has gained.
+  slot_set follow(const mail::take_timed::reply& got, instant now) {
+    slot_set gained;
+    has_surplus_ = is_closing_ = false;
+    for (std::size_t i = 0; i < mail::slot_count; ++i) {
+      auto& own = all_[i];
+      if (own.token != got.slots.at(i).token) {
+        if (own.names > 0) { // only the end of the lease or an erasure takes a slot that is in use
+          in_.calls.lose();
+          return {};
+        }
+        own = {got.slots[i].token};
+        gained[i] = own.token.value != 0;
+      }
+      own.is_surplus = got.slots[i].is_surplus;
+      own.is_contested = std::ranges::binary_search(got.contested, i, std::less{});
+      has_surplus_ = has_surplus_ || own.is_surplus;
+      if (leaves_ || own.closes || own.token.value == 0)
+        close(own, now);
+    }
+    return gained;
+  }
+
+  void leave(instant now) {
+    leaves_ = true;
+    for (auto& one : all_)
+      close(one, now);
+  }
+
+  /// A surplus slot serves until none of its handlers runs, so that no handler runs twice.
+  void close_surplus(instant now) {
+    if (has_surplus_)
+      for (auto& one : all_)
+        if (one.is_surplus && one.handlers == 0)
+          close(one, now);
+  }
+
+  /// Returns true once after a slot with names has closed, or has reached its `vacate_by`.
+  [[nodiscard]] bool must_vacate(instant now) {
+    if (!std::exchange(has_closed_, false) && now < vacate_by_)
+      return false;
+    vacate_by_ = instant::max();
+    for (const auto& one : all_)
+      if (one.vacate_by > now)
+        vacate_by_ = std::min(vacate_by_, one.vacate_by);
+    return true;
+  }
+
+  /// Returns the closed slots that have no names.
+  void hand_over(instant now) {
+    if (!is_closing_ || !returns_.is_free(now))
+      return;
+    mail::hand_over batch{.host = in_.token, .leaves = leaves_};
+    for (const auto& one : all_)
+      if (one.closes && one.token.value != 0 && one.names == 0 && !one.is_returned)
+        batch.slots.push_back(one.token);
+    if (batch.slots.empty())
+      return;
+    returns_.submit(batch, in_.terms.lease, [this, batch](const expected<bool>& got, instant) {
+      for (auto& one : all_)
+        one.is_returned
+            = one.is_returned || (got && std::ranges::count(batch.slots, one.token) > 0);
+    });
+  }
+
+private:
+  void close(host_slot& one, instant now) {
+    is_closing_ = is_closing_ || one.token.value != 0;
+    if (std::exchange(one.closes, true) || one.names == 0)
+      return;
+    one.vacate_by = now + in_.terms.stop_limit;
+    has_closed_ = true;
+  }
+
+  host_context& in_;
+  mail::channel returns_{in_.calls};
+  std::array<host_slot, mail::slot_count> all_ = {};
+  instant vacate_by_ = instant::max(); ///< the earliest time of all slots
+  bool has_surplus_ = false;
+  bool has_closed_ = false;
+  bool is_closing_ = false;
+  bool leaves_ = false;
+};
+
+} // namespace understudy::structures::detail
