@@ -261,6 +261,12 @@ private:
     node.body().guests->set_log([log = main_.log](std::string_view event, std::string_view text) {
       log.warn(event, text);
     });
+    understudy::detail::node_guests::service_terms terms{options_.stop_limit};
+    if (options_.log_level == level::debug)
+      terms.debug = [log = main_.log](std::string_view event, event_log::fields all) {
+        log.line(level::debug, event, all);
+      };
+    node.body().guests->set_service(std::move(terms));
     for (const auto& line : kind_->outdated_in(now.machine_version))
       main_.log.warn("structure_outdated", line);
     runner_.start(application_, node, *port_, [this] {
@@ -312,6 +318,7 @@ private:
     port_->close_probes();
     main_.log.line(level::info, "http_closed");
     runner_.stop();
+    stop_hosts(node, limit);
 
     main_.watched = nullptr; // its actors end one after the other
     const bool leaves = main_.must_leave || leaves_at_signal();
@@ -323,6 +330,26 @@ private:
       main_.stop_at_once(leaves ? "leaving did not finish in time"
                                 : "the node did not stop in time");
     return tell_end(ended.get(), leaves);
+  }
+
+  /// Hosts of named actors get half the time of a leave. A host that needs more stops earlier.
+  void stop_hosts(const any_node& node, interval leave_limit) {
+    const auto all = node.body().guests->stoppers();
+    interval lead{0};
+    for (const auto& one : all)
+      lead = std::max(lead, one.needs - leave_limit / 2);
+    if (lead == interval{0})
+      return;
+    main_.manager.extend(lead + leave_limit + 2 * stop_limit);
+    std::atomic<bool> is_done = false;
+    const std::jthread waiter{[&, until = clock::now() + lead] {
+      for (const auto& one : all)
+        one.stop({});
+      for (const auto& one : all)
+        one.stop(until - clock::now());
+      main_.raiser_of(is_done)();
+    }};
+    main_.wait_until([&] { return is_done.load(); }, lead + stop_limit);
   }
 
   exit_code tell_end(const expected<leave_result>& how, bool leaves) {
