@@ -190,8 +190,9 @@ TEST_CASE_FIXTURE(hosting, "a host ends only if the state machine of its own nod
   start_host();
   post("k/a");
   end("k/a");
-  next_error = errc::machine_stopped; // of the leader
-  run();
+  step();
+  calls.back().then(fail(errc::machine_stopped, "of the leader"), time());
+  calls.pop_back();
   CHECK_FALSE(host->has_ended());
   host->on_event({.what = node_event::kind::machine_failed}, time());
   CHECK(host->has_ended());

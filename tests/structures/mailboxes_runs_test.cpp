@@ -65,6 +65,8 @@ private:
     modeled_actor(mail_run& run, std::shared_ptr<actor> own) : run_{run}, own_{std::move(own)} {}
 
     void handle(const mail::timed_work& what, std::uint32_t) override {
+      if (own_->in->is_dead()) // of another message in this step
+        return;
       run_.require(own_->in->is_held(), "A10", "a handler begins while its lease has lapsed");
       open_ = what;
       began_ = own_->in->now();
@@ -77,7 +79,7 @@ private:
     /// The pool has one thread for each process.
     [[nodiscard]] bool take_thread() override {
       auto& in_use = run_.threads_[own_->in];
-      if (!in_use.expired())
+      if (!in_use.expired() || own_->in->is_dead())
         return false;
       run_.require(own_->in->is_held(), "A10", "a handler blocks while its lease has lapsed");
       in_use = thread_ = std::make_shared<bool>();

@@ -52,8 +52,7 @@ struct updatable_mailboxes : structures::mailboxes {
   using mailboxes::apply;
 
   mail::usage apply(const raise_version& what, const applied_at&) {
-    format = std::max(format, what.version);
-    mailboxes::use_version(format);
+    mailboxes::use_version(std::max(query(mail::take_timed{}, {}).format, what.version));
     return {};
   }
 
@@ -70,12 +69,6 @@ struct updatable_mailboxes : structures::mailboxes {
   }
 
   static void use_version(std::uint32_t) {}
-
-  template <class Archive> void serialize(Archive& archive) {
-    archive(static_cast<mailboxes&>(*this), format);
-  }
-
-  std::uint32_t format = 1;
 };
 
 class mail_audit {

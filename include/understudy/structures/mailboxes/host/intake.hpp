@@ -97,9 +97,10 @@ private:
       newest_.await(query, in_.terms.lease / 2, std::move(then));
     };
     read(seen_, now, send, [this](expected<work_reply> got, instant time) {
-      const bool has_replied
-          = got || got.error().code == errc::overloaded || contender::is_final(got.error().code);
-      (has_replied ? replied_at_ : failed_at_) = time;
+      if (got || got.error().code == errc::overloaded)
+        replied_at_ = time;
+      else if (!contender::is_final(got.error().code))
+        failed_at_ = time;
       return got && on_newest(*got, time);
     });
   }
