@@ -8,6 +8,11 @@
 //   leave        the longest wait of 64 callers while a fourth node with a host leaves
 //   kill_follower, kill_leader
 //                the longest wait of 64 callers after SIGKILL to another of three durable nodes
+//   silent_death the same after SIGSTOP to a follower, with a lease of 2 s
+//   beside_blocking
+//                the longest wait of one caller beside 360 handlers that block for 5 s
+//   beside_timers
+//                the longest wait of one caller beside 200,000 timers that are due together
 //   idle_names   the memory of a million names beyond their states, and what still runs for them
 
 #include <understudy/named.hpp>
@@ -53,7 +58,9 @@ struct tally {
     std::int64_t by = 1;
     template <class Archive> void serialize(Archive& archive) { archive(by); }
   };
-  using messages = understudy::commands<add>;
+  struct hang {};
+  struct ring {};
+  using messages = understudy::commands<add, hang, ring>;
   std::int64_t sum = 0;
   template <class Archive> void serialize(Archive& archive) { archive(sum); }
 };
@@ -72,7 +79,9 @@ using service_node = understudy::node<service>;
 
 [[nodiscard]] named_host host_on(const service_node& node, const host_options& options = {}) {
   const auto serve = [](caf::event_based_actor*, const named<tally>& me) {
-    return me.behavior([me](const tally::add& what) { return me.state().sum += what.by; });
+    return me.behavior([me](const tally::add& what) { return me.state().sum += what.by; },
+                       blocking([](tally::hang) { std::this_thread::sleep_for(5s); }),
+                       [me](tally::ring) { ++me.state().sum; });
   };
   return checked(
       spawn_host(node.body().system, node.member<entities>(), {kind<tally>(serve)}, options));
@@ -80,6 +89,12 @@ using service_node = understudy::node<service>;
 
 void host_forever(const service_node& node) {
   host_on(node).ended().wait();
+}
+
+constexpr auto short_lease = 2s;
+
+void host_with_short_lease(const service_node& node) {
+  host_on(node, {.lease = short_lease}).ended().wait();
 }
 
 struct followers {
@@ -177,6 +192,31 @@ void compare(benchmark::State& state, const std::string& base,
   state.counters["of_" + base] = median(ratios);
 }
 
+/// Calls `longest_wait()` in each round.
+void report_waits(benchmark::State& state, const std::function<milliseconds()>& longest_wait) {
+  std::vector<milliseconds> longest;
+  for (auto round : state) {
+    longest.push_back(longest_wait());
+    state.SetIterationTime(seconds{longest.back()}.count());
+  }
+  state.counters["p50_ms"] = median(longest).count();
+  state.counters["max_ms"] = std::ranges::max(longest).count();
+}
+
+/// Returns the longest wait of 64 callers while `event` happens.
+[[nodiscard]] milliseconds wait_during(const named_client& names,
+                                       const std::function<void()>& event) {
+  auto load = std::async(std::launch::async, [&] { return named_round(names, 64); });
+  load.wait_for(100ms);
+  event();
+  return std::ranges::max(load.get().waits);
+}
+
+void spread_actors(const named_client& names) {
+  for (int i = 0; i < 3; ++i)
+    static_cast<void>(named_round(names, 64));
+}
+
 void requests(benchmark::State& state) {
   followers others{host_forever};
   leader own{others};
@@ -203,8 +243,7 @@ void leave(benchmark::State& state) {
   leader own{others};
   const auto host = host_on(own.node);
   const named_client names{own.system, own.node.member<entities>()};
-  std::vector<milliseconds> longest;
-  for (auto round : state) {
+  report_waits(state, [&] {
     sharing_config config;
     caf::actor_system system{config};
     auto options = tcp_node("fourth", {});
@@ -213,19 +252,12 @@ void leave(benchmark::State& state) {
     const auto leaving = host_on(fourth);
     while (leaving.actors() < 200)
       static_cast<void>(named_round(names, 64));
-    auto load = std::async(std::launch::async, [&] { return named_round(names, 64); });
-    load.wait_for(100ms);
-    checked(fourth.leave().get());
-    longest.emplace_back(std::ranges::max(load.get().waits));
-    state.SetIterationTime(seconds{longest.back()}.count());
-  }
-  state.counters["p50_ms"] = median(longest).count();
-  state.counters["max_ms"] = std::ranges::max(longest).count();
+    return wait_during(names, [&] { checked(fourth.leave().get()); });
+  });
 }
 
 template <bool Leads> void kill_node(benchmark::State& state) {
-  std::vector<milliseconds> longest;
-  for (auto round : state) {
+  report_waits(state, [] {
     const scratch_directory disk{disk_to_measure()};
     followers others{host_forever, {disk.make("first"), disk.make("second"), disk.make("third")}};
     leader own{others};
@@ -234,16 +266,47 @@ template <bool Leads> void kill_node(benchmark::State& state) {
     for (const auto& one : own.node.status().members)
       if (Leads && one.name == "second")
         checked(own.node.transfer_leadership(one.id).get());
-    for (int i = 0; i < 3; ++i) // spreads the actors
-      static_cast<void>(named_round(names, 64));
-    auto load = std::async(std::launch::async, [&] { return named_round(names, 64); });
-    load.wait_for(100ms);
-    others.second.kill();
-    longest.emplace_back(std::ranges::max(load.get().waits));
-    state.SetIterationTime(seconds{longest.back()}.count());
-  }
-  state.counters["p50_ms"] = median(longest).count();
-  state.counters["max_ms"] = std::ranges::max(longest).count();
+    spread_actors(names);
+    return wait_during(names, [&] { others.second.kill(); });
+  });
+}
+
+void silent_death(benchmark::State& state) {
+  report_waits(state, [] {
+    followers others{host_with_short_lease};
+    leader own{others};
+    const auto host = host_on(own.node, {.lease = short_lease});
+    const named_client names{own.system, own.node.member<entities>()};
+    spread_actors(names);
+    return wait_during(names, [&] { others.second.pause(); });
+  });
+}
+
+/// Sends `Count` other names a `Message` that is due `Lead` seconds later, and calls until all have
+/// ended.
+template <class Message, int Count, int Lead> void bystander(benchmark::State& state) {
+  followers others{host_forever};
+  leader own{others};
+  const auto host = host_on(own.node);
+  const auto boxes = own.node.member<entities>();
+  const named_client names{own.system, boxes};
+  spread_actors(names);
+  report_waits(state, [&] {
+    const auto due = clock::now() + std::chrono::seconds{Lead};
+    for (int i = 0; i < Count;) {
+      std::vector<std::future<understudy::expected<void>>> open;
+      while (i < Count && open.size() < 2'000)
+        open.push_back(
+            names.send<tally>("other" + std::to_string(i++), Message{}, due - clock::now()));
+      for (auto& one : open)
+        checked(one.get());
+    }
+    milliseconds longest{0};
+    for (mail::usage left{.waiting = 1}; left.waiting + left.delayed > 0;
+         left = checked(boxes.query(mailboxes::get_usage{}).get()))
+      longest = std::max<milliseconds>(longest, std::ranges::max(named_round(names, 1).waits));
+    return longest;
+  });
 }
 
 /// Measures a copy of the node's data, because the node's own memory includes its log.
@@ -285,6 +348,10 @@ BENCHMARK_CAPTURE(named_actors, idle_hosts, idle_hosts)->Arg(1)->Arg(1'024)->App
 BENCHMARK_CAPTURE(named_actors, leave, leave)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, kill_follower, kill_node<false>)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, kill_leader, kill_node<true>)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, silent_death, silent_death)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, beside_blocking, bystander<tally::hang, 360, 0>)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, beside_timers, bystander<tally::ring, 200'000, 5>)
+    ->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
 
 } // namespace named_bench

@@ -64,6 +64,8 @@ public:
   }
 
   void kill() const { ::kill(process_, SIGKILL); }
+  /// The process stays silent, and keeps its connections.
+  void pause() const { ::kill(process_, SIGSTOP); }
 
   void enter(const understudy::contact& seed) {
     const std::string text = std::to_string(seed.id.value) + ' ' + seed.address;
