@@ -20,6 +20,7 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
@@ -297,6 +298,8 @@ private:
     if (!callers_.find(answer->id)) // a part may reply twice
       return true;
     auto slot = callers_.remove(answer->id);
+    if (!answer->result)
+      detail::mark_if_passing(answer->result.error());
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies.answer(this->system(), std::move(slot), std::move(answer->result));
     else if (slot.has_future())

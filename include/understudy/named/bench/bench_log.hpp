@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/replica/thrown_by.hpp>
@@ -69,7 +70,10 @@ private:
     if (auto checked = machine_->kind().check(body); !checked)
       return tl::unexpected{std::move(checked.error())};
     ++at_.index;
-    return machine_->apply(body, at_, nullptr);
+    auto result = machine_->apply(body, at_, nullptr);
+    if (!result)
+      understudy::detail::mark_if_passing(result.error());
+    return result;
   }
 
   /// Runs code of the application. An exception stops the log.
