@@ -27,10 +27,18 @@ struct add {
   template <class Archive> void serialize(Archive& archive) { archive(by); }
 };
 struct act {};
+struct exceeds {
+  using reply = bool;
+  std::int64_t limit = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(limit); }
+};
 
 struct tally {
   static constexpr std::string_view kind_name = "tally";
   using messages = commands<add, act>;
+  using queries = understudy::queries<exceeds>;
+  [[nodiscard]] bool query(const exceeds& what) const { return sum > what.limit; }
+
   std::int64_t sum = 0;
   int forgotten = 0;
   template <class Archive> void serialize(Archive& archive) { archive(sum); }
@@ -127,6 +135,38 @@ TEST_CASE("the bench delivers messages and stores states, while its time stands 
   CHECK(sum_of(bench, "b") == 0);
   CHECK(bench.now() == start);
   CHECK(bench.warnings().empty());
+}
+
+TEST_CASE("the bench takes keys, and forgets them after an hour") {
+  actor_bench bench{{.runs_twice = true}};
+  REQUIRE(bench.host({tallies()}));
+  REQUIRE(bench.send<tally>("a", add{2}, 1min, "key"));
+  CHECK(bench.request<tally>("a", add{2}, "key") == 2);
+  CHECK_FAILS(bench.request<tally>("a", add{3}, "key"), "belongs to another message");
+  REQUIRE(bench.advance(59min));
+  CHECK(bench.request<tally>("a", add{2}, "key") == 2);
+  REQUIRE(bench.advance(2min));
+  CHECK(bench.request<tally>("a", add{2}, "key") == 4);
+}
+
+TEST_CASE("the bench runs the queries of a kind, and waits for another reply") {
+  actor_bench bench;
+  CHECK(bench.query<tally>("a", exceeds{-1}) == true);
+  REQUIRE(bench.host({asking(bench.actor<tally>("a"), exceeds{1})}));
+  const auto start = bench.now();
+  for (const auto delay : {1h, 2h})
+    REQUIRE(bench.send<tally>("a", add{}, delay));
+  CHECK_FAILS(bench.wait_for_change<tally>("a", exceeds{1}, false, 1min), "timed_out");
+  CHECK(bench.wait_for_change<tally>("a", exceeds{1}, false, 24h) == true);
+  CHECK(bench.now() == start + 2h);
+  REQUIRE(bench.request<tally>("b", act{}));
+  CHECK(sum_of(bench, "b") == 1);
+}
+
+TEST_CASE("a command on the bench that meets a full mailbox fails with overloaded") {
+  actor_bench<office> bench;
+  REQUIRE(bench.submit(to_member<boxes>(mailboxes::set_limits{{.mailbox_max = 0}})));
+  CHECK_FAILS(bench.submit(add{}), "overloaded: the mailbox of tally/b is full");
 }
 
 TEST_CASE("timers on the bench arrive at their exact times, for longer than any lease") {

@@ -2,16 +2,19 @@
 #pragma once
 
 /// \file
-/// Lets the ports of a service send encoded messages to named actors. Only a program that includes
-/// named.hpp compiles and links the sender.
+/// Lets the ports of a service send encoded messages and queries to named actors. Only a program
+/// that includes named.hpp compiles and links the sender.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <stop_token>
 #include <string>
 
 namespace understudy {
@@ -27,10 +30,35 @@ struct encoded_letter {
   interval delay{0};
   bool wants_answer = false;
   interval timeout{0};
+  std::string key = {}; ///< empty: the message has no idempotency key
 };
 
-/// Sends a letter. The sender's thread passes the encoded reply to the function.
-using letter_port = std::function<void(encoded_letter, std::function<void(expected<bytes>)>)>;
+/// Returns the encoded reply to a query of a kind. `state` is null for a name without a state.
+using state_answerer = expected<bytes> (*)(const bytes* state, const bytes& query);
+
+struct name_query {
+  std::string to = {}; ///< `KIND/NAME`
+  query asked = {};
+  state_answerer answer = nullptr;
+  interval timeout{0};                     ///< of the first read
+  std::optional<std::uint64_t> known = {}; ///< the tag of the reply that the caller has
+  interval wait{0};                        ///< maximum time to wait for another reply
+};
+
+struct name_reply {
+  std::optional<bytes> body = {}; ///< none: the caller has this reply
+  std::uint64_t tag = 0;          ///< the digest of the encoded reply
+  log_index index = {};
+  interval age{0};
+};
+
+/// The sender's thread passes each result to the last argument.
+struct letter_port {
+  std::function<void(encoded_letter, std::function<void(expected<reply>)>)> send = {};
+  std::function<void(name_query, std::stop_token, std::function<void(expected<name_reply>)>)> ask
+      = {};
+};
+
 using letter_port_opener = letter_port (*)(std::shared_ptr<const node_body>, std::uint16_t member);
 
 /// named/named_client.hpp specializes it.

@@ -22,7 +22,7 @@ struct catalog_entry {
 
   std::string name = {}; ///< such as `place`, `stock.get` or `order/cancel`
   sort is = sort::command;
-  std::uint16_t member = wire::adopted_member; ///< for a message: its mailboxes
+  std::uint16_t member = wire::adopted_member; ///< for a request of a kind: its mailboxes
   std::size_t tag = 0;
   std::uint32_t since = 1;
   wire::detail::shared_description fields = nullptr;
@@ -31,11 +31,15 @@ struct catalog_entry {
   bool for_operators = true;  ///< false: only the holder of a lease may send it
   /// Set for a message, because `mailboxes` accepts any bytes.
   expected<void> (*check)(const bytes& message) = nullptr;
+  understudy::detail::state_answerer answer = nullptr; ///< set for a query of a kind
+
+  /// Returns true for a message or a query of a kind.
+  [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }
 
   /// Returns the name that a request of the adopted member has had before it became a member.
   [[nodiscard]] std::string alias() const {
-    return member == wire::adopted_member && is != sort::message ? name.substr(name.find('.') + 1)
-                                                                 : name;
+    return member == wire::adopted_member && !needs_actor() ? name.substr(name.find('.') + 1)
+                                                            : name;
   }
 
   /// Returns the bytes of the request, without the address of its member. No text stands for `{}`.
@@ -46,7 +50,7 @@ struct catalog {
   struct kind {
     std::string name = {};
     wire::detail::shared_description state = nullptr;
-    std::vector<catalog_entry> messages = {}; ///< by tag
+    std::vector<catalog_entry> requests = {}; ///< the messages by tag, and then the queries
   };
   struct named_member {
     std::string name = {}; ///< empty: the whole state machine

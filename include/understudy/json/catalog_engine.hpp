@@ -74,12 +74,18 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
       add_member(made, member, service.shown, names);
     for (const auto& row : service.kinds) {
       auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state(service.shown)});
-      add_entries(one.messages,
+      add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,
                    .since = row.since,
                    .check = row.check},
                   row.messages, service.shown);
+      add_entries(one.requests,
+                  {.name = one.name + '/',
+                   .is = catalog_entry::sort::query,
+                   .since = row.since,
+                   .answer = row.answer},
+                  row.queries, service.shown);
     }
     return made;
   } catch (const std::exception& e) {
@@ -103,7 +109,7 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
       return one;
   }
   for (const auto& one : kinds)
-    for (auto message : one.messages) {
+    for (auto message : one.requests) {
       known.push_back(message.name);
       if (name != message.name && !name.ends_with(':' + message.name))
         continue;
@@ -179,8 +185,8 @@ UNDERSTUDY_SEAM std::string catalog::as_json() const {
     if (one.for_operators)
       add_to_list(all, entry_json(one));
   for (const auto& one : kinds)
-    for (const auto& message : one.messages)
-      add_to_list(all, entry_json(message));
+    for (const auto& request : one.requests)
+      add_to_list(all, entry_json(request));
   return "{\"requests\":[" + all + "]}\n";
 }
 

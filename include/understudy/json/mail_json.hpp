@@ -27,8 +27,9 @@ namespace understudy::web::detail {
 /// Returns the fields `message` and `fields`, or `fields_bytes`.
 [[nodiscard]] inline std::string message_json(const catalog::kind* kind, const bytes& data) {
   if (const auto parts = wire::split_request(data.view());
-      kind && parts && parts->tag < kind->messages.size()) {
-    const auto& type = kind->messages[parts->tag];
+      kind && parts && parts->tag < kind->requests.size()
+      && kind->requests[parts->tag].is == catalog_entry::sort::message) {
+    const auto& type = kind->requests[parts->tag];
     if (const auto fields = json_field("fields", *type.fields, parts->body, parts->version))
       return bytes_field("message", type.name.substr(kind->name.size() + 1)) + ',' + *fields;
   }

@@ -12,6 +12,7 @@
 
 #include <understudy/core/letter_port.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/wire/describe.hpp>
 #include <understudy/wire/members.hpp>
 
@@ -121,12 +122,22 @@ struct kind_row {
   type_describer state = nullptr;
   std::span<const request_row> messages = {};
   expected<void> (*check)(const bytes& message) = nullptr;
+  std::span<const request_row> queries = {};
+  state_answerer answer = nullptr; ///< null: the kind has no queries
 };
 
+template <class Kind> consteval kind_row kind_row_of() {
+  kind_row row{Kind::kind_name, since_of<Kind>, describe_initial<Kind>,
+               request_rows<typename Kind::messages>, check_message<Kind>};
+  if constexpr (queries_traits<Kind>::size > 0) {
+    row.queries = request_rows<typename Kind::queries>;
+    row.answer = structures::detail::answer_from_state<Kind>;
+  }
+  return row;
+}
+
 template <class... Kinds>
-inline constexpr std::array<kind_row, sizeof...(Kinds)> kind_rows{
-    kind_row{Kinds::kind_name, since_of<Kinds>, describe_initial<Kinds>,
-             request_rows<typename Kinds::messages>, check_message<Kinds>}...};
+inline constexpr std::array<kind_row, sizeof...(Kinds)> kind_rows{kind_row_of<Kinds>()...};
 
 } // namespace detail
 
@@ -139,8 +150,8 @@ struct service_description {
   json_form shown = json_form::compatible;
 };
 
-/// Describes the commands and queries of `M`, and the states and messages of its kinds of named
-/// actors, for `admin_options::api`. A new service should pass `json_form::readable`.
+/// Describes the commands and queries of `M`, and the states, messages and queries of its kinds of
+/// named actors, for `admin_options::api`. A new service should pass `json_form::readable`.
 template <state_machine M, class... Kinds>
 [[nodiscard]] service_description describe(json_form shown = json_form::compatible) {
   static_assert((requires { Kinds::kind_name; } && ...),

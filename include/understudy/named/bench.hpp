@@ -42,7 +42,9 @@ public:
   virtual expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) = 0;
   virtual expected<void> advance(interval length) = 0;
   virtual expected<reply> call(member_route to, expected<request_body> what) = 0;
-  virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer) = 0;
+  virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer, idempotency_key key)
+      = 0;
+  virtual expected<bytes> ask(expected<name_query> what) = 0;
   virtual expected<std::vector<mail::list_aside::item>> aside() = 0;
   virtual any_actor machine_front(member_route to, understudy::detail::request_reader read) = 0;
   virtual any_actor name_front(std::string_view name, message_encoder encode) = 0;
@@ -80,9 +82,9 @@ namespace understudy::testing {
 /// Runs the real handlers, host and state machine in the caller's thread. `M` is `mailboxes`, or a
 /// combined machine. `Boxes` is the tag of its `mailboxes`, by default the first such member.
 ///
-/// Each call returns when all further work waits for a later time. Only `advance` and `request`
-/// move the time. After an exception of `M`, or beyond `steps_max`, all calls fail with that
-/// reason.
+/// Each call returns when all further work waits for a later time. Only `advance`, `request` and
+/// `wait_for_change` move the time. After an exception of `M`, or beyond `steps_max`, all calls
+/// fail with that reason.
 template <state_machine M = structures::mailboxes, class Boxes = void> class actor_bench {
   static_assert(!UNDERSTUDY_CAF_EVENTS || understudy::detail::never<M>,
                 "the bench needs CAF 0.17 to 1.1");
@@ -111,18 +113,34 @@ public:
 
   /// Returns the reply. Advances the time until it arrives, by at most `bench_options::timeout`.
   template <structures::actor_kind K, structures::message_of<K> Message>
-  [[nodiscard]] expected<structures::mail::reply_of<Message>> request(std::string_view name,
-                                                                      const Message& what) {
+  [[nodiscard]] expected<structures::mail::reply_of<Message>>
+  request(std::string_view name, const Message& what, structures::idempotency_key key = {}) {
     return structures::detail::read_answer<structures::mail::reply_of<Message>>(
-        bench_->send(structures::detail::try_letter<K>(name, what), true));
+        bench_->send(structures::detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
   template <structures::actor_kind K, structures::message_of<K> Message>
-  [[nodiscard]] expected<void> send(std::string_view name, const Message& what,
-                                    interval delay = {}) {
+  [[nodiscard]] expected<void> send(std::string_view name, const Message& what, interval delay = {},
+                                    structures::idempotency_key key = {}) {
     return structures::detail::read_answer<void>(
-        bench_->send(structures::detail::try_letter<K>(name, what, delay), false));
+        bench_->send(structures::detail::try_letter<K>(name, what, delay, key), false, key));
+  }
+
+  /// Runs a query of a kind on the stored state.
+  template <structures::actor_kind K, query_of<K> Q>
+  [[nodiscard]] expected<typename Q::reply> query(std::string_view name, const Q& what) {
+    return bench_->ask(structures::detail::try_query<K>(name, what))
+        .and_then(decode_reply_as<typename Q::reply>);
+  }
+
+  /// Advances the time until the reply differs from `known`. Fails with `timed_out` after `limit`.
+  template <structures::actor_kind K, query_of<K> Q>
+  [[nodiscard]] expected<typename Q::reply> wait_for_change(std::string_view name, const Q& what,
+                                                            const typename Q::reply& known,
+                                                            interval limit) {
+    return bench_->ask(structures::detail::try_query<K>(name, what, {}, &known, limit))
+        .and_then(decode_reply_as<typename Q::reply>);
   }
 
   /// Returns the stored state, or the initial state of a new name.

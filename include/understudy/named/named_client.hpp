@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Sends messages to named actors, and reads their states.
+/// Sends messages and queries to named actors, and reads their states.
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/lease_calls.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/core/letter_port.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/structures/mailboxes.hpp>
@@ -18,6 +19,7 @@
 #include <future>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -34,7 +36,14 @@ template <class M> inline constexpr letter_port_opener letter_port_for<M, true> 
 
 namespace understudy::structures {
 
+/// Identifies a message to one name in all retries, with 1 to 256 bytes. A repetition never runs.
+/// It waits for the first message, or gets its stored reply or refusal.
+using idempotency_key = std::optional<std::string_view>;
+
 namespace detail {
+
+using understudy::detail::name_query;
+using understudy::detail::name_reply;
 
 /// The sender that all `named_client`s of one node or client share.
 class shared_sender;
@@ -44,17 +53,25 @@ sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 
 /// See `mail::sender::add`. `then` runs in the sender's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
-                                 interval timeout, result_taker<bytes> then);
+                                 interval timeout, result_taker<bytes> then, std::string key = {});
+
+/// See `name_reader::add`. `then` runs in the sender's thread, unless `what` is an error.
+UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
+                              const std::stop_token& stop, result_taker<name_reply> then);
+
+/// Fails with `timed_out` if the caller has waited in vain.
+[[nodiscard]] UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got);
 
 /// Passes the stored state of a name to `then`, or none for a new name.
 UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::address& name,
                                 const read_options& how, interval timeout,
                                 result_taker<std::optional<mail::payload>> then);
 
-/// A message of an actor for a name.
+/// A message or a query of an actor for a name.
 struct encoded_message {
   expected<mail::letter> what = fail(errc::rejected, "the kind has no such message");
   expected<caf::message> (*decode)(const expected<bytes>&) = nullptr; ///< null: it has no reply
+  std::optional<name_query> asked = {};                               ///< replaces `what`
 };
 
 using message_encoder = encoded_message (*)(caf::mailbox_element&, std::string_view name);
@@ -66,11 +83,32 @@ using message_encoder = encoded_message (*)(caf::mailbox_element&, std::string_v
 
 template <class K, class M>
 [[nodiscard]] expected<mail::letter> try_letter(std::string_view name, const M& what,
-                                                interval delay = {}) {
+                                                interval delay = {}, idempotency_key key = {}) {
+  if (key && key->empty())
+    return fail(errc::rejected, "the idempotency key is empty");
   try {
     return letter_to<K>(name, what, std::max(delay, interval{0}));
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
+  }
+}
+
+/// With `known`, the query waits up to `wait` for another reply.
+template <class K, class Q>
+[[nodiscard]] expected<name_query>
+try_query(std::string_view name, const Q& what, const read_options& how = {},
+          const typename Q::reply* known = nullptr, interval wait = {}) {
+  try {
+    name_query made{.to = mail::address_of<K>(name),
+                    .asked
+                    = {encode_kind_query<K>(what), how.consistency, how.at_least, how.age_max},
+                    .answer = answer_from_state<K>,
+                    .wait = wait};
+    if (known)
+      made.known = digest_of(wire::encode_layered(*known, {version_of<K>, version_of<K>}).view());
+    return made;
+  } catch (const std::exception& e) {
+    return fail(errc::rejected, std::string{"the query cannot be encoded: "} + e.what());
   }
 }
 
@@ -83,13 +121,19 @@ template <class Reply> [[nodiscard]] expected<Reply> read_answer(const expected<
   return value;
 }
 
-template <class K, class List = typename K::messages> struct kind_interface;
-template <class K, class... Ms> struct kind_interface<K, commands<Ms...>> {
-  using actor_type = caf::typed_actor<handles<mail::reply_of<Ms>, Ms>...>;
+template <class K, class Messages = typename K::messages,
+          class Queries = typename understudy::detail::queries_of<K>::type>
+struct kind_interface;
+
+template <class K, class... Ms, class... Qs>
+struct kind_interface<K, commands<Ms...>, queries<Qs...>> {
+  using actor_type
+      = caf::typed_actor<handles<mail::reply_of<Ms>, Ms>..., handles<typename Qs::reply, Qs>...>;
 
   static encoded_message encode(caf::mailbox_element& message, std::string_view name) {
     encoded_message result;
     (encode_as<Ms>(message, name, result), ...);
+    (encode_as<Qs>(message, name, result), ...);
     return result;
   }
 
@@ -97,7 +141,13 @@ template <class K, class... Ms> struct kind_interface<K, commands<Ms...>> {
   static void encode_as(caf::mailbox_element& message, std::string_view name, encoded_message& to) {
     if (!message.content().match_elements<M>())
       return;
-    to.what = try_letter<K>(name, message.content().get_as<M>(0));
+    const auto& what = message.content().get_as<M>(0);
+    if constexpr (message_of<M, K>)
+      to.what = try_letter<K>(name, what);
+    else if (auto asked = try_query<K>(name, what))
+      to.asked = std::move(*asked);
+    else
+      to.what = tl::unexpected{std::move(asked.error())};
     if constexpr (!std::is_void_v<mail::reply_of<M>>)
       to.decode = [](const expected<bytes>& got) {
         return read_answer<mail::reply_of<M>>(got).map(
@@ -108,13 +158,14 @@ template <class K, class... Ms> struct kind_interface<K, commands<Ms...>> {
 
 } // namespace detail
 
-/// The handle of one name. It replies with a message's `reply`, or with an error for `as_failure`.
+/// The handle of one name. It replies with the `reply` of a message or of a linearizable query, or
+/// with an error for `as_failure`.
 template <actor_kind K> using named_actor = typename detail::kind_interface<K>::actor_type;
 
 /// Calls named actors, wherever they run. The messages of one thread or actor to one name keep
 /// their order.
 ///
-/// A client, its actors and its open messages are handles of their node or client. Every call is
+/// A client, its actors and its open calls are handles of their node or client. Every call is
 /// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
 class named_client {
 public:
@@ -133,30 +184,68 @@ public:
 
   /// Returns the reply, once it is committed with the new state.
   template <actor_kind K, message_of<K> M>
-  [[nodiscard]] std::future<expected<mail::reply_of<M>>> request(std::string_view name,
-                                                                 const M& what) const {
+  [[nodiscard]] std::future<expected<mail::reply_of<M>>>
+  request(std::string_view name, const M& what, idempotency_key key = {}) const {
     return detail::as_future<mail::reply_of<M>>(
-        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what), true));
+        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   template <actor_kind K, message_of<K> M>
-  auto async_request(executor on, std::string_view name, const M& what) const {
+  auto async_request(executor on, std::string_view name, const M& what,
+                     idempotency_key key = {}) const {
     return detail::as_deferred<mail::reply_of<M>>(
-        std::move(on), sending<mail::reply_of<M>>(detail::try_letter<K>(name, what), true));
+        std::move(on),
+        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
-  /// negative.
+  /// negative. A later `request` with the same message and key fetches the reply.
   template <actor_kind K, message_of<K> M>
-  [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
-                                                 interval delay = {}) const {
-    return detail::as_future<void>(sending<void>(detail::try_letter<K>(name, what, delay), false));
+  [[nodiscard]] std::future<expected<void>>
+  send(std::string_view name, const M& what, interval delay = {}, idempotency_key key = {}) const {
+    return detail::as_future<void>(
+        sending<void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   template <actor_kind K, message_of<K> M>
-  auto async_send(executor on, std::string_view name, const M& what, interval delay = {}) const {
+  auto async_send(executor on, std::string_view name, const M& what, interval delay = {},
+                  idempotency_key key = {}) const {
     return detail::as_deferred<void>(
-        std::move(on), sending<void>(detail::try_letter<K>(name, what, delay), false));
+        std::move(on), sending<void>(detail::try_letter<K>(name, what, delay, key), false, key));
+  }
+
+  /// Runs a query on the committed state. It starts no actor, and waits for no message.
+  template <actor_kind K, query_of<K> Q>
+  [[nodiscard]] std::future<expected<typename Q::reply>> query(std::string_view name, const Q& what,
+                                                               const read_options& how = {}) const {
+    return detail::as_future<typename Q::reply>(
+        asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
+  }
+
+  template <actor_kind K, query_of<K> Q>
+  auto async_query(executor on, std::string_view name, const Q& what,
+                   const read_options& how = {}) const {
+    return detail::as_deferred<typename Q::reply>(
+        std::move(on), asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
+  }
+
+  /// Returns the reply to a query as soon as it differs from `known`. Fails with `timed_out` after
+  /// `limit`, and with `stopped` after a request to `stop`.
+  template <actor_kind K, query_of<K> Q>
+  [[nodiscard]] std::future<expected<typename Q::reply>>
+  wait_for_change(std::string_view name, const Q& what, const typename Q::reply& known,
+                  interval limit, const std::stop_token& stop = {}) const {
+    return detail::as_future<typename Q::reply>(
+        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
+  }
+
+  template <actor_kind K, query_of<K> Q>
+  auto async_wait_for_change(executor on, std::string_view name, const Q& what,
+                             const typename Q::reply& known, interval limit,
+                             const std::stop_token& stop = {}) const {
+    return detail::as_deferred<typename Q::reply>(
+        std::move(on),
+        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   /// Returns the committed state, or the initial state of a new name. It starts no actor.
@@ -173,12 +262,25 @@ public:
 
 private:
   template <class Reply>
-  [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer) const {
-    return [by = sender_, what = std::move(what), wants_answer, limit = timeout_](auto then) {
-      detail::send_letter(*by, what, wants_answer, limit,
-                          [then = std::move(then)](const expected<bytes>& got) {
-                            then(detail::read_answer<Reply>(got));
-                          });
+  [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer,
+                             idempotency_key key) const {
+    return [by = sender_, what = std::move(what), wants_answer, limit = timeout_,
+            own_key = std::string{key.value_or("")}](auto then) {
+      auto decode = [then = std::move(then)](const expected<bytes>& got) {
+        then(detail::read_answer<Reply>(got));
+      };
+      detail::send_letter(*by, what, wants_answer, limit, std::move(decode), own_key);
+    };
+  }
+
+  template <class Reply>
+  [[nodiscard]] auto asking(expected<detail::name_query> what,
+                            const std::stop_token& stop = {}) const {
+    return [by = sender_, what = std::move(what), stop, limit = timeout_](auto then) {
+      detail::ask_name(*by, what, limit, stop,
+                       [then = std::move(then)](expected<detail::name_reply> got) {
+                         then(detail::body_of(std::move(got)).and_then(decode_reply_as<Reply>));
+                       });
     };
   }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs the `mail::sender` of a node or client, and offers it to actors.
+/// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/seam.hpp>
@@ -11,14 +11,17 @@
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
+#include <understudy/structures/mailboxes/name_reader.hpp>
 #include <understudy/structures/mailboxes/sender.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <functional>
 #include <future>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,10 +41,11 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.sender"; }
 
   mail::sender sender{*this, holder_id{understudy::detail::fresh_seed() | 1}};
+  name_reader reads{*this};
 
 private:
   instant step(instant now) override {
-    const auto wake = sender.step(now);
+    const auto wake = std::min(sender.step(now), reads.step(now));
     while (!waiting_.empty() && sender.has_ended(waiting_.front().first)) {
       waiting_.front().second();
       waiting_.erase(waiting_.begin());
@@ -52,7 +56,7 @@ private:
   std::vector<std::pair<ticket, std::function<void()>>> waiting_;
 };
 
-/// Thread-safe. The actor ends with this object, which each open message keeps.
+/// Thread-safe. The actor ends with this object, which each open call keeps.
 class shared_sender : public std::enable_shared_from_this<shared_sender> {
 public:
   /// Time that a leave grants to open messages.
@@ -69,6 +73,22 @@ public:
     auto* const in = caf::actor_cast<sender_actor*>(actor_);
     post_from_outside(forget_type(actor_),
                       actor_task{[in, task = std::move(task)]() mutable { task(*in); }});
+  }
+
+  /// Returns `mail::sender::index`. Call it only in that actor.
+  [[nodiscard]] log_index index() const {
+    return caf::actor_cast<sender_actor*>(actor_)->sender.index();
+  }
+
+  /// Returns `then` for that actor, where an exception must not cost the calls of other callers.
+  template <class T> [[nodiscard]] auto guarded(result_taker<T> then) {
+    return [kept = shared_from_this(), then = std::move(then)](expected<T> got) {
+      try {
+        then(std::move(got));
+      } catch (...) {
+        log_to_stderr("understudy: a callback for a named actor threw");
+      }
+    };
   }
 
   caf::actor_system& system;
@@ -108,22 +128,41 @@ UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::addre
 }
 
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
-                                 interval timeout, result_taker<bytes> then) {
+                                 interval timeout, result_taker<bytes> then, std::string key) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
-  // An exception must not cost the messages of other callers.
-  auto guarded = [kept = by.shared_from_this(), then = std::move(then)](expected<bytes> got) {
-    try {
-      then(std::move(got));
-    } catch (...) {
-      log_to_stderr("understudy: a callback for a named actor threw");
-    }
-  };
-  by.post([letter = std::move(*what), wants_answer, timeout,
-           guarded = std::move(guarded)](sender_actor& in) mutable {
+  by.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
+           guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
-                  std::move(guarded));
+                  std::move(guarded), std::move(key));
   });
+}
+
+UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
+                              const std::stop_token& stop, result_taker<name_reply> then) {
+  if (!what)
+    return then(tl::unexpected{std::move(what.error())});
+  what->timeout = timeout;
+  by.post([asked = std::move(*what), stop, own = by.shared_from_this(),
+           guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
+    const auto on_stop
+        = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
+    const auto number = in.reads.add(
+        std::move(asked), in.clock().now(),
+        [on_stop, end = std::move(guarded)](expected<name_reply> got) { end(std::move(got)); });
+    if (stop.stop_possible())
+      on_stop->emplace(stop, [own, number] {
+        own->post([number](sender_actor& later) { later.reads.cancel(number); });
+      });
+  });
+}
+
+UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got) {
+  if (!got)
+    return tl::unexpected{std::move(got.error())};
+  if (!got->body)
+    return fail(errc::timed_out, "the reply to the query has not changed in time");
+  return std::move(*got->body);
 }
 
 /// The actor of one name. It passes a message on in the sender's thread, so the messages of one
@@ -146,7 +185,14 @@ public:
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
     if (what->content().match_elements<caf::exit_msg>())
       return caf::event_based_actor::enqueue(std::move(what), by);
-    auto [letter, decode] = encode_(*what, to_);
+    auto [letter, decode, asked] = encode_(*what, to_);
+    if (asked) {
+      ask_name(*by_, std::move(*asked), timeout_, {},
+               [respond = responder{what->sender, what->mid, decode}](expected<name_reply> got) {
+                 respond(body_of(std::move(got)));
+               });
+      return static_cast<enqueue_result>(true);
+    }
     if (letter && what->mid.is_request() && serves(what->sender, letter->to))
       letter = fail(errc::rejected, letter->to + " would wait for itself: use named::send");
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
@@ -202,11 +248,20 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
                                              std::uint16_t member) {
   const auto by
       = structures::detail::sender_for(of->system, caller<structures::mailboxes>{of, member});
-  return [by](encoded_letter one, result_taker<bytes> then) {
+  const auto send = [by](encoded_letter one, result_taker<reply> then) {
     structures::mail::letter what{std::move(one.to), {one.body, one.version}, one.delay};
+    auto with_index = [by, then = std::move(then)](const expected<bytes>& got) {
+      then(got.map([&](const bytes& body) { return reply{body, by->index()}; }));
+    };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
-                                    std::move(then));
+                                    std::move(with_index), std::move(one.key));
   };
+  const auto ask
+      = [by](name_query one, const std::stop_token& stop, result_taker<name_reply> then) {
+          const auto timeout = one.timeout;
+          structures::detail::ask_name(*by, std::move(one), timeout, stop, std::move(then));
+        };
+  return {send, ask};
 }
 
 } // namespace understudy::detail

@@ -38,8 +38,11 @@ public:
        "sends a command or a query",
        {.takes = "object", .returns = {"Understudy-Index", "Understudy-Age"}}},
       {"POST", data + "actors/", true, "KIND/NAME/MESSAGE", to(&data_routes::tell),
-       "`member`, `delay`, `timeout`",
-       "sends a message to a named actor", {.takes = "object", .statuses = {200, 202}}},
+       "`member`, `delay`, `wait`, `consistency`, `max_age`, `at_least`, `timeout`",
+       "sends a message or a query to a named actor",
+       {.takes = "object", .statuses = {200, 202, 304},
+        .headers = {"Idempotency-Key", "If-None-Match"},
+        .returns = {"ETag", "Understudy-Index", "Understudy-Age"}}},
       {"GET", data + "actors/", true, "KIND/NAME", to(&data_routes::show_actor),
        "`member`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns the state, the host, the timers and the waiting messages of a named actor"},
@@ -62,9 +65,9 @@ private:
 
   void call(const http_request& asked, const http_reply& reply) {
     const auto entry = all_.find(rest_of(asked));
-    if (entry && entry->is == catalog_entry::sort::message)
+    if (entry && entry->needs_actor())
       return reply(error_answer("invalid_option",
-                                "a message needs the name of its actor: use nodectl send"));
+                                entry->name + " needs the name of its actor: use nodectl send"));
     if (admits(entry, asked, reply))
       node_.call(*entry, asked, reply);
   }
@@ -77,7 +80,7 @@ private:
     const auto member = parameters.text("member");
     if (const auto entry = all_.find(member ? *member + ':' + to.request : to.request);
         admits(entry, asked, reply))
-      node_.tell(*entry, std::move(to.address), asked, parameters, reply);
+      node_.call_actor(*entry, std::move(to.address), asked, parameters, reply);
   }
 
   /// Logs a change that may proceed. Otherwise it replies, and returns false.

@@ -4,6 +4,7 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/http/call_parameters.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/io_loop.hpp>
@@ -13,11 +14,13 @@
 #include <understudy/service/any_node.hpp>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -58,6 +61,8 @@ public:
     const auto name = is_query ? std::nullopt
                                : parameters.take(http_sessions::write_name_of(
                                      asked, is_retry ? status().cluster : cluster_id{}));
+    if (is_retry)
+      require_repeatable(made, parameters);
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error(), is_retry));
     const auto id = name.value_or(command_id{});
@@ -71,6 +76,9 @@ public:
          limit,
          [to = std::move(to), how,
           reply = std::move(reply)](const expected<understudy::reply>& got) {
+           // The session has stored the refusal, so it holds for all attempts with this number.
+           if (!got && understudy::detail::reports_full_mailbox(got.error().detail))
+             return reply(error_answer(got.error()));
            if (!got)
              return reply(to.refusal(got.error()));
            reply(
@@ -78,31 +86,15 @@ public:
          });
   }
 
-  /// Sends a message. With the parameter `delay`, it replies once the message is accepted.
-  void tell(const catalog_entry& entry, std::string address, const http_request& asked,
-            call_parameters parameters, http_reply reply) {
-    const bool waits = !parameters.text("delay");
-    const auto delay = parameters.pause("delay", std::chrono::days{3'650});
-    const auto limit = parameters.limit();
+  /// Sends a message or a query of a kind.
+  void call_actor(const catalog_entry& entry, std::string address, const http_request& asked,
+                  call_parameters parameters, http_reply reply) {
     if (!open_letter_port_)
       parameters.refuse("the service must include named.hpp where it calls describe");
-    if (may_be_retry(asked) || asked.header("Understudy-Number"))
-      parameters.refuse("a session cannot detect a repeated message; put an id into the message");
-    auto made = parameters.take(entry.encode(asked.body));
-    if (const auto good = parameters.finish(); !good)
-      return reply(error_answer(good.error()));
-    auto& sender = senders_[entry.member];
-    if (!sender)
-      sender = open_letter_port_(node_, entry.member);
-    auto then = [to = responder{entry.reply, std::move(made.newest)}, waits,
-                 reply = std::move(reply)](const expected<bytes>& got) {
-      reply(!got    ? to.refusal(got.error())
-            : waits ? to.success(*got)
-                    : http_answer{.status = 202, .body = "{}\n"});
-    };
-    sender(
-        {std::move(address), made.data, std::max(made.version, entry.since), delay, waits, limit},
-        in_loop<bytes>(std::move(then)));
+    if (entry.answer)
+      ask(entry, std::move(address), asked, parameters, std::move(reply));
+    else
+      tell(entry, std::move(address), asked, parameters, std::move(reply));
   }
 
   void send(request_body what, interval limit, reply_taker then) {
@@ -152,6 +144,93 @@ private:
     }
   };
 
+  static constexpr std::chrono::hours wait_max{1};
+  static constexpr std::size_t key_bytes_max = 256; ///< as in `mailboxes`
+
+  /// With the parameter `delay`, it replies once the message is accepted.
+  void tell(const catalog_entry& entry, std::string address, const http_request& asked,
+            call_parameters& parameters, http_reply reply) {
+    const bool waits = !parameters.text("delay");
+    const auto delay = parameters.pause("delay", std::chrono::days{3'650});
+    const auto limit = parameters.limit();
+    const auto key = asked.header("Idempotency-Key");
+    if (asked.header("Understudy-Session") || asked.header("Understudy-Number"))
+      parameters.refuse("a session cannot detect a repeated message; use Idempotency-Key");
+    if (asked.header("If-None-Match"))
+      parameters.refuse("the header If-None-Match is for a query, and not for a message");
+    if (key && (key->empty() || key->size() > key_bytes_max))
+      parameters.refuse("the header Idempotency-Key must have 1 to 256 bytes");
+    auto made = parameters.take(entry.encode(asked.body));
+    if (key)
+      require_repeatable(made, parameters);
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    auto then = [to = responder{entry.reply, std::move(made.newest), false, key.has_value()}, waits,
+                 reply = std::move(reply)](const expected<understudy::reply>& got) {
+      if (!got)
+        return reply(to.refusal(got.error()));
+      reply(with_index(waits ? to.success(got->body) : http_answer{.status = 202, .body = "{}\n"},
+                       got->index));
+    };
+    port_of(entry).send({std::move(address), made.data, std::max(made.version, entry.since), delay,
+                         waits, limit, key.value_or("")},
+                        in_loop<understudy::reply>(std::move(then)));
+  }
+
+  /// Replies with 304 if the tag of the reply is still that of `If-None-Match` after `wait`.
+  void ask(const catalog_entry& entry, std::string address, const http_request& asked,
+           call_parameters& parameters, http_reply reply) {
+    const auto how = parameters.freshness();
+    const auto limit = parameters.limit();
+    const auto wait = parameters.pause("wait", wait_max);
+    const auto known = parameters.take(known_tag(asked));
+    const auto made = parameters.take(entry.encode(asked.body));
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    std::stop_token hung_up;
+    if (known) {
+      std::stop_source source;
+      hung_up = source.get_token();
+      asked.on_hang_up = [source]() mutable { source.request_stop(); };
+    }
+    auto then = [to = responder{entry.reply, {}, true}, how,
+                 reply = std::move(reply)](const expected<understudy::detail::name_reply>& got) {
+      if (!got)
+        return reply(to.refusal(got.error()));
+      auto response = got->body ? with_age(to.success(*got->body), got->age, how.consistency)
+                                : http_answer{.status = 304, .type = {}};
+      response.headers.emplace_back("ETag", '"' + std::to_string(got->tag) + '"');
+      reply(with_index(std::move(response), got->index));
+    };
+    const query what{made.data, how.consistency, how.at_least, how.age_max};
+    port_of(entry).ask({std::move(address), what, entry.answer, limit, known, wait}, hung_up,
+                       in_loop<understudy::detail::name_reply>(std::move(then)));
+  }
+
+  /// Reads `If-None-Match`. A proxy that compresses responses marks their tags as weak.
+  [[nodiscard]] static expected<std::optional<std::uint64_t>> known_tag(const http_request& asked) {
+    auto text = asked.header("If-None-Match").value_or("");
+    if (text.empty())
+      return {};
+    text.erase(0, text.starts_with("W/") ? 2 : 0);
+    std::erase(text, '"');
+    if (const auto tag = parse_number<std::uint64_t>(text))
+      return tag;
+    return bad_parameter("the header If-None-Match must be the ETag of one earlier response");
+  }
+
+  static void require_repeatable(const converted_value& made, call_parameters& parameters) {
+    if (auto good = made.check_repeatable(); !good)
+      parameters.note(std::move(good.error()));
+  }
+
+  [[nodiscard]] const understudy::detail::letter_port& port_of(const catalog_entry& entry) {
+    auto& port = ports_[entry.member];
+    if (!port.send)
+      port = open_letter_port_(node_, entry.member);
+    return port;
+  }
+
   [[nodiscard]] static reply_taker without_reply(done_taker then) {
     return [then = std::move(then)](const expected<understudy::reply>& got) {
       then(got ? expected<void>{} : tl::unexpected{got.error()});
@@ -169,7 +248,7 @@ private:
   std::shared_ptr<const node_body> node_;
   executor post_;
   understudy::detail::letter_port_opener open_letter_port_;
-  std::map<std::uint16_t, understudy::detail::letter_port> senders_;
+  std::map<std::uint16_t, understudy::detail::letter_port> ports_;
 };
 
 } // namespace understudy::web::detail

@@ -43,9 +43,8 @@ public:
   [[nodiscard]] bool empty() const { return offers_.empty(); }
 
   [[nodiscard]] bool is_query(const http_request& asked) const {
-    return asked.method == "POST" && std::ranges::any_of(routes_, [&](const route& one) {
-             return one.serve && one.serve->is == sort::query && one.path == asked.path;
-           });
+    const auto* found = asked.method == "POST" ? route_for(asked) : nullptr;
+    return found && found->serve && found->serve->is == sort::query;
   }
 
   /// Returns the paths of all routes, with `{NAME}` for the name of an actor.
@@ -58,22 +57,15 @@ public:
 
   /// Returns the item of `paths` that a request with any method matches; empty if there is none.
   [[nodiscard]] std::string_view path_of(const http_request& asked) const {
-    const auto to = asked.path.starts_with(actors)
-                        ? message_path::in(asked.path.substr(actors.size()))
-                        : message_path{};
-    for (const auto& one : routes_)
-      if ((one.prefix ? asked.path.starts_with(one.path) : asked.path == one.path)
-          || (one.serve && one.serve->name == to.request))
-        return one.path;
-    return {};
+    const auto* found = route_for(asked);
+    return found ? found->path : std::string_view{};
   }
 
   /// Returns false, and keeps `reply`, if no route has the path.
   bool answer(json_calls& node, const http_request& asked, http_reply& reply) const {
     if (empty())
       return false;
-    auto to = asked.path.starts_with(actors) ? message_path::in(asked.path.substr(actors.size()))
-                                             : message_path{};
+    auto to = actor_in(asked);
     const auto message = std::ranges::find(offers_, to.request, &catalog_entry::name);
     const auto found
         = message == offers_.end() ? find_route(routes_, asked) : find_route(any_message_, asked);
@@ -82,7 +74,8 @@ public:
     if (!found)
       reply(found.error());
     else if (message != offers_.end())
-      node.tell(*message, std::move(to.address), asked, call_parameters{asked}, std::move(reply));
+      node.call_actor(*message, std::move(to.address), asked, call_parameters{asked},
+                      std::move(reply));
     else if ((*found)->serve)
       node.call(*(*found)->serve, asked, std::move(reply));
     else if ((*found)->method != "GET")
@@ -99,25 +92,50 @@ private:
 
   static constexpr std::string_view actors = "/actors/";
 
+  [[nodiscard]] static message_path actor_in(const http_request& asked) {
+    return asked.path.starts_with(actors) ? message_path::in(asked.path.substr(actors.size()))
+                                          : message_path{};
+  }
+
+  /// Returns the first route with the path of a request, or null.
+  [[nodiscard]] const route* route_for(const http_request& asked) const {
+    const auto to = actor_in(asked);
+    for (const auto& one : routes_)
+      if ((one.prefix ? asked.path.starts_with(one.path) : asked.path == one.path)
+          || (one.serve && one.serve->name == to.request))
+        return &one;
+    return nullptr;
+  }
+
   [[nodiscard]] static route route_of(const catalog_entry& entry) {
     route made{.method = "POST",
                .path = "/call/" + entry.name,
                .serve = &entry,
-               .parameters = "`timeout`"};
+               .parameters = "`timeout`",
+               .shape = {.returns = {"Understudy-Index"}}};
+    if (entry.needs_actor())
+      made.path
+          = std::string{actors} + std::string{entry.name}.insert(entry.name.find('/'), "/{NAME}");
     if (entry.is == sort::command) {
       made.help = "applies the command; a session makes retries safe";
       made.shape.headers = {"Understudy-Session", "Understudy-Number", "Understudy-Answered-Below"};
-      made.shape.returns = {"Understudy-Index"};
     } else if (entry.is == sort::query) {
       made.help = "runs the query";
       made.parameters += ", `consistency`, `max_age`, `at_least`";
-      made.shape.returns = {"Understudy-Index", "Understudy-Age"};
+      made.shape.returns.emplace_back("Understudy-Age");
     } else {
-      made.path
-          = std::string{actors} + std::string{entry.name}.insert(entry.name.find('/'), "/{NAME}");
-      made.help = "sends the message; with `delay`, it waits only until the message is accepted";
+      made.help = "sends the message; `Idempotency-Key` makes retries safe; with `delay`, it waits "
+                  "only until the message is accepted";
+      made.shape.headers = {"Idempotency-Key"};
       made.parameters += ", `delay`";
       made.shape.statuses = {200, 202};
+    }
+    if (entry.answer) {
+      made.help = "runs the query; with `wait`, until its `ETag` differs from `If-None-Match`";
+      made.parameters += ", `wait`";
+      made.shape.statuses = {200, 304};
+      made.shape.headers = {"If-None-Match"};
+      made.shape.returns.emplace_back("ETag");
     }
     return made;
   }
@@ -143,7 +161,7 @@ private:
     operation["requestBody"]["content"]["application/json"]["schema"]
         = schemas.schema_of(*entry.fields);
     operation["responses"]["200"]["content"]["application/json"]["schema"] = std::move(response);
-    if (entry.is == sort::message)
+    if (entry.needs_actor())
       operation["parameters"].push_back({{"name", "NAME"},
                                          {"in", "path"},
                                          {"required", true},

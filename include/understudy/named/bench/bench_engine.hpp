@@ -11,6 +11,7 @@
 #include <understudy/named/bench/bench_host.hpp>
 #include <understudy/named/bench/bench_system.hpp>
 #include <understudy/named/named_host_engine.hpp>
+#include <understudy/structures/mailboxes/name_reader.hpp>
 #include <understudy/structures/mailboxes/sender.hpp>
 
 #include <algorithm>
@@ -66,15 +67,18 @@ public:
     return settle() ? result : tl::unexpected{log_.health().error()};
   }
 
-  expected<bytes> send(expected<mail::letter> what, bool wants_answer) override {
+  expected<bytes> send(expected<mail::letter> what, bool wants_answer,
+                       idempotency_key key) override {
     if (!host_ && wants_answer)
       return fail(errc::rejected, "the bench has no kinds: call `host` first");
-    const auto result = std::make_shared<std::optional<expected<bytes>>>();
-    begin_send(std::move(what), wants_answer,
-               [result](expected<bytes> got) { *result = std::move(got); });
-    while (settle() && !*result)
-      move_time(instant::max());
-    return log_.health() ? **result : tl::unexpected{log_.health().error()};
+    return await([&](auto then) { begin_send(std::move(what), wants_answer, then, key); });
+  }
+
+  expected<bytes> ask(expected<name_query> what) override {
+    if (!what)
+      return tl::unexpected{std::move(what.error())};
+    settle();
+    return await([&](auto then) { begin_read(std::move(*what), then); });
   }
 
   expected<std::vector<mail::list_aside::item>> aside() override {
@@ -104,15 +108,18 @@ public:
     return spawn_front([this, to = std::string{name}, encode](caf::mailbox_element& message,
                                                               caf::response_promise done) {
       auto asked = encode(message, to);
-      begin_send(std::move(asked.what), done.pending(),
-                 [done, decode = asked.decode](const expected<bytes>& got) mutable {
-                   auto result = decode ? decode(got)
-                                        : got.map([](const bytes&) { return caf::make_message(); });
-                   if (!result)
-                     done.deliver(as_caf_error(result.error()));
-                   else if (decode || !done.async())
-                     done.deliver(std::move(*result));
-                 });
+      const auto respond = [done, decode = asked.decode](const expected<bytes>& got) mutable {
+        auto result
+            = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
+        if (!result)
+          done.deliver(as_caf_error(result.error()));
+        else if (decode || !done.async())
+          done.deliver(std::move(*result));
+      };
+      if (asked.asked)
+        begin_read(std::move(*asked.asked), respond);
+      else
+        begin_send(std::move(asked.what), done.pending(), respond);
     });
   }
 
@@ -123,11 +130,28 @@ private:
         .and_then(decode_reply_as<fencing_token>);
   }
 
-  void begin_send(expected<mail::letter> what, bool wants_answer, mail::sender::taker then) {
+  void begin_send(expected<mail::letter> what, bool wants_answer, mail::sender::taker then,
+                  idempotency_key key = {}) {
     if (!what)
       return then(tl::unexpected{std::move(what.error())});
     sender_.add(std::move(*what), wants_answer,
-                end_of_wait(actors_.now(), context_.options.timeout), std::move(then));
+                end_of_wait(actors_.now(), context_.options.timeout), std::move(then),
+                std::string{key.value_or("")});
+  }
+
+  void begin_read(name_query what, result_taker<bytes> then) {
+    reader_.add(std::move(what), actors_.now(), [then = std::move(then)](expected<name_reply> got) {
+      then(body_of(std::move(got)));
+    });
+  }
+
+  /// Calls `begin(taker)`, and moves the time until the taker has its result.
+  template <class Begin> [[nodiscard]] expected<bytes> await(Begin begin) {
+    const auto result = std::make_shared<std::optional<expected<bytes>>>();
+    begin([result](expected<bytes> got) { *result = std::move(got); });
+    while (settle() && !*result)
+      move_time(instant::max());
+    return log_.health() ? **result : tl::unexpected{log_.health().error()};
   }
 
   /// The actor ignores the messages that it gets while the bench is destroyed.
@@ -153,7 +177,7 @@ private:
 
   bool run_once() {
     const auto now = actors_.now();
-    sender_wake_ = sender_.step(now);
+    callers_wake_ = std::min(sender_.step(now), reader_.step(now));
     return log_.tick() || calls_.complete_call(now) || (host_ && host_->run_once(now))
            || actors_.run_once();
   }
@@ -165,7 +189,7 @@ private:
       submit(mail::renew{holder_, duration_max});
       renewal_ = now + duration_max / 2;
     }
-    interval length = std::min({end, renewal_, sender_wake_, actors_.wake_time(),
+    interval length = std::min({end, renewal_, callers_wake_, actors_.wake_time(),
                                 host_ ? host_->wake_time() : end})
                       - now;
     if (const auto due = log_.due())
@@ -179,7 +203,8 @@ private:
   bench_context context_;
   bench_driver<mail::call_driver> calls_{context_.boxes};
   mail::sender sender_{calls_, holder_id{1}};
-  instant sender_wake_ = instant::max();
+  name_reader reader_{calls_};
+  instant callers_wake_ = instant::max();
   std::optional<bench_host> host_;
   holder_id holder_ = {}; ///< of the host's lease
   instant renewal_ = actors_.now() + duration_max / 2;

@@ -42,6 +42,9 @@ public:
 
   [[nodiscard]] ticket newest() const { return newest_; }
 
+  /// Returns an index whose data includes the effects of all results so far.
+  [[nodiscard]] log_index index() const { return std::max(sending_.index(), reading_.index()); }
+
   /// Returns true if all requests up to `last` have their results.
   [[nodiscard]] bool has_ended(ticket last) const {
     return open_.empty() || open_.begin()->first > last;

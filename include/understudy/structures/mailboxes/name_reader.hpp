@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the queries of kinds for one process, and lets callers wait for another reply.
+///
+/// Replicas never decode a state, so the reader fetches states in batches and runs the queries
+/// itself. A caller that already has the reply is parked. One `read_changes` at a time finds the
+/// names whose parked callers need a new read.
+
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/letter_port.hpp>
+#include <understudy/structures/contender.hpp>
+#include <understudy/structures/mailboxes/channel.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+using understudy::detail::name_query;
+using understudy::detail::name_reply;
+
+/// The driver calls `step` after the other functions, and at the time that `step` returns.
+class name_reader {
+public:
+  using taker = std::function<void(expected<name_reply>)>;
+
+  static constexpr std::size_t open_max = 100'000;
+
+  explicit name_reader(mail::call_driver& driver) : driver_{driver} {}
+
+  /// Returns the number for `cancel`.
+  ticket add(name_query what, instant now, taker then) {
+    ++newest_.value;
+    if (auto bad
+        = check_range("the size of kind and name", what.to.size(), 1, mail::address_bytes_max)) {
+      then(fail(errc::rejected, std::move(*bad)));
+    } else if (open_.size() >= open_max) {
+      then(fail(errc::overloaded,
+                "this process has " + std::to_string(open_max) + " open queries of named actors"));
+    } else {
+      const auto& how = what.asked;
+      unsent_[{how.consistency, how.at_least, how.age_max, what.timeout}][what.to].push_back(
+          newest_);
+      const auto ends = end_of_wait(now, std::max(what.wait, interval{0}));
+      open_.emplace_hint(open_.end(), newest_, request{std::move(what), std::move(then), ends});
+    }
+    return newest_;
+  }
+
+  void cancel(ticket number) { end(number, fail(errc::stopped, "the wait was cancelled")); }
+
+  [[nodiscard]] instant step(instant now) {
+    while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
+      const auto& one = open_.at(deadlines_.begin()->second);
+      end(deadlines_.begin()->second, name_reply{{}, *one.what.known, *one.read_through});
+    }
+    for (auto& [how, names] : std::exchange(unsent_, {}))
+      while (!names.empty())
+        read_first(how, names);
+    if (needs_poll() && now >= resumes_)
+      poll();
+    return std::min(deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
+                    needs_poll() ? resumes_ : instant::max());
+  }
+
+private:
+  /// A node waits for its open queries before it shuts down.
+  static constexpr interval read_limit = std::chrono::seconds{1};
+  /// Minimum time between two polls. Every entry of the log ends a poll.
+  static constexpr interval poll_pause = std::chrono::milliseconds{5};
+  /// Minimum time between two reads of all parked names.
+  static constexpr interval sweep_pause = std::chrono::milliseconds{100};
+  static constexpr std::size_t names_max = mail::batch_bytes_max / mail::address_bytes_max;
+  static constexpr log_index no_index{UINT64_MAX};
+
+  struct request {
+    name_query what;
+    taker then;
+    instant ends;                               ///< of the wait
+    std::optional<log_index> read_through = {}; ///< the last entry at which the reply was known
+  };
+
+  /// The consistency, `at_least`, `age_max` and the timeout, which the reads of a batch share.
+  using terms = std::tuple<consistency, log_index, interval, interval>;
+  using batch = std::map<mail::address, std::vector<ticket>>;
+  using parked_set = std::set<std::pair<mail::name_hash, ticket>>;
+
+  [[nodiscard]] static bool is_final(errc code) {
+    return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped
+           || code == errc::removed;
+  }
+
+  [[nodiscard]] static expected<bytes> run(const name_query& what,
+                                           const std::optional<mail::payload>& state) {
+    try {
+      return what.answer(state ? &state->data : nullptr, what.asked.body);
+    } catch (const std::exception& e) {
+      return fail(errc::rejected, std::string{"the query threw: "} + e.what());
+    } catch (...) {
+      return fail(errc::rejected, "the query threw");
+    }
+  }
+
+  // -- states -------------------------------------------------------------------------------------
+
+  /// Moves the first names of `from` into one call.
+  void read_first(const terms& how, batch& from) {
+    batch sent;
+    mail::read_states asked;
+    while (!from.empty() && sent.size() < names_max)
+      asked.names.push_back(sent.insert(sent.end(), from.extract(from.begin()))->first);
+    const auto& [freshness, at_least, age_max, timeout] = how;
+    driver_.call(query{encode_query<mailboxes>(asked), freshness, at_least, age_max}, timeout,
+                 [this, how, sent = std::move(sent)](const expected<reply>& got, instant) {
+                   on_states(how, sent, got);
+                 });
+  }
+
+  /// A reply ends with a full batch, so the last names may need another call.
+  void on_states(const terms& how, const batch& sent, const expected<reply>& got) {
+    const auto found = got.map(&reply::body).and_then(decode_reply<mail::read_states>);
+    std::size_t place = 0;
+    for (const auto& [name, numbers] : sent) {
+      for (const auto number : numbers) {
+        if (!open_.contains(number))
+          continue;
+        if (!found)
+          on_failure(number, found.error());
+        else if (place < found->states.size())
+          on_state(number, found->states[place], *got);
+        else
+          unsent_[how][name].push_back(number);
+      }
+      ++place;
+    }
+  }
+
+  void on_state(ticket number, const std::optional<mail::payload>& state, const reply& from) {
+    auto& one = open_.at(number);
+    auto body = run(one.what, state);
+    if (!body)
+      return end(number, tl::unexpected{std::move(body.error())});
+    if (const auto tag = digest_of(body->view()); tag != one.what.known)
+      return end(number, name_reply{std::move(*body), tag, from.index, from.age});
+    one.read_through = from.index;
+    deadlines_.emplace(one.ends, number);
+    park(number, one);
+  }
+
+  /// A wait outlasts a passing failure. The next poll reports the change again.
+  void on_failure(ticket number, const failure& why) {
+    if (const auto& one = open_.at(number); one.read_through && !is_final(why.code))
+      park(number, one);
+    else
+      end(number, tl::unexpected{why});
+  }
+
+  void end(ticket number, expected<name_reply> how) {
+    const auto ended = open_.extract(number);
+    if (!ended)
+      return;
+    if (const auto& one = ended.mapped(); one.read_through) {
+      deadlines_.erase({one.ends, number});
+      parked_.erase({mail::hash_of(one.what.to), number});
+    }
+    ended.mapped().then(std::move(how));
+  }
+
+  // -- changes ------------------------------------------------------------------------------------
+
+  /// An earlier poll may have passed the read. The next poll then goes back to it.
+  void park(ticket number, const request& one) {
+    polled_through_ = std::min(parked_.empty() ? no_index : polled_through_, *one.read_through);
+    parked_.emplace(mail::hash_of(one.what.to), number);
+  }
+
+  [[nodiscard]] bool needs_poll() const { return !parked_.empty() && !is_polling_; }
+
+  void poll() {
+    is_polling_ = true;
+    const auto after = std::exchange(polled_through_, no_index);
+    driver_.call(query{encode_query<mailboxes>(mail::read_changes{after}), consistency::session,
+                       after.next()},
+                 read_limit, [this, after](const expected<reply>& got, instant now) {
+                   on_changes(after, got, now);
+                 });
+  }
+
+  /// Any name may have changed before version 3, after a restore, and after a failure.
+  void on_changes(log_index after, const expected<reply>& got, instant now) {
+    const auto found = got.map(&reply::body).and_then(decode_reply<mail::read_changes>);
+    const auto through = found ? got->index : after;
+    const bool sweeps = found
+                            ? !found->is_complete || through.value - after.value > mail::restore_gap
+                            : found.error().code != errc::timed_out;
+    is_polling_ = false;
+    polled_through_ = std::min(polled_through_, through);
+    if (driver_.slows_futile_queries())
+      resumes_ = now + (sweeps ? sweep_pause : poll_pause);
+    if (sweeps)
+      wake(parked_.begin(), parked_.end(), through);
+    else if (found)
+      for (const auto name : found->names)
+        wake(parked_.lower_bound({name, {}}), parked_.upper_bound({name, {UINT64_MAX}}), through);
+  }
+
+  void wake(parked_set::iterator first, parked_set::iterator last, log_index changed) {
+    for (; first != last; first = parked_.erase(first)) {
+      const auto& one = open_.at(first->second);
+      const terms how{consistency::session, std::max(changed, *one.read_through), {}, read_limit};
+      unsent_[how][one.what.to].push_back(first->second);
+    }
+  }
+
+  mail::call_driver& driver_;
+  std::map<ticket, request> open_;
+  std::map<terms, batch> unsent_;
+  std::set<std::pair<instant, ticket>> deadlines_; ///< of the callers that have been parked
+  parked_set parked_;
+  log_index polled_through_ = no_index; ///< the next poll begins after this entry
+  instant resumes_ = instant::min();
+  ticket newest_ = {};
+  bool is_polling_ = false;
+};
+
+} // namespace understudy::structures::detail
