@@ -33,9 +33,9 @@ struct request {
   /// end the transfer.
   std::function<bool(std::string_view, std::uint64_t size)> on_file = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
-  bool takes_bytes = false; ///< the response is a value
-  std::string cluster = {}; ///< `on_stream` receives nothing from another cluster
-  bool only_reads = false;  ///< it changes nothing, although its method is not GET
+  bool takes_bytes = false;   ///< the response is a value
+  std::string cluster = {};   ///< `on_stream` receives nothing from another cluster
+  bool is_repeatable = false; ///< a repetition changes nothing, although its method is not GET
 
   /// Returns true if a response names another cluster. Older releases name none.
   [[nodiscard]] bool excludes(const std::string& named) const {
@@ -62,6 +62,7 @@ struct reply {
   std::string why = {};     ///< reason, if the node did not reply
   std::string bytes = {};   ///< the body, unless it is a stream or a file
   std::string cluster = {}; ///< empty if the response names none
+  std::string tag = {};     ///< the header `ETag`
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }
 };

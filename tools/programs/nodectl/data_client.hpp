@@ -12,6 +12,7 @@
 #include "options.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -85,7 +86,7 @@ public:
     return ask({.method = "POST",
                 .path = "/admin/data/call/" + name,
                 .body = std::move(body),
-                .only_reads = entry(name)["sort"].text == "query"});
+                .is_repeatable = entry(name)["sort"].text == "query"});
   }
 
   /// Returns the reply of a request with these fields.
@@ -99,19 +100,36 @@ public:
     return ask(std::move(what));
   }
 
+  /// Passes each new response to a query of a kind to `use`, until that returns false.
+  void follow(request what, const std::function<bool(const json_tree&)>& use) {
+    what.query.emplace_back("member", told_.data.member);
+    what.query.emplace_back("wait", nlohmann::json(told_.timeout).dump());
+    what = with_options(std::move(what));
+    for (auto got = send(what); got.status == 304 || use(parse(got)); got = send(what))
+      what.headers = {{"If-None-Match", got.tag}};
+  }
+
 private:
-  json_tree ask(request what) {
+  json_tree ask(request what) { return fetch(with_options(std::move(what))); }
+
+  json_tree fetch(const request& what) { return parse(send(what)); }
+
+  [[nodiscard]] request with_options(request what) const {
     what.query.emplace_back("timeout", nlohmann::json(told_.timeout).dump());
     if (told_.keys.is_local)
       what.query.emplace_back("consistency", "local");
-    return fetch(what);
+    return what;
   }
 
-  json_tree fetch(const request& what) {
-    const auto got = asker_.ask(told_.addresses, what);
+  reply send(const request& what) {
+    auto got = asker_.ask(told_.addresses, what);
     if (!got)
       throw command_end{got.error()};
-    auto tree = understudy::web::detail::parse_json_tree(got->bytes);
+    return std::move(*got);
+  }
+
+  [[nodiscard]] json_tree parse(const reply& got) const {
+    auto tree = understudy::web::detail::parse_json_tree(got.bytes);
     if (!tree)
       refuse("cannot read the response: " + tree.error().detail, exit_code::unknown);
     return std::move(*tree);

@@ -133,10 +133,23 @@ private:
   }
 
   void send() {
-    const auto body = body_for(service_.entry(data_.kind + '/' + data_.request));
-    out_ << value_text(
-        service_.ask_mailboxes({"POST", actor_path() + '/' + data_.request, {}, body}), "reply")
-         << '\n';
+    const auto entry = service_.entry(data_.kind + '/' + data_.request);
+    request what{"POST", actor_path() + '/' + data_.request, {}, body_for(entry)};
+    what.is_repeatable = entry["sort"].text == "query" || data_.key;
+    if (data_.key)
+      what.headers = {{"Idempotency-Key", *data_.key}};
+    if (data_.delay)
+      what.query = {{"delay", *data_.delay}};
+    const auto print_reply = [this](const json_tree& got) {
+      return static_cast<bool>(out_ << value_text(got, "reply") << std::endl);
+    };
+    if (!data_.follows)
+      print_reply(service_.ask_mailboxes(std::move(what)));
+    else if (entry["sort"].text == "query")
+      service_.follow(std::move(what), print_reply);
+    else
+      service_.refuse("--follow needs a query of the kind; nodectl api lists them",
+                      exit_code::bad_options);
   }
 
   [[nodiscard]] std::string body_for(const json_tree& entry) {
@@ -222,17 +235,24 @@ private:
         service_.refuse("no actor begins with " + escaped(address()), exit_code::unmet);
       confirm(std::to_string(count) + " actors that begin with " + escaped(address()));
       fields += R"("is_prefix":true,"allows_all":true,)";
+    } else if (!exists()) {
+      service_.refuse(escaped(address()) + " does not exist", exit_code::unmet);
     }
     std::string from;
     do { // each line reports a finished step, because the next step can fail
       const auto done = service_.reply_to(service_.mailboxes() + "erase_names",
                                           fields + bytes_field("from", from));
-      if (data_.name && done["states"].text == "0" && done["messages"].text == "0" && from.empty())
-        service_.refuse(escaped(address()) + " does not exist", exit_code::unmet);
       out_ << "erased " << done["states"].dump() << " states and " << done["messages"].dump()
            << " messages" << std::endl;
       from = done.bytes_in("rest");
     } while (!from.empty());
+  }
+
+  /// Returns true if the name has a state, a message or an idempotency key.
+  [[nodiscard]] bool exists() {
+    const auto page = service_.reply_to(service_.mailboxes() + "list_names",
+                                        bytes_field("prefix", address()) + ",\"count\":1");
+    return !page["items"].items.empty() && page["items"].items[0].bytes_in("name") == address();
   }
 
   void raise_kinds() {

@@ -26,6 +26,9 @@ struct data_options {
   std::vector<std::string> words = {}; ///< the fields of a request, or the ids of messages
   std::string member = {};
   std::optional<std::uint64_t> version = {};
+  std::optional<std::string> key = {}; ///< the idempotency key
+  std::optional<std::string> delay = {};
+  bool follows = false;
   bool only_stuck = false;
   bool all = false;
   bool is_confirmed = false;
@@ -44,7 +47,8 @@ namespace detail {
 inline void add_data_commands(CLI::App& app, data_options& o, key_options& common) {
   auto* api = app.add_subcommand("api", "print the requests of a service, with their fields");
   auto* call = app.add_subcommand("call", "send a command or a query, and print its reply as JSON");
-  auto* send = app.add_subcommand("send", "send a message to a named actor, and print its reply");
+  auto* send = app.add_subcommand(
+      "send", "send a message or a query to a named actor, and print its reply");
   auto* actors = app.add_subcommand("actors", "print the names of actors, with their mailboxes");
   auto* actor
       = app.add_subcommand("actor", "print the state, host, timers and messages of an actor");
@@ -66,7 +70,13 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
     command->add_option("KIND", o.kind, "the kind of the actors")->required(command != actors);
   for (auto* command : {send, actor, erase})
     add_text(command, "NAME", o.name, "the name of the actor")->required(command == send);
-  send->add_option("MESSAGE", o.request, "the type of the message")->required();
+  send->add_option("MESSAGE", o.request, "the type of the message or of the query")->required();
+  add_text(send, "--key", o.key, "idempotency key; a repetition gets the first reply")
+      ->type_name("KEY");
+  add_text(send, "--delay", o.delay, "delay the message, and wait only until it is accepted")
+      ->type_name("SECONDS");
+  send->add_flag("--follow", o.follows, "print the reply to a query again whenever it changes")
+      ->excludes("--key", "--delay");
   for (auto* command : {call, send})
     command->add_option("FIELD", o.words,
                         "NAME=VALUE, or one JSON object, or - for JSON on the standard input");
@@ -88,7 +98,7 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
                         "the tag, if the state machine has several such members");
   for (auto* command : {api, actors, actor, aside})
     command->add_flag("--json", common.as_json, "print a JSON object on each line");
-  for (auto* command : {call, actors, actor, aside})
+  for (auto* command : {call, send, actors, actor, aside})
     command->add_flag("--local", common.is_local,
                       "read the node's own data, even without a leader");
   for (auto* command : {send, actors, actor, erase})
@@ -111,6 +121,13 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
       unescape(**text, found);
   if ((o.kind + (command == "send" ? o.request : "")).find('/') != std::string::npos)
     found.emplace_back("KIND and MESSAGE must have no slash");
+  // HTTP drops the spaces around a header, and an unset variable must not remove the key.
+  if (o.key && (o.key->empty() || std::ranges::any_of(*o.key, [](unsigned char c) {
+                  return c <= ' ' || c > '~';
+                })))
+    found.emplace_back("--key must consist of visible ASCII characters");
+  if (o.delay == "")
+    found.emplace_back("--delay must be a number of seconds");
   if (command == "actor" && !o.name)
     found.emplace_back("NAME is missing");
   if (command == "erase-actors" && o.name.has_value() == o.prefix.has_value())

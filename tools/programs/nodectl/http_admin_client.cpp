@@ -168,6 +168,7 @@ public:
       parser_.put_eof(failed); // an earlier release ends a stream by closing the connection
     auto got = result(failed);
     got.cluster = header(understudy::web::cluster_header);
+    got.tag = header("ETag");
     return got;
   }
 
@@ -199,7 +200,7 @@ private:
     if (failed && !is_stream())
       return silent("the connection closed or timed out");
     const auto status = static_cast<int>(parser_.get().result_int());
-    if (is_stream() || is_file())
+    if (is_stream() || is_file() || status == 304)
       return {.status = status, .body = nlohmann::json::object()};
     if (asked_.takes_bytes && has_type("application/octet-stream"))
       return {.status = status, .body = nlohmann::json::object(), .bytes = body_};

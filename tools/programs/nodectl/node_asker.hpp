@@ -32,7 +32,7 @@ public:
         return got;
       }
       complain(at, got);
-      if (is_for_others(got, what.method == "GET" || what.only_reads))
+      if (is_for_others(got, what.method == "GET" || what.is_repeatable))
         continue;
       if (text_in(got.body, "error") == "no_such_route" && &at != &places.back())
         continue; // the next node may have a newer build
