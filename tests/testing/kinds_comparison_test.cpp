@@ -122,6 +122,26 @@ TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported
   CHECK(check<>() == doctest::Contains("version-1.txt records kinds"));
 }
 
+template <class Reply> struct total {
+  using reply = Reply;
+};
+
+template <class... Queries> struct readable : first {
+  using queries = understudy::queries<Queries...>;
+  template <class Query> [[nodiscard]] typename Query::reply query(const Query&) const {
+    return {};
+  }
+};
+
+TEST_CASE_FIXTURE(released, "a kind can get queries, but a recorded query must stay") {
+  CHECK(check<readable<total<int>>>() == "wrote");
+  CHECK(check<readable<total<int>, ping>>(total<int>{}) == "wrote");
+  CHECK(check<readable<total<int>, ping>>(total<int>{}) == "unchanged");
+  CHECK(check<readable<total<bool>, ping>>()
+        == doctest::Contains("query 1 of account: the layout"));
+  CHECK(check<first>() == doctest::Contains("`ping {} -> bool`, and is `missing` in this build"));
+}
+
 /// Has the same layout with all arguments.
 template <int Limit, class... Steps> struct ledger {
   static constexpr std::string_view kind_name = "ledger";

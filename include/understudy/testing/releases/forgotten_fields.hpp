@@ -23,6 +23,7 @@ public:
     if constexpr (!state_machine<T>) {
       search_value(whole);
       search_requests(typename T::messages{});
+      search_requests(typename understudy::detail::queries_of<T>::type{});
     } else if constexpr (!understudy::detail::is_compiled<T>) { // that has only our own types
       if constexpr (combined_machine<T>)
         search_members(whole, typename T::combined_tags{});

@@ -32,6 +32,11 @@ inline constexpr std::string_view kinds_prefix = "kinds ";
   return line.key.starts_with(kinds_prefix);
 }
 
+/// Takes the layout of a kind. No query is stored, so a released version can get further queries.
+[[nodiscard]] inline bool records_query(const release_line& line) {
+  return std::string_view{line.key}.substr(line.key.find(':')).starts_with(": query ");
+}
+
 /// The kinds of a build, without their types.
 struct kinds_build {
   std::uint32_t version = 1;
@@ -51,25 +56,33 @@ struct kinds_build {
   return std::string{kinds_prefix} + group + ": " + key_part(what) + " of " + key_part(kind);
 }
 
-/// Adds a line for the state of `K`, and for each message that exists in `version`.
-template <class K, class... Ms>
-void add_kind_layouts(commands<Ms...>, std::uint32_t version, release_lines& to) {
+/// Adds a line for each message or query of `K` that exists in `version`.
+template <class K, template <class...> class List, class... Rs>
+void add_request_layouts(List<Rs...>, const std::string& sort, std::uint32_t version,
+                         release_lines& to) {
+  const layout_archive layout{{version, version_of<K>}};
+  std::size_t place = 0;
+  [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
+    ++place;
+    if (version < since_of<R>)
+      return;
+    auto text = wire::detail::plain_name(typeid(R)) + " " + layout.describe(request);
+    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
+      text += " -> " + layout.describe(typename R::reply{});
+    to.push_back(
+        {kind_key(std::to_string(version), sort + " " + std::to_string(place), K::kind_name),
+         text});
+  };
+  (add(Rs{}), ...);
+}
+
+template <class K> void add_kind_layouts(std::uint32_t version, release_lines& to) {
   if (version < since_of<K>)
     return;
-  const layout_archive layout{{version, version_of<K>}};
-  const auto group = std::to_string(version);
-  to.push_back({kind_key(group, "state", K::kind_name), layout.describe(K{})});
-  std::size_t place = 0;
-  [[maybe_unused]] const auto add = [&]<class M>(const M& message) {
-    ++place;
-    if (version < since_of<M>)
-      return;
-    auto text = wire::detail::plain_name(typeid(M)) + " " + layout.describe(message);
-    if constexpr (!std::is_void_v<structures::mail::reply_of<M>>)
-      text += " -> " + layout.describe(typename M::reply{});
-    to.push_back({kind_key(group, "message " + std::to_string(place), K::kind_name), text});
-  };
-  (add(Ms{}), ...);
+  to.push_back({kind_key(std::to_string(version), "state", K::kind_name),
+                layout_archive{{version, version_of<K>}}.describe(K{})});
+  add_request_layouts<K>(typename K::messages{}, "message", version, to);
+  add_request_layouts<K>(typename understudy::detail::queries_of<K>::type{}, "query", version, to);
 }
 
 /// Adds the stored number of each value of an enum, and of each named alternative of a variant.
@@ -96,27 +109,37 @@ inline void add_choices(const wire::detail::description& type, const std::string
   }
 }
 
-/// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
-template <class K, class... Ms> void add_kind_constants(commands<Ms...>, release_lines& to) {
+/// `request` and `reply` begin the paths of the variants.
+template <class K, template <class...> class List, class... Rs>
+void add_request_choices(List<Rs...>, const std::string& request, const std::string& reply,
+                         release_lines& to) {
   using wire::detail::description_of;
-  to.push_back({kind_key("sample", "initial state", K::kind_name),
-                to_hex(structures::mail::encode_state(K{}).data)});
-  add_choices(*description_of(K{}), "state", K::kind_name, to);
   std::size_t place = 0;
-  [[maybe_unused]] const auto add = [&]<class M>(const M& message) {
-    const auto number = std::to_string(++place);
-    add_choices(*description_of(message), "message " + number, K::kind_name, to);
-    if constexpr (!std::is_void_v<structures::mail::reply_of<M>>)
-      add_choices(*description_of(typename M::reply{}), "reply " + number, K::kind_name, to);
+  [[maybe_unused]] const auto add = [&]<class R>(const R& one) {
+    const auto number = " " + std::to_string(++place);
+    add_choices(*description_of(one), request + number, K::kind_name, to);
+    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
+      add_choices(*description_of(typename R::reply{}), reply + number, K::kind_name, to);
   };
-  (add(Ms{}), ...);
+  (add(Rs{}), ...);
 }
 
-/// A state or a message of one of `Kinds`.
-template <class T, class... Kinds>
-concept kind_sample = ((std::same_as<T, Kinds> || structures::message_of<T, Kinds>) || ...);
+/// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
+template <class K> void add_kind_constants(release_lines& to) {
+  to.push_back({kind_key("sample", "initial state", K::kind_name),
+                to_hex(structures::mail::encode_state(K{}).data)});
+  add_choices(*wire::detail::description_of(K{}), "state", K::kind_name, to);
+  add_request_choices<K>(typename K::messages{}, "message", "reply", to);
+  add_request_choices<K>(typename understudy::detail::queries_of<K>::type{}, "query", "query reply",
+                         to);
+}
 
-/// Adds a line if `sample` is a state or a message of `K`.
+/// A state, a message or a query of one of `Kinds`.
+template <class T, class... Kinds>
+concept kind_sample
+    = ((std::same_as<T, Kinds> || structures::message_of<T, Kinds> || query_of<T, Kinds>) || ...);
+
+/// Adds a line if `sample` is a state, a message or a query of `K`.
 template <class K, class T>
 void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
   [[maybe_unused]] const auto add = [&to](const std::string& type, const bytes& data) {
@@ -129,6 +152,9 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
     add("state", structures::mail::encode_state(sample).data);
   else if constexpr (structures::message_of<T, K>)
     add(wire::detail::plain_name(typeid(T)), structures::letter_to<K>("", sample).body.data);
+  else if constexpr (query_of<T, K>)
+    add("query " + wire::detail::plain_name(typeid(T)),
+        structures::detail::encode_kind_query<K>(sample));
 }
 
 template <class... Kinds, class... Samples>
@@ -137,11 +163,11 @@ template <class... Kinds, class... Samples>
   static_assert(((version_of<Kinds> == newest) && ...), "all kinds need the same machine_version");
   kinds_build all{newest};
   all.add_layouts = [](std::uint32_t version, release_lines& to) {
-    (add_kind_layouts<Kinds>(typename Kinds::messages{}, version, to), ...);
+    (add_kind_layouts<Kinds>(version, to), ...);
   };
   [[maybe_unused]] const auto add
       = [&](const auto& one) { (add_kind_sample<Kinds>(one, all.samples), ...); };
-  (add_kind_constants<Kinds>(typename Kinds::messages{}, all.samples), ...);
+  (add_kind_constants<Kinds>(all.samples), ...);
   (add(samples), ...);
   return all;
 }

@@ -34,7 +34,7 @@ public:
     auto all = differences_;
     for (const auto& [version, recorded] : versions_)
       for (const auto& own : recorded.layouts)
-        if (!keys_.contains(own.key))
+        if (!keys_.contains(own.key) && !records_query(own))
           all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
                  + "`. A new kind or message needs `since`, and a new machine_version in all "
                    "kinds\n";
