@@ -71,7 +71,7 @@ public:
   bool apply(const mail::hand_over& c, const applied_at& at);
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
-  bool apply(const mail::claim& c, const applied_at&);
+  mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::begin& c, const applied_at&);
   mail::finish::reply apply(const mail::finish& c, const applied_at& at);
   mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);

@@ -148,12 +148,9 @@ UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end& c, const 
   return ended.size();
 }
 
-UNDERSTUDY_SEAM bool mailboxes::apply(const mail::claim& c, const applied_at&) {
+UNDERSTUDY_SEAM mail::claim::reply mailboxes::apply(const mail::claim& c, const applied_at&) {
   require_version(3);
-  const auto host = all_.slots.host_with(c.host);
-  if (host)
-    detail::record_claim(all_, host, c);
-  return static_cast<bool>(host);
+  return detail::record_claim(all_, c);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {

@@ -27,7 +27,11 @@ namespace understudy::structures::detail {
 struct newest_claim {
   std::uint64_t number = 0;
   bool is_complete = false;
-  template <class Archive> void serialize(Archive& archive) { archive(number, is_complete); }
+  std::uint64_t placement = 0;
+  std::uint64_t allowance = 0;
+  template <class Archive> void serialize(Archive& archive) {
+    archive(number, is_complete, placement, allowance);
+  }
 };
 
 template <class = void> struct lazy_mail_store {
