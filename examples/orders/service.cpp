@@ -3,10 +3,9 @@
 //   orders --found --insecure --listen 127.0.0.1:7001 --http 127.0.0.1:8080 --admin 127.0.0.1:9001
 //   nodectl --admin 127.0.0.1:9001 call stock.add key=tea by=10
 //   curl 127.0.0.1:8080/call/place --json '{"id": "42", "article": "tea", "count": 2}'
-//   curl 127.0.0.1:8080/actors/order/42/pay --json '{"card": "ann"}'
-//   curl 127.0.0.1:8080/actors/order/42/get_status --json '{}'     (waits for the bank)
-// --bank sets the URL of the bank. shop.hpp has the rules, and test.cpp tests them without a
-// cluster.
+//   curl 127.0.0.1:8080/actors/order/42/pay --json '{"card": "ann"}' -H 'Idempotency-Key: 1'
+//   nodectl --admin 127.0.0.1:9001 send order 42 get_status --follow
+// With its key, a retry of `pay` never tries a declined card again. shop.hpp has the rules.
 
 #include <understudy/coordination/queue_client.hpp>
 #include <understudy/service.hpp>
@@ -17,26 +16,17 @@
 #include <iostream>
 #include <syncstream>
 
-namespace orders {
+using namespace orders;
 
-/// Posts one charge. The bank replies with 200, or with 402 if it declines the card.
-caf::behavior bank_call(const std::string& url) {
-  return {[url](const charge& what) -> caf::result<bool> {
-    httplib::Client bank{url};
-    bank.set_connection_timeout(3s);
-    const httplib::Params form{{"card", what.card}, {"cents", std::to_string(what.cents)}};
-    const auto got = bank.Post("/charges", {{"Idempotency-Key", std::to_string(what.key)}}, form);
-    if (!got || (got->status != 200 && got->status != 402))
-      return caf::make_error(caf::sec::runtime_error);
-    return got->status == 200;
-  }};
-}
-
-/// Gives each charge its own thread, because the HTTP client blocks.
-caf::behavior bank_client(caf::event_based_actor* self, const std::string& url) {
-  return {[=](const charge& what) {
-    return self->delegate(self->spawn<caf::detached>(bank_call, url), what);
-  }};
+/// The bank replies with 200, or with 402 if it declines the card. Each item costs 250 cents.
+std::optional<bool> post_charge(const std::string& url, const order& of) {
+  httplib::Client bank{url};
+  bank.set_connection_timeout(3s);
+  const httplib::Params form{{"card", of.card}, {"cents", std::to_string(of.goods.count * 250LL)}};
+  const auto got = bank.Post("/charges", {{"Idempotency-Key", std::to_string(of.payment)}}, form);
+  if (!got || (got->status != 200 && got->status != 402))
+    return std::nullopt;
+  return got->status == 200;
 }
 
 void send_mails(const std::stop_token& stop, const structures::queue_client<>& queue) {
@@ -46,21 +36,17 @@ void send_mails(const std::stop_token& stop, const structures::queue_client<>& q
   }
 }
 
-void start(understudy::service<shop>& here, const std::string& bank_url) {
-  const auto node = here.node();
-  const auto kind = order_kind(node.actor(), here.spawn(bank_client, bank_url));
-  here.keep(structures::spawn_host(here.system(), node.member<actors>(), {kind}).value());
-  here.keep(
-      std::jthread{send_mails, structures::queue_client{here.system(), node.member<mails>()}});
-}
-
-} // namespace orders
-
 int main(int argc, char** argv) {
   std::string bank = "http://127.0.0.1:8090";
   understudy::service_options options{.own = {{"bank", &bank, "URL of the payment service"}}};
-  options.admin.api = understudy::describe<orders::shop, orders::order>();
+  options.admin.api = understudy::describe<shop, order>();
   options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
-  const auto start = [&](understudy::service<orders::shop>& here) { orders::start(here, bank); };
-  return understudy::run_service<orders::shop>(argc, argv, start, options);
+  const auto start = [&](understudy::service<shop>& here) {
+    auto& system = here.system();
+    const auto node = here.node();
+    const auto kind = order_kind(std::bind_front(post_charge, bank));
+    here.keep(structures::spawn_host(system, node.member<actors>(), {kind}, {.lease = 2s}).value());
+    here.keep(std::jthread{send_mails, structures::queue_client{system, node.member<mails>()}});
+  };
+  return understudy::run_service<shop>(argc, argv, start, options);
 }

@@ -9,10 +9,9 @@
 #include <understudy/structures/counters.hpp>
 #include <understudy/structures/queue.hpp>
 
-#include <chrono>
-#include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
-#include <string_view>
 
 namespace orders {
 
@@ -37,29 +36,31 @@ struct order {
   struct cancel {
     using reply = phase;
   };
-  struct get_status {
-    using reply = phase; ///< `reserved` after `pay`: the bank has declined the card
-  };
   struct collect {}; ///< makes the order call the bank
-  struct report {};  ///< makes the order report its end to the shop
-  using messages = understudy::commands<open, pay, cancel, get_status, collect, report>;
+  using messages = understudy::commands<open, pay, cancel, collect>;
+
+  struct get_status {
+    using reply = phase; ///< `reserved` after `paying`: the bank has declined the card
+  };
+  using queries = understudy::queries<get_status>;
+  [[nodiscard]] phase query(get_status) const { return status; }
 
   open goods = {};
   phase status = phase::unknown;
   std::string card = {};
-  std::uint64_t payment = 0; ///< the key under which the bank knows the newest charge
-  template <class Archive> void serialize(Archive& archive) {
-    archive(goods, status, card, payment);
-  }
+  std::uint64_t payment = 0; ///< the bank charges once for this key
+  template <class Archive> void serialize(Archive& to) { to(goods, status, card, payment); }
 };
 
 using counters = structures::counters<>;
 struct stock : understudy::as_member<1, counters, 2> {};
-struct steps : understudy::as_member<2, counters, 2> {}; ///< by order. 1: placed, 2: closed
+struct placed : understudy::as_member<2, counters, 2> {}; ///< 1 for each id of an order
 struct mails : understudy::as_member<3, structures::queue<>, 3> {};
-struct actors : understudy::as_member<4, structures::mailboxes, 2> {};
+struct actors : understudy::as_member<4, structures::mailboxes, 3> {};
 
-struct shop : understudy::combined<shop, stock, steps, mails, actors> {
+struct shop : understudy::combined<shop, stock, placed, mails, actors> {
+  static constexpr std::string_view service_name = "orders";
+
   struct place {
     using reply = bool; ///< false: the id was used before, and nothing has changed
     std::string id = {};
@@ -67,132 +68,76 @@ struct shop : understudy::combined<shop, stock, steps, mails, actors> {
     int count = 1;
     template <class Archive> void serialize(Archive& archive) { archive(id, article, count); }
   };
-  struct close {
-    using reply = bool;
-    place placed = {};
-    bool is_paid = false;
-    template <class Archive> void serialize(Archive& archive) { archive(placed, is_paid); }
-  };
-  using commands = understudy::commands<place, close>;
+  using commands = understudy::commands<place>;
 
   /// The reservation and the actor's first message commit together.
   static bool apply(const place& what, transaction& all) {
     if (what.id.empty() || what.count < 1)
       understudy::refuse("an order needs an id and a positive count");
-    if (!takes_step(all, what.id, 1))
+    if (!all.apply<placed>(counters::add{.key = what.id, .most = 1}).done)
       return false;
     if (!all.apply<stock>(counters::add{.key = what.article, .by = -what.count, .least = 0}).done)
       understudy::refuse(what.article + " is out of stock");
     all.apply<actors>(structures::letter_to<order>(what.id, order::open{what.article, what.count}));
     return true;
   }
-
-  static bool apply(const close& what, transaction& all) {
-    const auto& [id, article, count] = what.placed;
-    if (!takes_step(all, id, 2))
-      return false;
-    if (what.is_paid)
-      all.apply<mails>(structures::queue<>::push{"mail", "order " + id + " is paid"});
-    else
-      all.apply<stock>(counters::add{article, count});
-    return true;
-  }
-
-  /// Returns true only once for each step. So customers and handlers may repeat their commands.
-  static bool takes_step(transaction& all, const std::string& id, int step) {
-    return all.apply<steps>(counters::add{.key = id, .least = step, .most = step}).done;
-  }
-};
-
-/// A request to the bank, which replies false if it declines the card.
-struct charge {
-  std::uint64_t key = 0; ///< the bank charges once for each key; 0: it charges for each request
-  std::string card = {};
-  std::int64_t cents = 0;
 };
 
 } // namespace orders
 
-UNDERSTUDY_MESSAGES_OF(order_messages, orders::shop, orders::order, orders::charge)
+UNDERSTUDY_MESSAGES_OF(order_messages, orders::shop, orders::order)
 
 namespace orders {
 
-inline constexpr std::int64_t cents_per_item = 250;
+/// Charges an order, and may block. Returns false for a declined card, and nothing without a reply.
+using bank_call = std::function<std::optional<bool>(const order&)>;
 
-inline void enter(const structures::named<order>& me, phase next) {
-  me.state().status = next;
+/// The timer, the mail and the returned stock commit together with the status.
+inline phase enter(const structures::named<order>& me, phase next) {
   if (next == phase::reserved)
     me.set_timer("unpaid", order::cancel{}, 15min);
   else
     me.cancel_timer("unpaid");
-  if (next == phase::paid || next == phase::canceled)
-    me.send(me.name(), order::report{});
+  if (next == phase::paid)
+    me.submit<mails>(
+        structures::queue<>::push{"mail", "order " + std::string{me.name()} + " is paid"});
+  if (next == phase::canceled)
+    me.submit<stock>(counters::add{me.state().goods.article, me.state().goods.count});
+  return me.state().status = next;
 }
 
-/// Commits the key before the bank receives it. Even if `collect` is set aside after the charge, a
-/// repeated `pay` then uses the same key, and the order cannot be canceled.
-inline phase pay(const structures::named<order>& me, const order::pay& what) {
-  if (me.state().status == phase::reserved) {
-    me.state().card = what.card;
-    me.state().payment = me.message_id().value;
-    enter(me, phase::paying);
-  }
-  if (me.state().status == phase::paying)
-    me.send(me.name(), order::collect{});
-  return me.state().status;
-}
-
-inline caf::result<void> collect(caf::event_based_actor* self, const structures::named<order>& me,
-                                 const caf::actor& bank) {
-  const auto& own = me.state();
-  if (own.status != phase::paying)
-    return caf::unit;
-  auto done = self->make_response_promise();
-  const auto on_reply = [=](bool is_charged) mutable {
-    enter(me, is_charged ? phase::paid : phase::reserved);
-    done.deliver(caf::unit);
-  };
-  const auto on_error = [=](const caf::error&) mutable {
-    if (me.age() < 10min) {
-      done.deliver(me.retry_later(1s));
-    } else {
-      enter(me, phase::in_doubt); // its stock stays reserved, until a clerk has asked the bank
-      done.deliver(caf::unit);
-    }
-  };
-  self->request(bank, 10s, charge{own.payment, own.card, own.goods.count * cents_per_item})
-      .then(on_reply, on_error);
-  return done;
-}
-
-/// The service passes its node and a client of the bank. The test passes its bench and a mock.
-inline structures::hosted_kind order_kind(const understudy::machine_actor<shop>& data,
-                                          const caf::actor& bank) {
-  const auto serve = [=](caf::event_based_actor* self, const structures::named<order>& me) {
+inline structures::hosted_kind order_kind(const bank_call& charge) {
+  return structures::kind<order>([=](caf::event_based_actor*, const structures::named<order>& me) {
     const auto on_open = [=](const order::open& what) {
       me.state().goods = what;
       enter(me, phase::reserved);
     };
-    const auto on_pay = [=](const order::pay& what) { return pay(me, what); };
-    const auto on_collect = [=](order::collect) { return collect(self, me, bank); };
-    const auto on_get_status = [=](order::get_status) { return me.state().status; };
-    const auto on_cancel = [=](order::cancel) {
-      if (me.state().status == phase::reserved)
-        enter(me, phase::canceled);
+    // Commits the key before the bank receives it. Even if `collect` is set aside after the charge,
+    // a further `pay` then uses the same key, and the order cannot be canceled.
+    const auto on_pay = [=](const order::pay& what) {
+      if (me.state().status == phase::reserved) {
+        me.state().card = what.card;
+        me.state().payment = me.message_id().value;
+        enter(me, phase::paying);
+      }
+      me.send(me.name(), order::collect{});
       return me.state().status;
     };
-    const auto on_report = [=](order::report) {
-      const auto& goods = me.state().goods;
-      const shop::place placed{std::string{me.name()}, goods.article, goods.count};
-      auto done = self->make_response_promise();
-      self->request(data, 10s, shop::close{placed, me.state().status == phase::paid})
-          .then([=](bool) mutable { done.deliver(caf::unit); },
-                [=](const caf::error&) mutable { done.deliver(me.retry_later(1s)); });
-      return done;
+    const auto on_collect = [=](order::collect) {
+      if (me.state().status != phase::paying)
+        return;
+      if (const auto is_charged = charge(me.state()))
+        enter(me, *is_charged ? phase::paid : phase::reserved);
+      else if (me.age() < 10min)
+        static_cast<void>(me.retry_later(1s));
+      else
+        enter(me, phase::in_doubt); // its stock stays reserved, until a clerk has asked the bank
     };
-    return me.behavior(on_open, on_pay, on_collect, on_get_status, on_cancel, on_report);
-  };
-  return structures::kind<order>(serve);
+    const auto on_cancel = [=](order::cancel) {
+      return me.state().status == phase::reserved ? enter(me, phase::canceled) : me.state().status;
+    };
+    return me.behavior(on_open, on_pay, structures::blocking(on_collect), on_cancel);
+  });
 }
 
 } // namespace orders

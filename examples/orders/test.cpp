@@ -7,6 +7,7 @@
 
 #include "shop.hpp"
 
+#include <functional>
 #include <iostream>
 #include <set>
 #include <stdexcept>
@@ -26,47 +27,45 @@ template <class T> T must(const understudy::expected<T>& result) {
     return *result;
 }
 
-struct ledger {
-  std::set<std::uint64_t> keys;
-  int charges = 0;
+struct mock_bank {
+  std::set<std::uint64_t> charges; ///< by their keys
+  int declined = 0;
   bool loses_replies = false;
-};
 
-caf::behavior mock_bank(caf::event_based_actor*, ledger* books) {
-  return {[books](const charge& what) -> caf::result<bool> {
-    if (what.card == "expired")
+  std::optional<bool> operator()(const order& of) {
+    if (of.card == "expired") {
+      ++declined;
       return false;
-    if (what.key == 0 || books->keys.insert(what.key).second)
-      ++books->charges;
-    if (books->loses_replies)
-      return caf::make_error(caf::sec::request_timeout);
-    return true;
-  }};
-}
+    }
+    charges.insert(of.payment);
+    return loses_replies ? std::nullopt : std::optional{true};
+  }
+};
 
 /// A shop with ten packs of tea, of which order 42 has reserved two.
 struct scene {
-  ledger books;
+  mock_bank bank;
   understudy::testing::actor_bench<shop> bench{{.runs_twice = true}};
 
   scene() {
-    must(bench.host({order_kind(bench.actor(), bench.system().spawn(mock_bank, &books))}));
+    must(bench.host({order_kind(std::ref(bank))}));
     must(bench.submit(understudy::to_member<stock>(counters::add{"tea", 10})));
     must(bench.submit(shop::place{.id = "42", .article = "tea", .count = 2}));
   }
 
-  phase pay_with(const std::string& card) {
-    must(bench.request<order>("42", order::pay{card}));
-    return must(bench.request<order>("42", order::get_status{}));
+  phase pay_with(const std::string& card, structures::idempotency_key key = {}) {
+    must(bench.request<order>("42", order::pay{card}, key));
+    return must(bench.query<order>("42", order::get_status{}));
   }
 
-  void expect_next_day(phase status, int charges) {
+  void expect_next_day(phase status, std::size_t charges) {
     must(bench.advance(24h));
     const auto tea = must(bench.query(understudy::to_member<stock>(counters::get{"tea"})));
     const auto mail
         = must(bench.query(understudy::to_member<mails>(structures::queue<>::count{"mail"})));
-    expect(books.charges == charges, "the card was charged " + std::to_string(books.charges)
-                                         + " times in place of " + std::to_string(charges));
+    expect(bank.charges.size() == charges, "the card was charged "
+                                               + std::to_string(bank.charges.size())
+                                               + " times in place of " + std::to_string(charges));
     expect(must(bench.state<order>("42")).status == status, "the order has the wrong status");
     expect(tea == (status == phase::canceled ? 10 : 8), "the stock is " + std::to_string(tea));
     expect(mail.ready == (status == phase::paid ? 1U : 0U), "only a paid order queues one mail");
@@ -83,7 +82,10 @@ void stored_data_stays_readable(const std::string& directory) {
 
 void an_order_is_charged_once() {
   scene in;
-  expect(in.pay_with("expired") == phase::reserved, "a declined card must keep the reservation");
+  expect(in.pay_with("expired", "1") == phase::reserved, "a declined card must keep the order");
+  const auto declined = in.bank.declined;
+  in.pay_with("expired", "1");
+  expect(in.bank.declined == declined, "a retry with its key must not reach the bank");
   expect(in.pay_with("ann") == phase::paid, "a valid card must pay");
   expect(in.pay_with("ann") == phase::paid, "a customer may repeat the payment");
   expect(!must(in.bench.submit(shop::place{"42", "tea"})), "an id must count only once");
@@ -100,10 +102,12 @@ void an_unpaid_order_returns_its_stock() {
 
 void an_outage_of_the_bank_ends_in(phase status, understudy::interval outage) {
   scene in;
-  in.books.loses_replies = true;
+  in.bank.loses_replies = true;
   must(in.bench.send<order>("42", order::pay{"ann"}));
+  expect(must(in.bench.query<order>("42", order::get_status{})) == phase::paying,
+         "a query must not wait for the bank");
   must(in.bench.advance(outage));
-  in.books.loses_replies = false;
+  in.bank.loses_replies = false;
   in.expect_next_day(status, 1);
 }
 
