@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/named-actors.md and docs/testing-actors.md.
+// The code of docs/named-actors.md and docs/testing-actors.md, and the own route of docs/json.md.
 
+#include <understudy/json/json_codec.hpp>
 #include <understudy/named.hpp>
 #include <understudy/named/bench.hpp>
 #include <understudy/service.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/queue.hpp>
 
-#include <cstdint>
 #include <iostream>
 #include <map>
 #include <string>
@@ -25,6 +27,12 @@ struct cart {
     template <class Archive> void serialize(Archive&) {}
   };
   using messages = understudy::commands<add, expire>;
+
+  struct count {
+    using reply = std::size_t;
+  };
+  using queries = understudy::queries<count>;
+  [[nodiscard]] std::size_t query(count) const { return items.size(); }
 
   std::map<std::string, int> items;
   template <class Archive> void serialize(Archive& archive) { archive(items); }
@@ -52,42 +60,50 @@ void start(understudy::service<structures::mailboxes>& here) {
   here.spawn(visitor, structures::named_client{here.system(), here.node()});
 }
 
-struct invoice {
-  static constexpr std::string_view kind_name = "invoice";
-  struct pay {
-    using reply = bool;
-    int cents = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(cents); }
+understudy::expected<int> add_once(const structures::named_client& names,
+                                   const std::string& click) {
+  auto count = names.request<cart>("42", cart::add{"tea"}, click).get();
+  for (int retries = 3; retries > 0 && !count && is_uncertain(count.error().code); --retries)
+    count = names.request<cart>("42", cart::add{"tea"}, click).get();
+  return count;
+}
+
+void show_counts(const std::stop_token& stop, const structures::named_client& names) {
+  auto count = names.query<cart>("42", cart::count{}).get();
+  while (count) {
+    std::cout << *count << " articles\n";
+    count = names.wait_for_change<cart>("42", cart::count{}, *count, 24h, stop).get();
+  }
+}
+
+struct mails : understudy::as_member<1, structures::queue<>, 3> {};
+
+void remind_and_erase(const structures::named<cart>& me) {
+  me.submit<mails>(structures::queue<>::push{"reminders", std::string{me.name()}});
+  me.erase();
+}
+
+/// The tenant of each token.
+using tenant_table = std::map<std::string, std::string>;
+
+void route_tenants(understudy::service<structures::mailboxes>& here, const tenant_table& tenants) {
+  namespace web = understudy::web;
+  const structures::named_client names{here.system(), here.node()};
+  const auto add_to_cart = [=](const web::http_request& asked, const web::http_reply& reply) {
+    const auto tenant = tenants.find(asked.header("Authorization").value_or(""));
+    if (tenant == tenants.end())
+      return reply({.status = 401, .body = "{}"});
+    const auto what = understudy::decode_json<cart::add>(asked.body);
+    if (!what)
+      return reply(web::failure_response(what.error()));
+    const auto name = tenant->second + asked.path.substr(6);
+    names.async_request<cart>({}, name, *what, asked.header("Idempotency-Key"))
+        .then([reply](const understudy::expected<int>& count) {
+          const auto json = count.and_then([](int got) { return understudy::encode_json(got); });
+          reply(json ? web::http_answer{.body = *json} : web::failure_response(json.error()));
+        });
   };
-  using messages = understudy::commands<pay>;
-  bool is_paid = false;
-  std::uint64_t in_doubt = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(is_paid, in_doubt); }
-};
-
-struct charge {
-  std::uint64_t key = 0;
-  int cents = 0;
-};
-
-UNDERSTUDY_MESSAGES_OF(invoice_messages, invoice, charge)
-
-caf::behavior serve_invoice(caf::event_based_actor* self, const structures::named<invoice>& me,
-                            const caf::actor& bank) {
-  return me.behavior([=](const invoice::pay& what) {
-    auto paid = self->make_response_promise<bool>();
-    const auto on_error = [=](const caf::error&) mutable {
-      if (me.age() < 1min) {
-        paid.deliver(me.retry_later(5s));
-      } else {
-        me.state().in_doubt = me.message_id().value; // the bank may have charged the card
-        paid.deliver(false);
-      }
-    };
-    self->request(bank, 10s, charge{.key = me.message_id().value, .cents = what.cents})
-        .then([=](bool done) mutable { paid.deliver(me.state().is_paid = done); }, on_error);
-    return paid;
-  });
+  here.route("POST", "/carts/*", add_to_cart, {.checks_callers = true});
 }
 
 bool an_idle_cart_expires() {
