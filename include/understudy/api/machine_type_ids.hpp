@@ -82,7 +82,8 @@ template <class T> constexpr auto messages_of() {
     else
       return own;
   } else if constexpr (requires { T::kind_name; }) {
-    return with_replies(typename T::messages{}) + message_list<T>{};
+    return with_replies(typename T::messages{}) + message_list<T>{}
+           + with_replies(typename queries_of<T>::type{});
   } else {
     return message_list<T>{};
   }
