@@ -65,6 +65,14 @@ if(TARGET orders)
     "${tests}/system/orders_deployment" $<TARGET_FILE:orders>)
 endif()
 
+# Keys and queries of named actors, over HTTP and under kills.
+add_executable(callers_service "${tests}/service/callers_service.cpp")
+understudy_program(callers_service understudy_public_code)
+target_link_libraries(callers_service PRIVATE understudy::compiled_service)
+add_dependencies(system_tests callers_service)
+understudy_system_test(example.callers_service 300
+  "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
+
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)

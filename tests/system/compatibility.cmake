@@ -49,6 +49,19 @@ foreach(file IN LISTS current released)
   list(APPEND built ${hash})
 endforeach()
 
+# The order service of the fifth release. Its test also reads the data that this release has stored.
+if(TARGET orders)
+  set(folder "${tests}/compatibility/fifth_release/orders")
+  understudy_released(fifth_release_orders_service "${folder}/service.cpp" understudy_public_code
+    understudy::httplib)
+  add_executable(fifth_release_orders_test "${folder}/test.cpp")
+  add_dependencies(system_tests fifth_release_orders_test)
+  understudy_program(fifth_release_orders_test understudy_public_code)
+  target_link_libraries(fifth_release_orders_test PRIVATE understudy::compiled_testing)
+  understudy_system_test(compatibility.fifth_release_orders_test 60
+    fifth_release_orders_test "${folder}/releases")
+endif()
+
 # This program compiles the engine with its own code. It includes every header, so that the test odr
 # finds definitions that lack `inline`.
 understudy_released(header_only "${tests}/compatibility/first_release/smallest_cluster.cpp"

@@ -26,7 +26,7 @@ namespace understudy::web {
 
 /// Returns true if `asked` may repeat a write that another node or process has already applied.
 [[nodiscard]] inline bool may_be_retry(const http_request& asked) {
-  return asked.header("Understudy-Session").has_value();
+  return asked.header("Understudy-Session") || asked.header("Idempotency-Key");
 }
 
 /// With `retry`, the certainty also covers the earlier attempts of the write.

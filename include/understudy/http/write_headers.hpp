@@ -50,8 +50,13 @@ inline constexpr std::array unsupported_headers{
   const auto is_this = [name](std::string_view other) { return same_header(name, other); };
   if (of.path.starts_with("/kv/") && (is_this("If-Match") || is_this("If-None-Match")))
     return {};
-  if (of.path.starts_with("/actors/") && is_this("Idempotency-Key"))
-    return "is not supported for a message; put the key into the message";
+  const auto refuse_second = [&] {
+    return std::ranges::count_if(of.headers, is_this, &name_value::first) > 1 ? "is given twice"
+                                                                              : "";
+  };
+  if ((of.path.starts_with("/actors/") || of.path.starts_with("/admin/data/actors/"))
+      && (is_this("Idempotency-Key") || is_this("If-None-Match")))
+    return refuse_second();
   for (const auto& row : unsupported_headers)
     if (is_this(row.name))
       return "is not supported for this write; " + std::string{row.fix};
@@ -61,7 +66,7 @@ inline constexpr std::array unsupported_headers{
     return {};
   if (std::ranges::none_of(own, is_this))
     return "is unknown" + understudy::hint_at(name.substr(0, 80), own);
-  return std::ranges::count_if(of.headers, is_this, &name_value::first) > 1 ? "is given twice" : "";
+  return refuse_second();
 }
 
 } // namespace detail
