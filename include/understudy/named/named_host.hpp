@@ -29,7 +29,7 @@ namespace understudy::structures {
 namespace detail {
 
 /// Stands for 5 s, or for the `stop_limit` of a service. It differs from an explicit 5 s.
-inline constexpr interval default_stop_limit = std::chrono::seconds{5} + interval{1};
+inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interval{1};
 
 template <class... Ms> [[nodiscard]] std::vector<const std::type_info*> types_in(commands<Ms...>) {
   return {&typeid(Ms)...};
@@ -46,7 +46,7 @@ struct host_options {
   interval idle_limit = std::chrono::minutes{2}; ///< time without a message until an actor stops
   /// Time for the current message of a host that stops. Then the message runs again elsewhere. The
   /// default is 5 s, and in a service its `stop_limit`.
-  interval stop_limit = detail::default_stop_limit;
+  interval stop_limit = detail::stop_limit_default;
   /// Number of actors beyond which idle actors stop. While so many are busy, other names wait.
   std::size_t active_max = 10'000;
   /// Takes warnings, such as a failed attempt; may be empty. In a service, the default stands for

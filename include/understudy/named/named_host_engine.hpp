@@ -226,7 +226,7 @@ private:
 [[nodiscard]] inline expected<mail::host_terms>
 terms_for(const std::vector<hosted_kind>& kinds, host_options options,
           std::optional<interval> service_stop_limit = {}) {
-  if (options.stop_limit == default_stop_limit)
+  if (options.stop_limit == stop_limit_default)
     options.stop_limit
         = std::min(service_stop_limit.value_or(std::chrono::seconds{5}), duration_max);
   if (auto bad

@@ -16,30 +16,35 @@
 
 namespace understudy::structures::detail {
 
-enum class name_phase : std::uint8_t {
-  // Each lane has a queue for these phases.
-  waiting, ///< for a place below `active_max`
-  suspect, ///< waits for other trials
-  ready,   ///< waits for a thread of CAF
-  blocked, ///< waits for a thread of its kind's pool
+/// A base class that makes the phases visible. `using enum` in a class crashes g++ 12.
+struct name_phases {
+  enum name_phase : std::uint8_t {
+    // Each lane has a queue for these phases.
+    waiting, ///< for a place below `active_max`
+    suspect, ///< waits for other trials
+    ready,   ///< waits for a thread of CAF
+    blocked, ///< waits for a thread of its kind's pool
 
-  // These phases have no message.
-  idle,
-  resting, ///< always on
-  pausing, ///< always on, and without an actor
-  stopping,
+    // These phases have no message.
+    idle,
+    resting, ///< always on
+    pausing, ///< always on, and without an actor
+    stopping,
 
-  // These phases wait for the cluster.
-  beginning, ///< for the reply to `begin`
-  begun,     ///< for the verdicts of other trials
-  claiming,
-  loading,
-  concluded, ///< for the next `finish`
-  finishing,
+    // These phases wait for the cluster.
+    beginning, ///< for the reply to `begin`
+    begun,     ///< for the verdicts of other trials
+    claiming,
+    loading,
+    concluded, ///< for the next `finish`
+    finishing,
 
-  running,
-  backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
+    running,
+    backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
+  };
 };
+
+using name_phase = name_phases::name_phase;
 
 inline constexpr std::size_t lane_phase_count = 4;
 inline constexpr std::size_t phase_count = 16;

@@ -21,10 +21,8 @@
 
 namespace understudy::structures::detail {
 
-class host_claims {
+class host_claims : name_phases {
 public:
-  using enum name_phase;
-
   host_claims(host_context& in, name_table& names, name_lifecycle& life)
       : in_{in}, names_{names}, life_{life} {}
 

@@ -22,10 +22,8 @@
 
 namespace understudy::structures::detail {
 
-class host_intake {
+class host_intake : name_phases {
 public:
-  using enum name_phase;
-
   host_intake(host_context& in, host_slots& slots, name_table& names, name_lifecycle& life,
               host_claims& claims)
       : in_{in}, slots_{slots}, names_{names}, life_{life}, claims_{claims} {}
@@ -71,8 +69,7 @@ private:
   }
 
   [[nodiscard]] static std::size_t queued_in(const mail_lane& lane) {
-    return lane.queues[static_cast<std::size_t>(waiting)].size()
-           + lane.queues[static_cast<std::size_t>(suspect)].size();
+    return lane.queues[waiting].size() + lane.queues[suspect].size();
   }
 
   /// Calls `send(query, taker)` with the query that the node knows.

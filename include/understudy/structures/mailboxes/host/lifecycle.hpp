@@ -15,10 +15,8 @@
 
 namespace understudy::structures::detail {
 
-class name_lifecycle {
+class name_lifecycle : name_phases {
 public:
-  using enum name_phase;
-
   struct trial_count {
     std::size_t open = 0;
     const active_name* newest = nullptr; ///< until its handler has returned

@@ -23,12 +23,10 @@
 
 namespace understudy::structures::detail {
 
-class name_table {
+class name_table : name_phases {
 public:
-  using enum name_phase;
-
   [[nodiscard]] bool empty() const { return by_name_.empty(); }
-  [[nodiscard]] std::size_t count(name_phase in) const { return counts_[index(in)]; }
+  [[nodiscard]] std::size_t count(name_phase in) const { return counts_[in]; }
 
   [[nodiscard]] std::size_t count_except(std::initializer_list<name_phase> left_out) const {
     auto rest = by_name_.size();
@@ -38,7 +36,7 @@ public:
   }
 
   /// The phase must not be that of a lane.
-  [[nodiscard]] name_list& list(name_phase in) { return lists_[index(in)]; }
+  [[nodiscard]] name_list& list(name_phase in) { return lists_[in]; }
 
   [[nodiscard]] std::optional<name_place> find(const mail::address& name) const {
     const auto found = by_name_.find(name);
@@ -62,14 +60,14 @@ public:
   name_place add(const mail::address& name, host_slot& home, instant now) {
     const auto added = list(idle).insert(list(idle).end(), active_name{name, &home, idle, now});
     ++home.names;
-    ++counts_[index(idle)];
+    ++counts_[idle];
     return by_name_[added->name] = added;
   }
 
   /// The name must be idle.
   void erase(name_place one) {
     --one->home->names;
-    --counts_[index(idle)];
+    --counts_[idle];
     by_name_.erase(one->name);
     list(idle).erase(one);
   }
@@ -89,9 +87,8 @@ public:
     list_of(*one).splice(list_of(*one).end(), from, one);
     if (to == backing_off)
       backoffs_.emplace(since, one->name);
-    if (index(to) < lane_phase_count
-        && !std::exchange(one->current->lane->takes_turns[index(to)], true))
-      turns_[index(to)].push_back(one->current->lane);
+    if (to < lane_phase_count && !std::exchange(one->current->lane->takes_turns[to], true))
+      turns_[to].push_back(one->current->lane);
   }
 
   /// Calls `use(place, position)` for the names of the call that has ended. `use` may move them.
@@ -108,7 +105,7 @@ public:
   [[nodiscard]] instant end_of(name_phase in, interval limit) const {
     if (count(in) == 0)
       return instant::max();
-    return (in == backing_off ? backoffs_.begin()->first : lists_[index(in)].front().since) + limit;
+    return (in == backing_off ? backoffs_.begin()->first : lists_[in].front().since) + limit;
   }
 
   /// `act` must move, postpone or remove its name.
@@ -140,18 +137,18 @@ public:
   }
 
   /// Returns the number of lanes that had names in a phase at its last `serve_in_turns`, or since.
-  [[nodiscard]] std::size_t lanes_in(name_phase in) const { return turns_[index(in)].size(); }
+  [[nodiscard]] std::size_t lanes_in(name_phase in) const { return turns_[in].size(); }
 
   /// Offers `serve` the first name of each lane in turn, until it refuses all. It must move a name
   /// that it accepts. A lane keeps its turn while it is refused. Returns true if any was accepted.
   template <class Serve> bool serve_in_turns(name_phase in, Serve serve) {
-    auto& turns = turns_[index(in)];
+    auto& turns = turns_[in];
     bool has_served = false;
     for (bool continues = true; std::exchange(continues, false);) {
       for (std::ptrdiff_t at = 0, left = std::ssize(turns); left > 0; --left) {
         auto& one = *turns.begin()[at];
-        if (auto& queue = one.queues[index(in)]; queue.empty()) {
-          one.takes_turns[index(in)] = false;
+        if (auto& queue = one.queues[in]; queue.empty()) {
+          one.takes_turns[in] = false;
           turns.erase(turns.begin() + at);
         } else if (serve(queue.begin())) {
           std::rotate(turns.begin() + at, turns.begin() + at + 1, turns.end());
@@ -186,19 +183,15 @@ private:
   /// Further types of a kind share their lanes.
   static constexpr std::size_t types_max = 63;
 
-  [[nodiscard]] static constexpr std::size_t index(name_phase of) {
-    return static_cast<std::size_t>(of);
-  }
-
   [[nodiscard]] name_list& list_of(const active_name& one) {
-    const auto in = index(one.in);
+    const auto in = one.in;
     return in < lane_phase_count ? one.current->lane->queues[in] : lists_[in];
   }
 
   /// Adds `step` to all counts that include the name. `SIZE_MAX` subtracts one.
   void tally(const active_name& one, std::size_t step) {
     const auto in = one.in;
-    counts_[index(in)] += step;
+    counts_[in] += step;
     if (in == running)
       one.home->handlers += step;
     if (!one.current || in == idle || in == waiting || in == suspect || in == backing_off)

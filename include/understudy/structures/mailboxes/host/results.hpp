@@ -17,10 +17,8 @@
 namespace understudy::structures::detail {
 
 /// Only the reply to a batch moves its names.
-class host_results {
+class host_results : name_phases {
 public:
-  using enum name_phase;
-
   host_results(host_context& in, name_table& names, name_lifecycle& life)
       : in_{in}, names_{names}, life_{life} {}
 

@@ -18,10 +18,8 @@
 
 namespace understudy::structures::detail {
 
-class host_scheduler {
+class host_scheduler : name_phases {
 public:
-  using enum name_phase;
-
   host_scheduler(host_context& in, name_table& names, name_lifecycle& life,
                  const host_claims& claims)
       : in_{in}, names_{names}, life_{life}, claims_{claims} {}

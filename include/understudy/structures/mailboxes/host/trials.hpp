@@ -15,10 +15,8 @@ namespace understudy::structures::detail {
 
 /// One suspect handler runs at a time, so that a second death identifies the likely cause. It also
 /// waits for the verdicts of the trials that have ended, which that death must spare.
-class host_trials {
+class host_trials : name_phases {
 public:
-  using enum name_phase;
-
   host_trials(host_context& in, name_table& names, name_lifecycle& life)
       : in_{in}, names_{names}, life_{life} {}
 
