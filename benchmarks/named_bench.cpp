@@ -351,7 +351,8 @@ BENCHMARK_CAPTURE(named_actors, kill_leader, kill_node<true>)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, silent_death, silent_death)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, beside_blocking, bystander<tally::hang, 360, 0>)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, beside_timers, bystander<tally::ring, 200'000, 5>)
-    ->Apply(in_rounds);
+    ->Apply(in_rounds)
+    ->Iterations(3);
 BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
 
 } // namespace named_bench

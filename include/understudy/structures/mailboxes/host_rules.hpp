@@ -20,6 +20,10 @@
 
 namespace understudy::structures::detail {
 
+/// Maximum number of first messages that one query for work looks at, including those of other
+/// hosts.
+inline constexpr std::size_t work_scan_max = 32 * mail::batch_max;
+
 /// Without `sees_contests`, the host gets a contested slot only at the end of the old lease.
 [[nodiscard]] inline mail::take_timed::reply find_work(const mail_store& in, const mail::take& q,
                                                        bool sees_contests, log_time now) {
@@ -36,10 +40,12 @@ namespace understudy::structures::detail {
   }
   if (!host)
     return found;
-  mail::batch_space space;
+  std::uint64_t size = 0;
   const auto& all = in.messages.first();
   auto next = all.upper_bound(found.seen.turn);
-  for (; next != all.end() && !space.is_full() && found.first.size() < q.count; ++next) {
+  for (auto left = work_scan_max; left > 0 && next != all.end() && size <= mail::batch_bytes_max
+                                  && found.first.size() < q.count;
+       ++next, --left) {
     const auto& [turn, one] = *next;
     const auto& name = one.what.to;
     const auto& slot = in.slots.of(name);
@@ -48,9 +54,9 @@ namespace understudy::structures::detail {
     const bool waits = contest && (!sees_contests || (is_suspect && contest->defers_trials));
     const bool is_due = slot.owner == host && !one.pauses() && !waits;
     found.seen.turn = turn;
-    space.add(is_due ? one.what.size() : 0);
     if (!is_due)
       continue;
+    size += one.what.size();
     mail::work what{{name, slot.token, turn},
                     one.id,
                     one.what.body.data,

@@ -57,6 +57,9 @@ private:
   static constexpr interval stall_min = std::chrono::seconds{3};
   /// Time after which the host tries `take_timed` again, if a node has not known that query.
   static constexpr interval probe_pause = std::chrono::seconds{1};
+  /// Size of the first reader's pages. A burst of timers adds up to 100,000 messages a second, and
+  /// a caller waits until the reader has passed them.
+  static constexpr std::size_t newest_page = 8 * mail::batch_max;
   /// Maximum number of missing kinds that the host logs.
   static constexpr std::size_t lacked_max = 100;
 
@@ -74,8 +77,8 @@ private:
 
   /// Calls `send(query, taker)` with the query that the node knows.
   template <class Send, class Then>
-  void read(mail::take::position from, instant now, Send send, Then then) {
-    const mail::take query{in_.token, from};
+  void read(mail::take::position from, std::size_t count, instant now, Send send, Then then) {
+    const mail::take query{in_.token, from, count};
     if (now < probe_at_)
       return send(query, [then](expected<mail::take::reply> got, instant time) {
         return then(std::move(got).map(as_timed), time);
@@ -93,7 +96,7 @@ private:
     const auto send = [this](const auto& query, auto then) {
       newest_.await(query, in_.terms.lease / 2, std::move(then));
     };
-    read(seen_, now, send, [this](expected<work_reply> got, instant time) {
+    read(seen_, newest_page, now, send, [this](expected<work_reply> got, instant time) {
       if (got || got.error().code == errc::overloaded)
         replied_at_ = time;
       else if (!contender::is_final(got.error().code))
@@ -167,7 +170,7 @@ private:
     const auto send = [this](const auto& query, auto then) {
       skipped_.ask(query, in_.known, in_.terms.lease, std::move(then));
     };
-    read({seen_.placement, lane.skipped->after}, now, send,
+    read({seen_.placement, lane.skipped->after}, mail::batch_max, now, send,
          [this, &lane, placement = seen_.placement,
           through = lane.skipped->through](expected<work_reply> got, instant time) {
            if (got && got->slots.empty() && placement == seen_.placement)
