@@ -69,6 +69,8 @@ struct mail_lane {
   std::array<name_list, lane_phase_count> queues = {};
   std::array<bool, lane_phase_count> takes_turns = {};
   std::optional<gap> skipped = {};
+  bool has_callers = false;
+  std::size_t running = 0;
   std::size_t served = 0;   ///< names that count towards `active_max`
   std::size_t prepared = 0; ///< served names whose handlers have yet to begin
 

@@ -132,6 +132,7 @@ public:
     if (is_new) {
       found->second = &lanes_.emplace_back();
       found->second->policy = &kind;
+      found->second->has_callers = of.has_caller;
     }
     return *found->second;
   }
@@ -197,6 +198,8 @@ private:
     if (!one.current || in == idle || in == waiting || in == suspect || in == backing_off)
       return;
     one.current->lane->served += step;
+    if (in == running)
+      one.current->lane->running += step;
     if (in == claiming || in == loading || in == ready || in == blocked)
       one.current->lane->prepared += step;
   }

@@ -51,11 +51,16 @@ private:
   /// Maximum number of handlers for each thread in a round, in case a quick type becomes slow.
   static constexpr int handlers_max = 64;
 
+  /// Maximum number of names of a lane without callers that are before or after their handlers. A
+  /// caller's message shares the calls to the cluster with them, and waits for all that precede it.
+  static constexpr std::size_t in_transit_max = 128;
+
   bool admit(name_place one, instant now) {
     const auto& lane = *one->current->lane;
     const auto busy = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off});
     const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
-    if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window())
+    if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window()
+        || (!lane.has_callers && lane.served - lane.running >= in_transit_max))
       return false;
     if (one->current->is_allowed)
       life_.prepare(one, now);
