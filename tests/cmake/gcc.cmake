@@ -30,7 +30,7 @@ if(NOT TARGET node)
   return()
 endif()
 
-# The remaining programs use no archive. One file has the whole engine, as the README shows. It also
+# The remaining programs use no archive. One file has the whole engine, as the manual shows. It also
 # includes every header, so that the compiler's warnings cover them.
 add_library(one_file OBJECT install/engine.cpp)
 target_link_libraries(one_file PUBLIC understudy_dev understudy::service CLI11::CLI11)
