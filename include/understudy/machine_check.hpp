@@ -9,6 +9,7 @@
 
 #include <understudy/machine.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/versioned.hpp>
 
 #include <concepts>
 #include <cstddef>
@@ -129,6 +130,30 @@ template <lists_messages Kind> constexpr void explain_kind() {
                                "`since` may exceed the kind's `machine_version`");
   else
     explain_messages(messages{});
+}
+
+/// Fails to compile, with the reason, unless the kind `K` can answer its queries.
+template <class K, class... Qs>
+constexpr bool explain_kind_queries([[maybe_unused]] queries<Qs...> all) {
+  constexpr bool reads_time = (answers_with_time<K, Qs> || ...);
+  static_assert(!reads_time, "a query of a kind depends only on the state: remove its read_at");
+  static_assert(((list_traits<typename K::messages>::template count<Qs> == 0) && ...),
+                "a type is both a message and a query of the kind");
+  return !reads_time && explain_queries<K>(all);
+}
+
+/// The `state_answerer` of the kind `K`. Exceptions of the query propagate.
+template <class K>
+[[nodiscard]] expected<bytes> answer_from_state([[maybe_unused]] const bytes* stored,
+                                                [[maybe_unused]] const bytes& asked) {
+  if constexpr (explain_kind_queries<K>(typename queries_of<K>::type{})) {
+    const expected<K> state = stored ? wire::decode_layered<K>(stored->view(), "state") : K{};
+    if (!state)
+      return tl::unexpected{state.error()};
+    return answer_in_list(*state, asked, {}, version_of<K>);
+  } else {
+    return {};
+  }
 }
 
 } // namespace detail

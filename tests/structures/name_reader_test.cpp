@@ -75,7 +75,7 @@ struct desk : structure_support::updated_office, mail::call_driver {
     how.body = structures::detail::encode_kind_query<note>(note::length{});
     const auto answer = [](const bytes* state, const bytes& asked) {
       ++evaluations;
-      return structures::detail::answer_from_state<note>(state, asked);
+      return understudy::detail::answer_from_state<note>(state, asked);
     };
     const auto tag = known ? std::optional{digest_of(wire::encode(*known).view())} : std::nullopt;
     return reader.add({"note/" + name, how, answer, 10s, tag, 1min}, time,

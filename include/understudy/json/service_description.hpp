@@ -12,7 +12,7 @@
 
 #include <understudy/core/letter_port.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/machine_check.hpp>
 #include <understudy/wire/describe.hpp>
 #include <understudy/wire/members.hpp>
 
@@ -131,7 +131,7 @@ template <class Kind> consteval kind_row kind_row_of() {
                request_rows<typename Kind::messages>, check_message<Kind>};
   if constexpr (queries_traits<Kind>::size > 0) {
     row.queries = request_rows<typename Kind::queries>;
-    row.answer = structures::detail::answer_from_state<Kind>;
+    row.answer = answer_from_state<Kind>;
   }
   return row;
 }

@@ -102,7 +102,7 @@ try_query(std::string_view name, const Q& what, const read_options& how = {},
     name_query made{.to = mail::address_of<K>(name),
                     .asked
                     = {encode_kind_query<K>(what), how.consistency, how.at_least, how.age_max},
-                    .answer = answer_from_state<K>,
+                    .answer = understudy::detail::answer_from_state<K>,
                     .wait = wait};
     if (known)
       made.known = digest_of(wire::encode_layered(*known, {version_of<K>, version_of<K>}).view());

@@ -92,33 +92,9 @@ template <actor_kind K>
 
 namespace detail {
 
-/// Fails to compile, with the reason, unless `K` can answer its queries.
-template <class K, class... Qs>
-constexpr bool explain_kind_queries([[maybe_unused]] queries<Qs...> all) {
-  constexpr bool reads_time = (answers_with_time<K, Qs> || ...);
-  static_assert(!reads_time, "a query of a kind depends only on the state: remove its read_at");
-  static_assert(!(message_of<Qs, K> || ...), "a type is both a message and a query of the kind");
-  return !reads_time && understudy::detail::explain_queries<K>(all);
-}
-
 template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(const Q& what) {
   constexpr auto tag = understudy::detail::queries_traits<K>::template position<Q>;
   return wire::encode_request(tag, what, version_of<K>);
-}
-
-/// The `state_answerer` of `K`. Exceptions of the query propagate.
-template <actor_kind K>
-[[nodiscard]] expected<bytes> answer_from_state([[maybe_unused]] const bytes* stored,
-                                                [[maybe_unused]] const bytes& asked) {
-  if constexpr (explain_kind_queries<K>(typename understudy::detail::queries_of<K>::type{})) {
-    const auto state
-        = mail::decode_state<K>(stored ? std::optional{mail::payload{*stored}} : std::nullopt);
-    if (!state)
-      return tl::unexpected{state.error()};
-    return understudy::detail::answer_in_list(*state, asked, {}, version_of<K>);
-  } else {
-    return {};
-  }
 }
 
 } // namespace detail
