@@ -48,8 +48,8 @@ public:
   /// Records the node that answered at the seed `where`.
   void answered(const endpoint& where, member_id who) { answered_[where] = {who}; }
 
-  /// Probes a seed whose node is of no use, once per `pause` while the calls continue. The seed may
-  /// be a load balancer, which leads the next connection to another node.
+  /// Dials `seed` again, at most once per `pause`. The first call only starts the pause.
+  /// A seed may be a load balancer, so the next connection can reach another node.
   void doubt(const endpoint& seed, interval pause, instant now) {
     const auto found = answered_.find(seed);
     if (found == answered_.end())
