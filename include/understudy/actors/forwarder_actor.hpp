@@ -10,6 +10,7 @@
 /// machine.
 
 #include <understudy/actors/member_handles.hpp>
+#include <understudy/actors/shell/answer_async.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/actors/shell/reservation_queue.hpp>
@@ -301,7 +302,7 @@ private:
     if (!answer->result)
       detail::mark_if_passing(answer->result.error());
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
-      this->shared().replies.answer(this->system(), std::move(slot), std::move(answer->result));
+      this->shared().replies->post(answering(std::move(slot), std::move(answer->result)));
     else if (slot.has_future())
       add_future(std::move(slot), std::move(answer->result));
     else
@@ -323,7 +324,6 @@ private:
     this->shared().calls.close();
     reservations_.abandon_all();
     waiting_.abandon_all();
-    this->shared().replies.end();
     callers_.clear(); // each slot reports that the node has stopped
   }
 

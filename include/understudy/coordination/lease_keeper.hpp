@@ -8,8 +8,8 @@
 /// a detached actor, so that the actor system waits for its end.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/side_thread.hpp>
 #include <understudy/coordination/lease_clock.hpp>
-#include <understudy/coordination/side_thread.hpp>
 #include <understudy/core/time.hpp>
 
 #include <algorithm>
@@ -25,6 +25,8 @@
 #include <utility>
 
 namespace understudy::structures::detail {
+
+using understudy::detail::side_thread;
 
 /// Returns the `T` that exists for `key` in this process, or else the result of `make()`.
 template <class T, class Key>

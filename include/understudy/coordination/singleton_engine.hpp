@@ -5,9 +5,9 @@
 /// Runs the `singleton_runner` of one node in the keeper's thread.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/side_thread.hpp>
 #include <understudy/coordination/lease_clock.hpp>
 #include <understudy/coordination/lease_handler_engine.hpp>
-#include <understudy/coordination/side_thread.hpp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
@@ -25,6 +25,8 @@
 #include <utility>
 
 namespace understudy::structures::detail {
+
+using understudy::detail::side_thread;
 
 /// Its public functions are thread-safe. It keeps itself alive from `start` until it has ended.
 class singleton_manager final : public std::enable_shared_from_this<singleton_manager>,

@@ -5,6 +5,7 @@
 /// Reads text files as people, programs and Windows save them.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/hex.hpp>
 
 #include <algorithm>
 #include <array>
@@ -39,6 +40,13 @@ namespace understudy {
 }
 
 namespace detail {
+
+/// Returns true for well-formed UTF-8 (RFC 3629).
+[[nodiscard]] inline bool is_utf8(std::string_view text) {
+  while (const auto length = utf8_length(text))
+    text.remove_prefix(length);
+  return text.empty();
+}
 
 /// Adds a character in UTF-8. A half of a surrogate pair becomes bytes that are not valid UTF-8.
 inline void add_utf8(std::string& to, char32_t character) {
@@ -103,9 +111,7 @@ inline void unify_lines(std::string& text) {
     return "a NUL byte, which text does not contain; if this is a text file, save it as UTF-8";
   if (was_utf16)
     return "damaged UTF-16; save the file again as UTF-8";
-  constexpr std::string_view digits = "0123456789abcdef";
-  const auto value = static_cast<unsigned char>(byte);
-  return std::string{"the byte 0x"} + digits[value >> 4] + digits[value & 0xf]
+  return "the byte 0x" + hex_of(byte)
          + " is not valid UTF-8; save the file as UTF-8, or convert it with iconv";
 }
 

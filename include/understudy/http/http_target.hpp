@@ -5,11 +5,11 @@
 /// Decodes and encodes the target of a request: its path and its query (RFC 3986).
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/hex.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,26 +34,25 @@ struct http_target {
 [[nodiscard]] inline std::optional<std::string> unescaped(std::string_view text, char plus) {
   std::string plain;
   for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
-    auto byte = static_cast<unsigned char>(text[0] == '+' ? plus : text[0]);
-    if (text[0] == '%'
-        && (text.size() < 3
-            || std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr != text.data() + 3))
+    if (text[0] != '%')
+      plain += text[0] == '+' ? plus : text[0];
+    else if (const auto byte = understudy::detail::byte_from_hex(text.substr(1)))
+      plain += *byte;
+    else
       return std::nullopt;
-    plain += static_cast<char>(byte);
   }
   return plain;
 }
 
 /// Replaces each byte with `%XX`, except for letters, digits and `-._~/`.
 [[nodiscard]] inline std::string escaped(std::string_view plain) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string text;
   for (const char c : plain) {
     const auto byte = static_cast<unsigned char>(c);
     if (std::isalnum(byte) != 0 || std::string_view{"-._~/"}.find(c) != std::string_view::npos)
       text += c;
     else
-      text += {'%', digits[byte / 16], digits[byte % 16]};
+      text += '%' + understudy::detail::hex_of(c, understudy::detail::upper_hex);
   }
   return text;
 }

@@ -4,39 +4,20 @@
 /// \file
 /// Puts any bytes into JSON, which has only UTF-8. Other bytes are in a field `NAME_base64`.
 
+#include <understudy/core/text_file.hpp>
+
 #include <nlohmann/json.hpp>
 
 #include <openssl/evp.h>
 
 #include <algorithm>
-#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace understudy::web {
 
-/// Returns true for well-formed UTF-8 (RFC 3629).
-[[nodiscard]] inline bool is_utf8(std::string_view text) {
-  for (std::size_t at = 0; at < text.size();) {
-    const unsigned first = static_cast<unsigned char>(text[at++]);
-    if (first < 0x80)
-      continue;
-    if (first < 0xc2 || first > 0xf4)
-      return false;
-    // The range of the second byte excludes overlong forms, surrogates and values beyond Unicode.
-    unsigned least = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
-    unsigned most = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-    for (int left = first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3; left > 0; --left) {
-      const unsigned next = at < text.size() ? static_cast<unsigned char>(text[at++]) : 0U;
-      if (next < least || next > most)
-        return false;
-      least = 0x80;
-      most = 0xbf;
-    }
-  }
-  return true;
-}
+using understudy::detail::is_utf8;
 
 [[nodiscard]] inline std::string to_base64(std::string_view data) {
   std::string text((data.size() + 2) / 3 * 4, '\0');

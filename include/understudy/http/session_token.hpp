@@ -10,6 +10,7 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/core/digest.hpp>
+#include <understudy/core/hex.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/http/http_parameters.hpp>
 
@@ -32,11 +33,10 @@ namespace understudy::web::http_sessions {
     both[i] = static_cast<std::byte>(cluster.value >> (8 * i) & 0xff);
     both[8 + i] = static_cast<std::byte>(session.value >> (8 * i) & 0xff);
   }
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text = std::to_string(session.value) + '-';
   const auto digest = digest_of(both);
-  for (int shift = 60; shift >= 0; shift -= 4)
-    text += digits[digest >> shift & 0xf];
+  for (int shift = 56; shift >= 0; shift -= 8)
+    text += understudy::detail::hex_of(static_cast<char>(digest >> shift));
   return text;
 }
 

@@ -6,6 +6,7 @@
 /// time in nanoseconds.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/hex.hpp>
 #include <understudy/http/json_bytes.hpp>
 
 #include <nlohmann/json.hpp>
@@ -25,7 +26,6 @@ inline constexpr std::size_t json_depth_max = 128;
 
 /// Appends UTF-8 as a JSON string. It escapes all control characters, so it is safe in a terminal.
 inline void add_json_string(std::string& to, std::string_view text) {
-  constexpr std::string_view digits = "0123456789abcdef";
   to += '"';
   for (; !text.empty(); text.remove_prefix(1)) {
     const bool is_high_control = text >= "\u0080" && text < "\u00a0" && text.size() > 1;
@@ -34,7 +34,7 @@ inline void add_json_string(std::string& to, std::string_view text) {
     if (byte == '"' || byte == '\\' || byte == '\n')
       to += {'\\', byte == '\n' ? 'n' : text[0]};
     else if (byte < ' ' || byte == 0x7f || is_high_control)
-      to += {'\\', 'u', '0', '0', digits[byte / 16], digits[byte % 16]};
+      to += "\\u00" + understudy::detail::hex_of(text[0]);
     else
       to += text[0];
   }

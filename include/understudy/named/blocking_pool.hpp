@@ -6,7 +6,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/coordination/side_thread.hpp>
+#include <understudy/api/side_thread.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -20,6 +20,8 @@
 #include <utility>
 
 namespace understudy::structures::detail {
+
+using understudy::detail::side_thread;
 
 /// Thread-safe. Its threads are detached actors, so that the actor system waits for their end.
 class blocking_pool : public std::enable_shared_from_this<blocking_pool> {

@@ -164,6 +164,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
   const workplaces threads{options.placement, start->network.loop};
   shared->detaches = threads.detaches();
+  shared->replies = std::make_unique<detail::side_thread>(system);
   shared->views = lives->views();
   shared->service = kind.service;
   status_notes first; // g++ 12 warns wrongly about an initializer here
@@ -310,6 +311,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   auto shared = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
   const workplaces threads{detail::placement_beside(system, nodes), opened->loop};
   shared->detaches = threads.detaches();
+  shared->replies = std::make_unique<detail::side_thread>(system);
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)

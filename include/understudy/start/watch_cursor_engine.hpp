@@ -74,7 +74,7 @@ UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader)
                    if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
                      detail::report_reentry(system_, detached, {false, std::move(then)});
                    else if (code != errc::stopped && detached)
-                     at->replies.answer(system_, {false, std::move(then)}, std::move(result));
+                     at->replies->post(answering({false, std::move(then)}, std::move(result)));
                    else if (code != errc::stopped)
                      answer_async(system_, {false, std::move(then)}, std::move(result));
                    else // the actor system may be shutting down

@@ -21,13 +21,13 @@
 #include <understudy/machine.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
+#include <understudy/testing/releases/for_each_request.hpp>
 #include <understudy/testing/releases/forgotten_fields.hpp>
 #include <understudy/testing/releases/kind_lines.hpp>
 #include <understudy/testing/releases/layout.hpp>
 #include <understudy/testing/releases/release_file.hpp>
 #include <understudy/typed_machine.hpp>
 
-#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -85,33 +85,21 @@ template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
     return {"query " + name, encode_query<M>(what)};
 }
 
-/// Adds a line for each command or query that exists in `version`.
-template <class M, template <class...> class List, class... Rs>
-void add_layouts(List<Rs...>, const std::string& kind, const std::string& suffix,
-                 std::uint32_t version, wire::field_versions versions, release_lines& to) {
-  const layout_archive layout{versions};
-  std::size_t place = 0;
-  [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
-    ++place;
-    const bool is_unused = understudy::detail::hides_structure_version<M>
-                           && understudy::detail::added_to_structure<R>;
-    if (!is_unused && since_of<R> <= version)
-      to.push_back({kind + " " + std::to_string(place) + suffix,
-                    short_name(typeid(R)) + " " + layout.describe(request) + " -> "
-                        + layout.describe(typename R::reply{})});
-  };
-  (add(Rs{}), ...);
-}
-
-/// Adds the lines of a state machine itself, without those of its members.
+/// Adds the lines of a state machine itself, without those of its members. Each command or query
+/// that exists in `version` has a line.
 template <class M>
 void add_own_layouts([[maybe_unused]] const M& machine, const std::string& suffix,
                      std::uint32_t version, wire::field_versions versions, release_lines& to) {
+  const layout_archive layout{versions};
   if constexpr (!combined_machine<M>)
-    to.push_back({"state" + suffix, layout_archive{versions}.describe(machine)});
-  add_layouts<M>(typename M::commands{}, "command", suffix, version, versions, to);
-  add_layouts<M>(typename understudy::detail::queries_of<M>::type{}, "query", suffix, version,
-                 versions, to);
+    to.push_back({"state" + suffix, layout.describe(machine)});
+  for_each_request<M>([&]<class R>(const R& request, const request_place& at) {
+    const bool is_unused = understudy::detail::hides_structure_version<M>
+                           && understudy::detail::added_to_structure<R>;
+    if (!is_unused && since_of<R> <= version)
+      to.push_back({at.text() + suffix, short_name(typeid(R)) + " " + layout.describe(request)
+                                            + " -> " + layout.describe(typename R::reply{})});
+  });
 }
 
 template <class M>

@@ -94,12 +94,6 @@ inline void add_key_commands(CLI::App& app, key_options& o, std::uint32_t& count
   watch->add_option("--count", count, "end after this many changes; 0 is no limit")->type_name("N");
 }
 
-[[nodiscard]] inline bool is_utf8(std::string_view text) {
-  while (!text.empty() && understudy::utf8_length(text) > 0)
-    text.remove_prefix(understudy::utf8_length(text));
-  return text.empty();
-}
-
 inline void unescape(std::string& text, std::vector<std::string>& found) {
   if (auto data = unescaped(text))
     text = std::move(*data);
@@ -118,7 +112,7 @@ inline void read_key_arguments(std::string_view command, key_options& o,
   // An unset variable in a script must not delete all keys.
   if (o.key.empty() && command != "list" && command != "watch" && command != "queues")
     found.emplace_back("KEY must not be empty");
-  if (o.is_prefix && !is_utf8(o.key))
+  if (o.is_prefix && !understudy::detail::is_utf8(o.key))
     found.emplace_back("--prefix needs a KEY in UTF-8");
 }
 

@@ -4,6 +4,7 @@
 /// \file
 /// Converts keys and values, which are any bytes, to and from lines of text and JSON.
 
+#include <understudy/core/hex.hpp>
 #include <understudy/core/text_file.hpp>
 
 #include <nlohmann/json.hpp>
@@ -12,7 +13,6 @@
 #include <openssl/evp.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -23,7 +23,6 @@ namespace nodectl {
 /// Returns `data` with `\xNN` for each byte of a backslash, a control character or invalid UTF-8.
 /// The result fits into one column of one line, and `printf %b` restores the bytes.
 [[nodiscard]] inline std::string escaped(std::string_view data) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   while (!data.empty()) {
     const auto letter = data.substr(0, std::max<std::size_t>(understudy::utf8_length(data), 1));
@@ -32,10 +31,8 @@ namespace nodectl {
       text += letter;
       continue;
     }
-    for (const char c : letter) {
-      const auto byte = static_cast<unsigned char>(c);
-      text += {'\\', 'x', digits[byte / 16], digits[byte % 16]};
-    }
+    for (const char byte : letter)
+      text += "\\x" + understudy::detail::hex_of(byte);
   }
   return text;
 }
@@ -44,12 +41,14 @@ namespace nodectl {
 [[nodiscard]] inline std::optional<std::string> unescaped(std::string_view text) {
   std::string data;
   for (; !text.empty(); text.remove_prefix(text[0] == '\\' ? 4 : 1)) {
-    auto byte = static_cast<unsigned char>(text[0]);
-    if (text[0] == '\\'
-        && (text.size() < 4 || text[1] != 'x'
-            || std::from_chars(text.data() + 2, text.data() + 4, byte, 16).ptr != text.data() + 4))
+    std::optional<char> byte;
+    if (text[0] != '\\')
+      byte = text[0];
+    else if (text.starts_with("\\x"))
+      byte = understudy::detail::byte_from_hex(text.substr(2));
+    if (!byte)
       return std::nullopt;
-    data += static_cast<char>(byte);
+    data += *byte;
   }
   return data;
 }

@@ -9,11 +9,18 @@
 
 namespace understudy {
 
+/// Returns a function that passes `result` to `slot`, and that can be copied.
+[[nodiscard]] inline auto answering(call_slot&& slot, expected<reply>&& result) {
+  using call = std::pair<call_slot, expected<reply>>;
+  return [what = std::make_shared<call>(std::move(slot), std::move(result))] {
+    what->first.answer(std::move(what->second));
+  };
+}
+
 /// Passes `result` to `slot` in one of CAF's threads.
 inline void answer_async(caf::actor_system& system, call_slot&& slot, expected<reply>&& result) {
-  using task = std::pair<call_slot, expected<reply>>;
-  system.spawn([what = std::make_shared<task>(std::move(slot), std::move(result))](
-                   caf::event_based_actor*) { what->first.answer(std::move(what->second)); });
+  system.spawn(
+      [task = answering(std::move(slot), std::move(result))](caf::event_based_actor*) { task(); });
 }
 
 } // namespace understudy

@@ -4,7 +4,7 @@
 #include <understudy/actors/shell/call_intake.hpp>
 #include <understudy/actors/shell/directory.hpp>
 #include <understudy/actors/shell/exit_latch.hpp>
-#include <understudy/actors/shell/reply_thread.hpp>
+#include <understudy/api/side_thread.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/replica/view_shelf.hpp>
@@ -38,9 +38,11 @@ struct node_context {
   const std::weak_ptr<incarnations> lives;   ///< empty for a client
   std::shared_ptr<detail::view_shelf> views; ///< null for a client; set before the actors start
   bool detaches = false; ///< the node avoids CAF's threads; set before the actors start
+  /// Completes calls outside of the event loop, and outside of CAF's threads, which may all wait.
+  /// Set before the actors start.
+  std::unique_ptr<const detail::side_thread> replies;
   std::string service;
   call_intake calls;
-  detail::reply_thread replies;         ///< ends with the request forwarder
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles
   std::atomic<bool> frozen{false};      ///< injected fault: the components ignore all input

@@ -8,6 +8,7 @@
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine_code.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/testing/releases/for_each_request.hpp>
 #include <understudy/wire/describe.hpp>
 
 #include <set>
@@ -22,15 +23,13 @@ public:
   template <class T> void search([[maybe_unused]] const T& whole) {
     if constexpr (!state_machine<T>) {
       search_value(whole);
-      search_requests(typename T::messages{});
-      search_requests(typename understudy::detail::queries_of<T>::type{});
+      search_requests<T>();
     } else if constexpr (!understudy::detail::is_compiled<T>) { // that has only our own types
       if constexpr (combined_machine<T>)
         search_members(whole, typename T::combined_tags{});
       else if constexpr (!understudy::detail::is_structure<T>) // its requests have all its types
         search_value(whole);
-      search_requests(typename T::commands{});
-      search_requests(typename understudy::detail::queries_of<T>::type{});
+      search_requests<T>();
     }
   }
 
@@ -48,13 +47,12 @@ private:
     (search(machine.template member<Tags>()), ...);
   }
 
-  template <template <class...> class List, class... Rs> void search_requests(List<Rs...>) {
-    ((search_value(Rs{}), search_reply<structures::mail::reply_of<Rs>>()), ...);
-  }
-
-  template <class Reply> void search_reply() {
-    if constexpr (!std::is_void_v<Reply>)
-      search_value(Reply{});
+  template <class T> void search_requests() {
+    for_each_request<T>([this]<class R>(const R& request, const request_place&) {
+      this->search_value(request);
+      if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
+        this->search_value(typename R::reply{});
+    });
   }
 
   template <class T> void search_value(const T& value) {

@@ -9,6 +9,7 @@
 
 #include <understudy/core/service_name.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/testing/releases/for_each_request.hpp>
 #include <understudy/testing/releases/hex.hpp>
 #include <understudy/testing/releases/layout.hpp>
 #include <understudy/testing/releases/release_file.hpp>
@@ -56,33 +57,21 @@ struct kinds_build {
   return std::string{kinds_prefix} + group + ": " + key_part(what) + " of " + key_part(kind);
 }
 
-/// Adds a line for each message or query of `K` that exists in `version`.
-template <class K, template <class...> class List, class... Rs>
-void add_request_layouts(List<Rs...>, const std::string& sort, std::uint32_t version,
-                         release_lines& to) {
+/// Adds a line for the state of `K`, and for each message or query that exists in `version`.
+template <class K> void add_kind_layouts(std::uint32_t version, release_lines& to) {
+  if (version < since_of<K>)
+    return;
   const layout_archive layout{{version, version_of<K>}};
-  std::size_t place = 0;
-  [[maybe_unused]] const auto add = [&]<class R>(const R& request) {
-    ++place;
+  const auto group = std::to_string(version);
+  to.push_back({kind_key(group, "state", K::kind_name), layout.describe(K{})});
+  for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
     if (version < since_of<R>)
       return;
     auto text = wire::detail::plain_name(typeid(R)) + " " + layout.describe(request);
     if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
       text += " -> " + layout.describe(typename R::reply{});
-    to.push_back(
-        {kind_key(std::to_string(version), sort + " " + std::to_string(place), K::kind_name),
-         text});
-  };
-  (add(Rs{}), ...);
-}
-
-template <class K> void add_kind_layouts(std::uint32_t version, release_lines& to) {
-  if (version < since_of<K>)
-    return;
-  to.push_back({kind_key(std::to_string(version), "state", K::kind_name),
-                layout_archive{{version, version_of<K>}}.describe(K{})});
-  add_request_layouts<K>(typename K::messages{}, "message", version, to);
-  add_request_layouts<K>(typename understudy::detail::queries_of<K>::type{}, "query", version, to);
+    to.push_back({kind_key(group, at.text(), K::kind_name), text});
+  });
 }
 
 /// Adds the stored number of each value of an enum, and of each named alternative of a variant.
@@ -109,29 +98,19 @@ inline void add_choices(const wire::detail::description& type, const std::string
   }
 }
 
-/// `request` and `reply` begin the paths of the variants.
-template <class K, template <class...> class List, class... Rs>
-void add_request_choices(List<Rs...>, const std::string& request, const std::string& reply,
-                         release_lines& to) {
-  using wire::detail::description_of;
-  std::size_t place = 0;
-  [[maybe_unused]] const auto add = [&]<class R>(const R& one) {
-    const auto number = " " + std::to_string(++place);
-    add_choices(*description_of(one), request + number, K::kind_name, to);
-    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
-      add_choices(*description_of(typename R::reply{}), reply + number, K::kind_name, to);
-  };
-  (add(Rs{}), ...);
-}
-
 /// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
 template <class K> void add_kind_constants(release_lines& to) {
+  using wire::detail::description_of;
   to.push_back({kind_key("sample", "initial state", K::kind_name),
                 to_hex(structures::mail::encode_state(K{}).data)});
-  add_choices(*wire::detail::description_of(K{}), "state", K::kind_name, to);
-  add_request_choices<K>(typename K::messages{}, "message", "reply", to);
-  add_request_choices<K>(typename understudy::detail::queries_of<K>::type{}, "query", "query reply",
-                         to);
+  add_choices(*description_of(K{}), "state", K::kind_name, to);
+  for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
+    add_choices(*description_of(request), at.text(), K::kind_name, to);
+    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>) {
+      const request_place reply{at.list == "query" ? "query reply" : "reply", at.number};
+      add_choices(*description_of(typename R::reply{}), reply.text(), K::kind_name, to);
+    }
+  });
 }
 
 /// A state, a message or a query of one of `Kinds`.

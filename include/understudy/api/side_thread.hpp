@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs functions of the application for the keeper of leases, which must never wait for them.
+/// Runs functions of the application for a component that must never wait for them.
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/observe/events.hpp>
@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace understudy::structures::detail {
+namespace understudy::detail {
 
 /// Runs tasks in their order. It has a thread only while it has tasks, and briefly afterwards.
 class side_thread {
@@ -64,9 +64,9 @@ private:
     try {
       task();
     } catch (const std::exception& e) {
-      log_to_stderr(std::string{"understudy: a callback for a lock or a job threw: "} + e.what());
+      log_to_stderr(std::string{"understudy: a callback threw: "} + e.what());
     } catch (...) {
-      log_to_stderr("understudy: a callback for a lock or a job threw");
+      log_to_stderr("understudy: a callback threw");
     }
   }
 
@@ -74,4 +74,4 @@ private:
   std::shared_ptr<state> shared_ = std::make_shared<state>();
 };
 
-} // namespace understudy::structures::detail
+} // namespace understudy::detail
