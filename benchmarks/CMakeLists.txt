@@ -50,11 +50,20 @@ endif()
 if(TARGET node)
   foreach(name IN LISTS benchmarks_of_processes)
     add_dependencies(${name} node)
-    target_compile_definitions(${name} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+    target_compile_definitions(${name} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\""
+      "UNDERSTUDY_UNPACKED_ETCD=\"${PROJECT_SOURCE_DIR}/build/unpacked/etcd-server/usr/bin/etcd\"")
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
     target_link_libraries(${name} PRIVATE understudy::httplib nlohmann_json::nlohmann_json)
   endforeach()
   add_dependencies(large_data_bench nodectl)
   target_compile_definitions(large_data_bench PRIVATE
     "UNDERSTUDY_NODECTL_PROGRAM=\"$<TARGET_FILE:nodectl>\"")
+endif()
+
+# The service that the script over_http/compare loads.
+if(TARGET understudy::compiled_service)
+  add_executable(counter_service EXCLUDE_FROM_ALL over_http/counter_service.cpp)
+  understudy_program(counter_service understudy_public_code)
+  target_link_libraries(counter_service PRIVATE understudy::compiled_service)
+  add_dependencies(all_benchmarks counter_service)
 endif()

@@ -31,10 +31,10 @@ class etcd_processes final : public served_store {
 public:
   /// Returns the path of etcd. Throws if it is not installed.
   [[nodiscard]] static std::string program() {
-    for (const std::filesystem::path at : {"/usr/bin/etcd", "/usr/local/bin/etcd"})
+    for (const auto* at : {"/usr/bin/etcd", "/usr/local/bin/etcd", UNDERSTUDY_UNPACKED_ETCD})
       if (std::filesystem::exists(at))
-        return at.string();
-    throw std::runtime_error{"etcd is not installed; Debian has it as etcd-server"};
+        return at;
+    throw std::runtime_error{"etcd is not installed; run tools/setup --benchmarks"};
   }
 
   etcd_processes(const std::string& program, std::size_t count,

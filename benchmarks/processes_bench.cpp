@@ -13,6 +13,10 @@
 //              etcd has the default timers of the nodes. `stall_ms` is the host's share: the worst
 //              delay of a 1 ms timer, as the median of the trials.
 //
+//   large_failover
+//              The same with `megabytes` in values of 100 kB, at three voters without directories.
+//              `memory_mb` is the resident memory of the killed leader.
+//
 //   writes     `callers` threads write over HTTP, spread over the nodes, each with one open write.
 //              Rounds of the nodes and of etcd alternate. `per_s`, `p50_us` and `p99_us` describe
 //              the nodes, and `etcd_...` describes etcd. `ratio` is the median ratio of the rates.
@@ -73,6 +77,7 @@
 #include "node_processes.hpp"
 #include "own_client.hpp"
 #include "paced_writers.hpp"
+#include "process_memory.hpp"
 #include "redis_processes.hpp"
 #include "replacement.hpp"
 #include "scratch_directory.hpp"
@@ -173,6 +178,35 @@ BENCHMARK_CAPTURE(failover, silent_fast, kind::silent_fast)->Iterations(trials)-
 BENCHMARK_CAPTURE(failover, etcd_silent, kind::etcd_silent)->Iterations(trials)->UseManualTime();
 BENCHMARK_CAPTURE(failover, etcd_silent_tuned, kind::etcd_silent_tuned)
     ->Iterations(trials)
+    ->UseManualTime();
+
+void large_failover(benchmark::State& state) {
+  guarded(state, [&] {
+    node_processes nodes{UNDERSTUDY_NODE_PROGRAM, node_processes::seats};
+    auto line = connection_to(nodes.doors()[nodes.leader()]);
+    const std::string value(100'000, 'v');
+    for (std::int64_t key = 0; key < state.range(0) * 10; ++key)
+      if (!nodes.put(line, "large" + std::to_string(key), value))
+        throw std::runtime_error{"a write has failed"};
+    std::vector<double> took;
+    std::vector<double> memory;
+    for (auto _ : state) {
+      memory.push_back(resident_bytes(nodes.process_of(nodes.leader())) / 1e6);
+      took.push_back(time_to_next_write(nodes, false).count());
+      state.SetIterationTime(took.back() / 1e3);
+      nodes.restore();
+    }
+    state.counters["ms"] = median(took);
+    state.counters["min_ms"] = std::ranges::min(took);
+    state.counters["max_ms"] = std::ranges::max(took);
+    state.counters["memory_mb"] = median(memory);
+  });
+}
+
+BENCHMARK(large_failover)
+    ->ArgName("megabytes")
+    ->ArgsProduct({{0, 100, 1'000}})
+    ->Iterations(7)
     ->UseManualTime();
 
 // -- writes ---------------------------------------------------------------------------------------
