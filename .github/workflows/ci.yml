@@ -26,5 +26,5 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # tools/tidy compares with an earlier commit
+          fetch-depth: 0 # .ci/run repeats two slow tests only if their files have changed
       - run: .ci/run

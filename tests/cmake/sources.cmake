@@ -14,13 +14,9 @@ add_test(NAME style.scenarios
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/scenarios" "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.tables
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/tables" "${PROJECT_SOURCE_DIR}")
-find_program(UNDERSTUDY_CLANG_FORMAT clang-format-19)
-mark_as_advanced(UNDERSTUDY_CLANG_FORMAT)
-if(UNDERSTUDY_CLANG_FORMAT)
-  add_test(NAME style.format COMMAND "${PROJECT_SOURCE_DIR}/tools/format" --check)
-else()
-  message(STATUS "clang-format-19 is missing: the layout of the code is not tested")
-endif()
+add_test(NAME style.format COMMAND "${PROJECT_SOURCE_DIR}/tools/format" --check)
+set_tests_properties(style.format PROPERTIES SKIP_REGULAR_EXPRESSION "clang-format-19 is missing")
+add_test(NAME style.no_skips COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/style/no_skips")
 
 # This test is skipped without spin.
 add_test(NAME model COMMAND "${PROJECT_SOURCE_DIR}/docs/model/check")

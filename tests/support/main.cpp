@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdio>
+#include <string_view>
 
 #if defined(__has_feature)
 #if __has_feature(address_sanitizer)
@@ -18,13 +19,19 @@ extern "C" const char* __lsan_default_suppressions() {
 namespace {
 
 bool ran_nothing = false;
+bool has_skipped = false;
 
-/// Notices a run without any test case, which doctest counts as a success.
-struct empty_run_check final : doctest::IReporter {
-  explicit empty_run_check(const doctest::ContextOptions&) {}
+/// Notices a run without any test case, and a case that ends with `MESSAGE("skipped: ...")`.
+/// doctest counts both as a success.
+struct skip_check final : doctest::IReporter {
+  explicit skip_check(const doctest::ContextOptions&) {}
 
   void test_run_end(const doctest::TestRunStats& all) override {
     ran_nothing = all.numTestCasesPassingFilters == 0;
+  }
+
+  void log_message(const doctest::MessageData& said) override {
+    has_skipped = has_skipped || std::string_view{said.m_string.c_str()}.starts_with("skipped: ");
   }
 
   void report_query(const doctest::QueryData&) override {}
@@ -36,17 +43,19 @@ struct empty_run_check final : doctest::IReporter {
   void subcase_start(const doctest::SubcaseSignature&) override {}
   void subcase_end() override {}
   void log_assert(const doctest::AssertData&) override {}
-  void log_message(const doctest::MessageData&) override {}
   void test_case_skipped(const doctest::TestCaseData&) override {}
 };
 
-REGISTER_LISTENER("empty_run_check", 0, empty_run_check);
+REGISTER_LISTENER("skip_check", 0, skip_check);
 
 } // namespace
 
 int main(int argc, char** argv) {
   const int result = doctest::Context{argc, argv}.run();
-  if (ran_nothing)
+  if (ran_nothing) {
     std::fputs("no test case ran: the filters or the build left none\n", stderr);
-  return ran_nothing ? 1 : result;
+    return 1;
+  }
+  constexpr int skipped = 77; // for CTest
+  return result == 0 && has_skipped ? skipped : result;
 }
