@@ -18,8 +18,12 @@ option(UNDERSTUDY_INSTALL "Install the headers and the package" ${PROJECT_IS_TOP
 option(UNDERSTUDY_SHARE_CODE "For our own programs: clang compiles common headers once" OFF)
 set(UNDERSTUDY_SANITIZE "" CACHE STRING "For our own programs: address;undefined, or thread")
 
-if(UNDERSTUDY_CAF AND "thread" IN_LIST UNDERSTUDY_SANITIZE)
-  message(FATAL_ERROR "ThreadSanitizer reports correct CAF programs: add -DUNDERSTUDY_CAF=OFF")
+# ThreadSanitizer reports correct programs unless CAF is instrumented too, and no package is.
+if("thread" IN_LIST UNDERSTUDY_SANITIZE AND NOT CAF_ROOT)
+  message(STATUS "The modules with CAF are left out, because CAF_ROOT names no instrumented CAF")
+  set(UNDERSTUDY_CAF OFF)
+  set(UNDERSTUDY_EXAMPLES OFF)
+  set(UNDERSTUDY_SHARE_CODE OFF) # the few remaining tests would not repay it
 endif()
 
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/tools/cmake")

@@ -29,6 +29,9 @@ endfunction()
 # --- Tests ------------------------------------------------------------------------------------
 
 include(cmake/programs.cmake)
+if(UNDERSTUDY_CAF)
+  include(cmake/caf_modules.cmake)
+endif()
 if(UNDERSTUDY_SANITIZE STREQUAL "thread")
   include(cmake/threads.cmake)
   return()

@@ -39,7 +39,7 @@ function(understudy_tests program library)
     cmake_path(GET source PARENT_PATH module)
     string(REGEX REPLACE "^.*/(.*)_test[.]cpp$" "${module}.\\1" test ${source})
     add_test(NAME ${test} COMMAND ${program} "--source-file=*/tests/${source}")
-    set_tests_properties(${test} PROPERTIES LABELS ${module} TIMEOUT 1200)
+    set_tests_properties(${test} PROPERTIES LABELS ${module} TIMEOUT 1200 SKIP_RETURN_CODE 77)
   endforeach()
 endfunction()
 
@@ -56,4 +56,21 @@ endfunction()
 function(understudy_with_node program)
   add_dependencies(${program} node)
   target_compile_definitions(${program} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
+endfunction()
+
+# The target module_tests builds the tests of all modules.
+add_custom_target(module_tests)
+
+# understudy_module(<module> <library> [<source>...]) builds the program test_<module> from the
+# files tests/<module>/*_test.cpp, except for the given sources. `tools/test <module>` runs it.
+function(understudy_module module library)
+  understudy_glob(sources . ${module}/*_test.cpp)
+  list(REMOVE_ITEM sources ${ARGN})
+  if(sources AND TARGET ${library} AND NOT TARGET test_${module})
+    understudy_tests(test_${module} ${library} ${sources})
+    add_dependencies(module_tests test_${module})
+    if(module MATCHES "^(system|${UNDERSTUDY_LEFT_OUT})$")
+      set_target_properties(test_${module} PROPERTIES EXCLUDE_FROM_ALL ON)
+    endif()
+  endif()
 endfunction()

@@ -1,5 +1,10 @@
-# Lists the tests without CAF that start threads. Only these tests can have data races, so only they
-# run under ThreadSanitizer.
+# Lists the tests without CAF that start threads. No other test without CAF can have a data race,
+# so only these run under ThreadSanitizer.
+
+if(NOT UNDERSTUDY_CAF) # otherwise they run with their modules
+  set(of_transport transport/blocking_call_test.cpp)
+  set(of_examples examples/nodectl_test.cpp)
+endif()
 
 understudy_tests(test_threads understudy_compiled_pure
   containers/cow_element_test.cpp
@@ -9,21 +14,20 @@ understudy_tests(test_threads understudy_compiled_pure
   replica/view_shelf_test.cpp
   security/credentials_test.cpp
   storage/snapshot_staging_test.cpp
-  transport/blocking_call_test.cpp)
+  ${of_transport})
 
 understudy_tests(test_http understudy_compiled_pure
   http/http_framing_test.cpp
   http/http_server_test.cpp
   admin/in_workers_test.cpp
   http/io_loop_test.cpp
-  examples/nodectl_test.cpp)
+  ${of_examples})
 understudy_with_examples(test_http)
+add_dependencies(module_tests test_threads test_http)
 
-# The runs of a sweep share no data, and the simulator takes minutes to compile.
-set_target_properties(understudy_compiled_testing PROPERTIES EXCLUDE_FROM_ALL ON)
-
-# These tests link none of these parts of the engine.
-foreach(unit IN ITEMS json locks mailboxes)
-  set_source_files_properties("${PROJECT_BINARY_DIR}/engine/${unit}.cpp"
-    DIRECTORY "${PROJECT_SOURCE_DIR}" PROPERTIES HEADER_FILE_ONLY ON)
-endforeach()
+if(NOT UNDERSTUDY_CAF) # these tests link none of these parts of the engine
+  foreach(unit IN ITEMS json locks mailboxes)
+    set_source_files_properties("${PROJECT_BINARY_DIR}/engine/${unit}.cpp"
+      DIRECTORY "${PROJECT_SOURCE_DIR}" PROPERTIES HEADER_FILE_ONLY ON)
+  endforeach()
+endif()

@@ -1,0 +1,48 @@
+# Tests each module that needs CAF, and the parts of the programs.
+
+foreach(row IN LISTS understudy_rooms)
+  cmake_path(GET row STEM module)
+  if(understudy_${row}_kind MATCHES "caf|service")
+    understudy_module(${module} understudy_compiled)
+  endif()
+endforeach()
+
+understudy_with_examples(test_service)
+target_link_libraries(test_service PRIVATE understudy::compiled_service)
+if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
+  set_tests_properties(api.caf_fallback PROPERTIES DISABLED ON) # only CAF 0.17 needs the fallback
+endif()
+
+# These tests run whole clusters in one thread, in real time. They need a processor of their own.
+# Their cost makes them start first, so that other tests use the second processor meanwhile.
+set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES
+  PROCESSORS 2 COST 100)
+
+# tests/examples/ has the parts of the programs that need no running node, and the code on which the
+# demo's verdict depends. tests/node_program/ has the parts that need running nodes.
+include("${PROJECT_SOURCE_DIR}/tools/programs/node/node_code.cmake")
+foreach(module IN ITEMS examples node_program)
+  understudy_module(${module} node_code)
+  understudy_with_examples(test_${module})
+endforeach()
+
+if(TARGET nodectl)
+  add_executable(json_service service/json_service.cpp)
+  understudy_program(json_service understudy_compiled)
+  target_link_libraries(json_service PRIVATE understudy::compiled_service)
+  set_target_properties(json_service PROPERTIES EXCLUDE_FROM_ALL ON)
+  add_dependencies(test_service json_service nodectl)
+  target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="$<TARGET_FILE:nodectl>")
+  add_test(NAME service.json COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/service/json_service"
+    $<TARGET_FILE:json_service> $<TARGET_FILE:nodectl>)
+  set_tests_properties(service.json PROPERTIES LABELS service TIMEOUT 600 SKIP_RETURN_CODE 77)
+else()
+  target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="")
+  set_tests_properties(service.gate service.rescue PROPERTIES DISABLED ON)
+endif()
+
+# Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
+if(TARGET node)
+  understudy_module(hostile understudy_compiled_pure)
+  understudy_with_node(test_hostile)
+endif()
