@@ -1,5 +1,5 @@
-# Each file here is one program of that name, and shows one idea with public headers only. The build
-# leaves out a program if a required package is missing.
+# Each file of services/, nodes/ and extending/ is one program of that name, and shows one idea with
+# public headers only. The build leaves out a program if a required package is missing.
 
 find_package(CLI11 QUIET)
 find_package(SQLite3 QUIET)
@@ -11,15 +11,22 @@ foreach(name IN ITEMS check_history inspect play simulate)
 endforeach()
 set(cluster_demo_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
 set(node_needs understudy::compiled_http)
-set(bank_needs understudy::compiled_service)
-set(job_service_needs understudy::compiled_service)
 set(nodectl_needs CLI11::CLI11 ${node_needs})
 set(sqlite_store_needs SQLite::SQLite3)
 
 # The programs of tools/ are built here too, so that one directory has all programs.
-understudy_glob(examples "${PROJECT_SOURCE_DIR}" examples/*.cpp tools/programs/*.cpp)
+understudy_glob(examples "${PROJECT_SOURCE_DIR}" examples/services/*.cpp examples/nodes/*.cpp
+  examples/extending/*.cpp examples/demo/*.cpp tools/programs/*.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
+  if(example MATCHES "^examples/") # an example links the archives of the headers that it includes
+    file(READ "${PROJECT_SOURCE_DIR}/${example}" text)
+    foreach(part IN ITEMS service testing)
+      if(text MATCHES "<understudy/${part}[./]")
+        list(APPEND ${name}_needs understudy::compiled_${part})
+      endif()
+    endforeach()
+  endif()
   # The simulator, the checker and the operator's tools must link without CAF.
   if(name MATCHES "^(find_nondeterminism|play|simulate)$")
     set(library understudy_compiled_testing)
@@ -57,6 +64,9 @@ foreach(example IN LISTS examples)
   add_executable(${name} "${PROJECT_SOURCE_DIR}/${example}")
   understudy_program(${name} ${library})
   target_link_libraries(${name} PRIVATE ${${name}_needs})
+  if(UNDERSTUDY_SHARE_CODE AND example MATCHES "^examples/(services|extending)/")
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON) # only the system tests run these
+  endif()
 endforeach()
 
 if(TARGET nodectl)
@@ -76,28 +86,5 @@ if(TARGET understudy::compiled_service AND TARGET understudy::httplib)
   target_link_libraries(orders_test PRIVATE understudy::compiled_testing)
   if(UNDERSTUDY_SHARE_CODE) # in the test presets, only the system tests run these
     set_target_properties(orders orders_test PROPERTIES EXCLUDE_FROM_ALL ON)
-  endif()
-endif()
-
-# Each program in features/ shows one feature, and checks its own results.
-if(UNDERSTUDY_CAF)
-  understudy_glob(features . features/*.cpp)
-  foreach(feature IN LISTS features)
-    cmake_path(GET feature STEM name)
-    file(STRINGS ${feature} is_service REGEX "<understudy/service.hpp>")
-    if(is_service AND NOT TARGET understudy::compiled_service)
-      message(STATUS "The example ${name} is left out, because it needs the component service")
-      continue()
-    endif()
-    add_executable(${name} ${feature})
-    understudy_program(${name} understudy_public_code)
-    target_link_libraries(${name} PRIVATE understudy::compiled_testing)
-    if(is_service)
-      target_link_libraries(${name} PRIVATE understudy::compiled_service)
-    endif()
-    list(APPEND services ${name})
-  endforeach()
-  if(UNDERSTUDY_SHARE_CODE) # in the test presets, only the system tests run these
-    set_target_properties(bank job_service ${services} PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
 endif()

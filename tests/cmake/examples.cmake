@@ -1,9 +1,7 @@
 # Runs the examples and the programs, because the documentation shows their code and their output.
 
 include(compatibility/outputs.cmake)
-understudy_glob(examples ../examples *.cpp)
-# These need arguments.
-list(REMOVE_ITEM examples bank.cpp cluster_demo.cpp job_service.cpp node.cpp nodectl.cpp)
+understudy_glob(examples ../examples nodes/*.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   if(TARGET ${name})

@@ -1,10 +1,12 @@
-# Compiles the code of applications: examples of single features, mistakes, and that of the manual.
+# Runs the examples of services and extensions, and compiles mistakes and the code of the manual.
 
-understudy_glob(features "${PROJECT_SOURCE_DIR}/examples" features/*.cpp)
-foreach(feature IN LISTS features)
-  cmake_path(GET feature STEM name)
+understudy_glob(examples "${PROJECT_SOURCE_DIR}/examples" services/*.cpp extending/*.cpp)
+list(REMOVE_ITEM examples services/bank.cpp services/job_service.cpp) # these need a cluster
+foreach(example IN LISTS examples)
+  cmake_path(GET example STEM name)
   if(TARGET ${name})
     understudy_example_test(example ${name} ${name})
+    add_dependencies(system_tests ${name})
   endif()
 endforeach()
 
@@ -24,7 +26,13 @@ if(UNDERSTUDY_CAF)
   understudy_glob(shown . ../docs/*.cpp)
   add_library(shown_on_pages OBJECT ${shown})
   understudy_program(shown_on_pages understudy_public_code)
+  set_target_properties(shown_on_pages PROPERTIES
+    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
   add_dependencies(system_tests shown_on_pages)
 endif()
 
 understudy_system_test(docs.signatures 300 "${tests}/docs/signatures")
+if(TARGET understudy::service)
+  list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
+  understudy_system_test(docs.calls 300 "${tests}/docs/calls" "${CMAKE_CXX_COMPILER}" ${caf_flags})
+endif()

@@ -27,7 +27,8 @@ function(understudy_released target source library)
 endfunction()
 
 # A file that equals a current example, apart from its list of messages, is built only once.
-understudy_glob(current "${PROJECT_SOURCE_DIR}" examples/*.cpp examples/features/*.cpp)
+understudy_glob(current "${PROJECT_SOURCE_DIR}"
+  examples/services/*.cpp examples/nodes/*.cpp examples/extending/*.cpp)
 understudy_glob(released "${PROJECT_SOURCE_DIR}"
   tests/compatibility/*_release/*.cpp tests/compatibility/*_release/starter/*.cpp)
 foreach(file IN LISTS current released)

@@ -9,9 +9,9 @@
 
 #include <CLI/CLI.hpp>
 
-#include "demo/play.hpp"
-#include "demo/report.hpp"
-#include "demo/window.hpp"
+#include "play.hpp"
+#include "report.hpp"
+#include "window.hpp"
 
 #include <algorithm>
 #include <filesystem>
