@@ -107,7 +107,9 @@ template <combined_machine M>
 template <single_machine M>
 [[nodiscard]] expected<change<M>> decode_change(const applied_command& from) {
   change<M> to{.index = from.index, .stamp = from.stamp, .session = from.session};
-  const auto finish = [&]<class Reply>(Reply& reply) {
+  const auto finish = [&]<class Reply>(Reply& reply) -> expected<change<M>> {
+    if (from.reply.empty()) // a reply that is nested too deep has no bytes
+      return std::move(to);
     return wire::decode_layered<Reply>(from.reply.view(), "reply").map([&](Reply&& read) {
       reply = std::move(read);
       return std::move(to);

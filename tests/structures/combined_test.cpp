@@ -442,4 +442,72 @@ TEST_CASE("a refusal or change after apply_last stops the state machine") {
                        Contains{"shop after apply_last"}, std::logic_error);
 }
 
+namespace {
+
+/// Each link takes two levels.
+struct chain {
+  std::vector<chain> next;
+  template <class Archive> void serialize(Archive& archive) { archive(next); }
+
+  static chain of_links(int links) {
+    chain first;
+    for (auto* last = &first; --links > 0;)
+      last = &last->next.emplace_back();
+    return first;
+  }
+};
+
+struct chain_store {
+  struct keep {
+    using reply = chain; ///< has 40 links, which is too deep
+    chain what;
+    template <class Archive> void serialize(Archive& archive) { archive(what); }
+  };
+  using commands = understudy::commands<keep>;
+  chain apply(const keep&) {
+    ++kept;
+    return chain::of_links(40);
+  }
+
+  int kept = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(kept); }
+};
+
+struct chains : as_member<1, chain_store, 1> {};
+
+struct forge : combined<forge, chains> {
+  struct make {
+    using reply = chain;
+    int links = 1;
+    template <class Archive> void serialize(Archive& archive) { archive(links); }
+  };
+  using commands = understudy::commands<make>;
+  static chain apply(const make& what, transaction& all) {
+    return all.apply_last<chains>(chain_store::keep{chain::of_links(what.links)});
+  }
+};
+
+} // namespace
+
+TEST_CASE("a transaction refuses a command of a member that is nested too deep") {
+  driven<forge> run;
+  const auto before = run.snapshot();
+  const auto why = run.submit(forge::make{40}).error();
+  CHECK(why.code == errc::rejected);
+  CHECK(why.detail.c_str() == Contains{"nested more than 64 levels"});
+  CHECK(run.snapshot() == before);
+}
+
+TEST_CASE("a watcher receives a change whose replies are nested too deep, without these replies") {
+  driven<forge> run;
+  CHECK_FALSE(run.submit(forge::make{2}));
+  const auto seen = run.last_change();
+  const auto& own = std::get<applied<forge::make>>(seen.what);
+  CHECK(own.command.links == 2);
+  CHECK(own.reply.next.empty());
+  const auto* step = seen.of<chains>().at(0).as<chain_store::keep>();
+  CHECK(step->command.what.next.size() == 1);
+  CHECK(step->reply.next.empty());
+}
+
 } // namespace combined_test

@@ -80,7 +80,11 @@ private:
   }
 
   [[nodiscard]] expected<void> add_own(const wire::member_part& part) {
-    const auto read = [&]<class C>(const C& own) {
+    const auto read = [&]<class C>(const C& own) -> expected<void> {
+      if (part.reply.empty()) { // a reply that is nested too deep has no bytes
+        what = applied<C>{own};
+        return {};
+      }
       return decode_reply<C>(part.reply).map([&](typename C::reply&& result) {
         what = applied<C>{own, std::move(result)};
       });

@@ -114,7 +114,7 @@ private:
                              + " after apply_last"};
     if (steps_.size() == steps_max)
       refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
-    auto body = encode_command<machine>(what);
+    auto body = encode_or_refuse<machine>(what);
     require<Tag>(detail::needs_in_list<machine>(body));
     if (const auto good = detail::check_as<machine, C>(body); !good)
       refuse(good.error().detail);
@@ -122,6 +122,15 @@ private:
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
     steps_.push_back({Tag::number, std::move(body), wire::detail::encode_result(reply, fields)});
     return reply;
+  }
+
+  /// A caller can send a value that is just shallow enough for its own command.
+  template <class Machine, class C> [[nodiscard]] static bytes encode_or_refuse(const C& what) {
+    try {
+      return encode_command<Machine>(what);
+    } catch (const wire::detail::too_deep& e) {
+      refuse(e.what());
+    }
   }
 
   /// Restores all members after a refusal.
