@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/replica/replica.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
@@ -9,7 +10,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -107,6 +110,16 @@ TEST_CASE_FIXTURE(keyed_office,
   CHECK(finish_first({{.reply = bytes{"beyond the limit"}}}) == verdict::done);
 }
 
+TEST_CASE_FIXTURE(keyed_office,
+                  "keys beyond their limit take no space from a message without a key") {
+  send("key");
+  finish_first({{.reply = bytes{std::string(10'000, 'x')}}});
+  apply(mailboxes::set_key_limits{{.bytes_max = 100}});
+  send("", {"k/b"});
+  apply(mailboxes::set_limits{{.bytes_max = usage().bytes + 500}});
+  CHECK(finish_first({{.state = text(std::string(200, 'x'))}}) == verdict::done);
+}
+
 TEST_CASE_FIXTURE(keyed_office, "the oldest of too many waiting repetitions ends") {
   while (callers < mail::repetitions_max + 2)
     send("key");
@@ -161,9 +174,10 @@ struct till {
   }
   int apply(const add& what) {
     if (sum + what.by < 0)
-      refuse("the till holds less");
+      refuse(reason);
     return sum += what.by;
   }
+  static inline std::string reason = "the till holds less";
   int sum = 0;
   template <class Archive> void serialize(Archive& archive) { archive(sum); }
 };
@@ -192,6 +206,7 @@ struct open_store {
 
   template <class C> typename C::reply apply(const C& what) {
     last = encode_command<store>(to_member<boxes>(what));
+    log.push_back({index.next(), {1}, {}, share<payload>(command{{1}, {index.value}, {1}, last})});
     return port.apply(last, {++index}, nullptr).and_then(decode_reply<C>).value();
   }
   [[nodiscard]] mail::usage usage() const {
@@ -201,8 +216,13 @@ struct open_store {
 
   typed_machine<store> port{{}};
   mail::finish_submitting batch;
-  log_index index;
+  log_index index{1};
   bytes last;
+  std::vector<entry> log{{index,
+                          {1},
+                          {},
+                          share<payload>(std::make_shared<const configuration>(configuration{
+                              .cluster = {1}, .members = {{.id = {1}, .entered = {1}}}}))}};
 };
 
 TEST_CASE_FIXTURE(open_store,
@@ -225,6 +245,25 @@ TEST_CASE_FIXTURE(open_store,
   CHECK(usage().waiting == 2);
 }
 
+TEST_CASE_FIXTURE(open_store, "builds that word the refusal of a command differently agree") {
+  batch.results[0].command = submission_of<cash>(till::add{-1}).value();
+  batch.results[1].command = submission_of<cash>(till::add{2}).value();
+  apply(batch);
+  const auto digest_with = [&](std::string reason) {
+    std::swap(till::reason, reason);
+    replica build{make_port(store{})};
+    outbox out;
+    apply_entries all{.entries = log};
+    build.on(all, {}, out);
+    compare_digests asked{{1}};
+    build.on(asked, {}, out);
+    till::reason = reason;
+    CHECK(machine_in<store>(build.machine()).member<cash>().sum == 2);
+    return out.notices.back().as<digests_compared>()->own.sums.back().sum;
+  };
+  CHECK(digest_with("too little") == digest_with("not enough"));
+}
+
 TEST_CASE_FIXTURE(open_store, "a result that cannot be stored applies no command") {
   apply(mailboxes::set_limits{{.state_bytes_max = 2'000, .bytes_max = 500}});
   batch.results[0].state = text(std::string(3'000, 'x'));
@@ -244,7 +283,8 @@ TEST_CASE_FIXTURE(open_store, "a command can erase the name that submits it") {
   CHECK(usage().waiting == 0);
 }
 
-TEST_CASE_FIXTURE(open_store, "a submitted command passes the gate, and cannot stop the machine") {
+TEST_CASE_FIXTURE(
+    open_store, "a submitted command passes the gate, which keeps out all that would stop a node") {
   const auto passes = [&](const bytes& submitted) {
     batch.results[0].command = submitted;
     return check_command<store>(encode_command<store>(to_member<boxes>(batch))).has_value();
@@ -253,10 +293,9 @@ TEST_CASE_FIXTURE(open_store, "a submitted command passes the gate, and cannot s
   CHECK(passes(good));
   CHECK_FALSE(submission_of<cash>(till::add{0}));
   CHECK_FALSE(passes(encode_command<store>(to_member<cash>(till::add{0}))));
-  for (const auto& bad : {good.part(0, good.size() - 1), wire::address_request(9, good)}) {
-    CHECK_FALSE(passes(bad));
-    CHECK(apply(batch).refusals.at(0));
-  }
+  CHECK_FALSE(passes(wire::address_request(9, good)));
+  CHECK_FALSE(passes(good.part(0, good.size() - 1)));
+  CHECK_THROWS_AS(apply(batch), std::runtime_error); // as in a build with another type
 }
 
 } // namespace mailboxes_callers_test

@@ -281,8 +281,12 @@ private:
     if (what.answer)
       return sessions_.conclude(std::move(what), c, e.stamp);
     auto reply = run(c, e);
-    // A new build may reword the reason for a refusal.
-    digests_.add(reply ? digest_of(reply->view(), what.digest) : what.digest);
+    auto report = machine_->take_report();
+    // A new build may reword the reason for a refusal. Only a member's command that carries other
+    // commands has a report, and its reply contains such reasons.
+    const bool has_reasons
+        = !reply || (!report.empty() && wire::split_address(c.body).member != wire::whole_machine);
+    digests_.add(has_reasons ? what.digest : digest_of(reply->view(), what.digest));
     if (!reply && reply.error().code == errc::rejected)
       return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
     if (!reply) {
@@ -290,7 +294,7 @@ private:
       return reply;
     }
     applied_command change{e.index, e.stamp, c.session, c.number, {}, std::move(*reply)};
-    if (auto report = machine_->take_report(); report.empty()) {
+    if (report.empty()) {
       publish(change, c.body);
     } else {
       applied_command reported{e.index, e.stamp, c.session, c.number, {}, std::move(report)};

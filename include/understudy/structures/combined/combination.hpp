@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <iterator>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -233,7 +234,12 @@ private:
       return fail(errc::version_not_in_use, "it needs a newer version of the state machine than "
                                                 + std::to_string(run.version));
     const auto part = wire::split_address(command);
-    return apply_part(run, part).map([&](bytes reply) {
+    auto done = apply_part(run, part);
+    // The gate has decoded the command, so this build is incompatible. A refusal would differ from
+    // the result on the other nodes.
+    if (!done && done.error().code == errc::undecodable)
+      throw std::runtime_error{done.error().detail};
+    return std::move(done).map([&](bytes reply) {
       if (part.member == wire::whole_machine)
         run.steps.back().body = part.body;
       else

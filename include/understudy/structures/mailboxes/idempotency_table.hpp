@@ -91,20 +91,18 @@ public:
     return all;
   }
 
-  /// Stores the outcome of a message if it has a key. Returns the repetitions that have waited.
-  std::vector<repetition> end(mail::message_number id, errc error, const bytes& reply,
-                              log_time now) {
+  /// Stores the outcome of a message if it has a key. Call `take_waiting` first.
+  void end(mail::message_number id, errc error, const bytes& reply, log_time now) {
     const auto* which = open_.find_value(id);
     if (!which)
-      return {};
+      return;
     auto& one = records_.at(*which);
     one.ended = now;
     one.error = error;
     one.reply = reply;
-    bytes_ = bytes_ + reply.size() - repetition_bytes * one.waiting.size();
+    bytes_ += reply.size();
     ends_.move(*which, std::nullopt, now);
     open_.erase(id);
-    return std::exchange(one.waiting, {});
   }
 
   /// Removes the key of a message that has not ended, if it has one.

@@ -72,9 +72,10 @@ template <class = void> struct lazy_mail_store {
   }
 
   /// Returns the space for handlers, which must drain their mailboxes when senders are refused.
-  [[nodiscard]] std::uint64_t free_bytes() const {
+  /// Keys beyond their own limit take space only from messages with a key.
+  [[nodiscard]] std::uint64_t free_bytes(bool has_key = true) const {
     const auto most = 2 * std::min<std::uint64_t>(limits.bytes_max, UINT64_MAX / 2);
-    return most - std::min(most, total_bytes() + keys.excess());
+    return most - std::min(most, total_bytes() + (has_key ? keys.excess() : 0));
   }
 
   /// Returns the time that a message has spent in its mailbox.
@@ -106,9 +107,8 @@ template <class = void> struct lazy_mail_store {
   /// Answers the callers of a consumed message, and keeps its outcome for later repetitions.
   void conclude(const mail::stored_message& ended, errc error, const bytes& body,
                 const applied_at& at) {
-    answers.add(ended.caller, {ended.request, error, body}, at);
-    for (const auto& one : keys.end(ended.id, error, body, at.stamp))
-      answers.add(one.caller, {one.request, error, body}, at);
+    answer(ended, error, body, at);
+    keys.end(ended.id, error, body, at.stamp);
   }
 
   [[nodiscard]] static std::string label_of(const mail::stored_message& one) {

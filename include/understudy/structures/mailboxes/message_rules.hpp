@@ -121,11 +121,12 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   const auto before = mail_store::size_of(name, in.states.find_value(name));
   const auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
   const auto freed = first.size() + before;
-  const bool stores_reply = first.caller || in.keys.is_open(first.id);
+  const bool has_key = in.keys.is_open(first.id);
+  const bool stores_reply = first.caller || has_key;
   auto added = after + r.timer_bytes() + (stores_reply ? mail::item_bytes + r.reply.size() : 0);
   for (const auto& one : r.letters)
     added += one.size();
-  if (added > freed && added - freed > in.free_bytes()) {
+  if (added > freed && added - freed > in.free_bytes(has_key)) {
     in.messages.put_aside({in.messages.consume(r.of.turn, at),
                            "it waits for space below twice bytes_max", added - freed});
     return mail::verdict::set_aside;
