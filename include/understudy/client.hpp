@@ -49,7 +49,7 @@ public:
   /// cluster, or to a cluster recovered from it (`node_options::recover`). Any other cluster needs
   /// a new client.
   ///
-  /// From its first call on, the client learns by itself which nodes enter and leave
+  /// From its start on, the client learns by itself which nodes enter and leave
   /// (`client_options::follow_members`).
   void update_nodes(const std::vector<contact>& nodes) const { this->body().update_nodes(nodes); }
 

@@ -34,7 +34,7 @@ public:
     const std::lock_guard lock{mutex_};
     ++all_.outcomes[static_cast<std::size_t>(what.outcome)];
     all_.unheard_errors += what.outcome == attempt_outcome::refused && !of.has_caller ? 1 : 0;
-    if (of.failures + of.deferrals == 0) // a pause is no wait for the host
+    if (of.failures + of.deferrals == 0) // the wait of a later attempt includes its pauses
       all_.waits.add(what.waited);
     all_.handling.add(what.handled);
   }

@@ -245,7 +245,8 @@ public:
     state_->begin(what);
   }
 
-  /// The handler begins with the next `resume`, unless this message has caused the present one.
+  /// Only the start of a `resume` can begin a blocking handler. So this causes a further `resume`
+  /// if the grant has arrived during the present one.
   void on_grant() {
     if (!state_->blocked || !link->grant.is_open())
       return;

@@ -42,9 +42,6 @@ public:
     return in_.calls.is_lost() || (slots_.leaves() && names_.empty());
   }
 
-  /// Returns the highest index of all replies.
-  [[nodiscard]] log_index index() const { return in_.calls.index(); }
-
   /// Lets the actors finish their current messages, and hands over each slot once it is free.
   void stop(instant now) { slots_.leave(now); }
 
@@ -70,7 +67,7 @@ public:
   void on_event(const node_event& what, instant now) {
     if (what.what == node_event::kind::machine_failed)
       in_.calls.on_machine_stopped();
-    ends_.on_event(what, index(), now);
+    ends_.on_event(what, in_.calls.index(), now);
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -142,7 +139,7 @@ private:
   detail::host_results results_{in_, names_, life_};
   detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
   std::optional<std::uint64_t> lapses_;
-  instant held_since_ = {}; ///< without a lapse
+  instant held_since_ = {}; ///< the end of the newest lapse
 };
 
 } // namespace understudy::structures::mail

@@ -91,7 +91,7 @@ struct held_message {
 struct attempt_data {
   std::optional<std::optional<mail::payload>> loaded = {}; ///< the state for its next actor
   interval charge{0};                                      ///< its part of `mail_lane::charged`
-  std::uint64_t round = 0;                                 ///< of `charge`
+  std::uint64_t round = 0;                                 ///< in which `charge` counts
   bool has_returned = false;
   bool is_on_trial = false;
   bool goes_alone = false; ///< the cluster has refused a batch with its command

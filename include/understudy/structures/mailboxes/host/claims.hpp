@@ -80,7 +80,8 @@ private:
     }
   }
 
-  /// The next terms may not allow what the present terms do. So they list those messages.
+  /// A new placement or a smaller allowance can exclude messages that were allowed. So the next
+  /// claim lists each of them that has left its queue.
   void restate() {
     if (in_.format < 3)
       return;
@@ -141,7 +142,7 @@ private:
   name_lifecycle& life_;
   mail::channel calls_{in_.calls};
   std::size_t window_ = in_.terms.window_min;
-  std::size_t allowance_ = window_; ///< the lowest of all terms that can be or become the newest
+  std::size_t allowance_ = window_; ///< the lowest that the cluster may have recorded
   std::size_t peak_ = 0;
   instant period_end_ = instant::min();
   std::uint64_t placement_ = 0;

@@ -25,7 +25,7 @@ public:
   name_lifecycle(host_context& in, name_table& names) : in_{in}, names_{names} {}
 
   [[nodiscard]] const trial_count& trials() const { return trials_; }
-  /// Returns true if neither a new actor nor any other has had a thread for `handle_limit`.
+  /// Returns true if a new actor has waited `handle_limit` for a thread, and no handler progressed.
   [[nodiscard]] bool lacks_threads() const { return lacks_threads_; }
 
   // -- messages -----------------------------------------------------------------------------------

@@ -46,7 +46,7 @@ public:
   [[nodiscard]] instant wake_time(instant now) const { return loads_.wake_time(now); }
 
 private:
-  /// A lane leaves one place free for so many that it has.
+  /// Number of places that a lane may use for each place that stays free.
   static constexpr std::size_t places_per_spare = 16;
   /// Maximum number of handlers for each thread in a round, in case a quick type becomes slow.
   static constexpr int handlers_max = 64;
