@@ -94,6 +94,29 @@ TEST_CASE_FIXTURE(office, "a held job costs an attempt only if it was read") {
         != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(office, "callbacks take jobs, and end them in each way") {
+  const queue_client client{system, first};
+  const auto take = [&] { return got_by_callback(client.async_take({}, work)).value(); };
+  const auto counts = [&] { return got(first.query(jobs::count{"mail"})).value(); };
+  REQUIRE(got(first.submit(jobs::push{"mail", "hello"})));
+  CHECK(got_by_callback(take().async_put_back({})));
+  CHECK(got_by_callback(take().async_retry({}, 1ms)));
+  const auto again = take();
+  CHECK(again.payload() == "hello");
+  CHECK(again.attempts() == 2);
+  CHECK(got_by_callback(again.async_fail({}, "no such address")));
+  CHECK(counts() == queue_counts{.failed = 1});
+
+  for (const auto* text : {"one", "two"})
+    REQUIRE(got(first.submit(jobs::push{"mail", text})));
+  const batch_request<> two{{.keys = {"mail"}, .lease = 10h}, 2};
+  const auto batch = got_by_callback(client.async_take_many({}, two)).value();
+  CHECK(batch.jobs.size() == 2);
+  for (const auto& job : batch.jobs)
+    CHECK(got_by_callback(job.async_acknowledge({})));
+  CHECK(counts() == queue_counts{.failed = 1});
+}
+
 TEST_CASE_FIXTURE(office, "the replies to an actor's expired requests cost no attempt") {
   const auto gate = queue_client{system, first}.spawn_actor();
   std::promise<held_job<>> received;

@@ -150,6 +150,17 @@ TEST_CASE_FIXTURE(calling, "a caller waits for another reply, until its limit, a
   CHECK(error_of(got(std::move(last))).starts_with("stopped"));
 }
 
+TEST_CASE_FIXTURE(calling, "a callback receives the reply to a query, or the next other reply") {
+  const auto part = host(first);
+  const logbook::read read;
+  CHECK(got_by_callback(outside.async_query<logbook>({}, "a", read)) == "");
+  REQUIRE(got(names.send<logbook>("a", append{"1"}, 10ms)));
+  CHECK(got_by_callback(outside.async_wait_for_change<logbook>({}, "a", read, "", 1h)) == "1");
+  CHECK(got_by_callback(names.async_query<logbook>({}, "a", read)) == "1");
+  const auto same = got_by_callback(names.async_wait_for_change<logbook>({}, "a", read, "1", 1ms));
+  CHECK(error_of(same).starts_with("timed_out"));
+}
+
 TEST_CASE_FIXTURE(calling, "a command that meets a full mailbox fails with overloaded") {
   const auto limit = [&](const mail::limits& to) {
     REQUIRE(got(first.member<logbooks>().submit(mailboxes::set_limits{to})));

@@ -513,7 +513,8 @@ TEST_CASE_FIXTURE(hosting, "a command sends all its messages or none") {
 TEST_CASE_FIXTURE(hosting, "new messages and fields wait until all hosts know them") {
   const auto serve = [](self_ptr, const named<signed_diary>& me) {
     const auto on_append = [me](const append&) { return std::to_string(++me.state().signatures); };
-    return me.behavior(on_append, [me](sign) { me.state().signatures += 10; }, [](forget) {});
+    const auto on_sign = [me](sign) { me.state().signatures += me.version() == 2 ? 10 : 0; };
+    return me.behavior(on_append, on_sign, [](forget) {});
   };
   const auto old = host(first, diaries());
   REQUIRE(write("a", "old"));

@@ -27,6 +27,14 @@ TEST_CASE_FIXTURE(node_fixture, "a command with an id is applied once, at whiche
   CHECK(value(nodes[0].query(inventory::in_stock{"apple"})) == 2);
 }
 
+TEST_CASE_FIXTURE(node_fixture, "any node keeps a session, until it has ended") {
+  grow_to(2, 1);
+  const auto session = nodes[0].open_session().get().value().value;
+  CHECK(nodes[1].keep_session(session, std::chrono::hours{1}).get());
+  REQUIRE(nodes[0].close_session(session).get());
+  CHECK(nodes[1].keep_session(session).get().error().code == errc::session_unknown);
+}
+
 TEST_CASE_FIXTURE(node_fixture, "an admin request can be a value, and a handle reports its end") {
   grow_to(2, 1);
   REQUIRE(nodes[1].execute(pin_member{nodes[1].id(), true}).get());

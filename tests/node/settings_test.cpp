@@ -21,6 +21,15 @@ TEST_CASE_FIXTURE(node_fixture, "each node reads a change of the settings from i
   }
 }
 
+TEST_CASE_FIXTURE(node_fixture, "a listener passes on the leader's zone and a protocol version") {
+  grow_to(2, 1);
+  REQUIRE(nodes[1].prefer_leader_zone("west").get());
+  wait(nodes[0], [](const node_status& s) { return s.leader_zone == "west"; });
+  CHECK(nodes[1].use_protocol_version(protocol_newest).get());
+  CHECK(nodes[1].use_protocol_version(protocol_newest + 1).get().error().code
+        == errc::version_unsupported);
+}
+
 TEST_CASE_FIXTURE(node_fixture, "a node outside a cluster has no settings to read") {
   REQUIRE(is_over(found().stop()));
   const auto rules = join("b").settings();

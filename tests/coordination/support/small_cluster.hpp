@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <future>
+#include <memory>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -25,6 +26,15 @@ inline constexpr std::chrono::seconds patience{120};
 template <class Result> Result got(std::future<Result> result) {
   REQUIRE(result.wait_for(patience) == std::future_status::ready);
   return result.get();
+}
+
+/// Begins a `deferred_call`, and returns its result.
+template <class Call> auto got_by_callback(Call call) {
+  using result = decltype(call.await_resume());
+  const auto promise = std::make_shared<std::promise<result>>();
+  auto future = promise->get_future();
+  std::move(call).then([promise](result value) { promise->set_value(std::move(value)); });
+  return got(std::move(future));
 }
 
 template <class M> struct small_cluster {
