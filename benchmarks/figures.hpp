@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -35,7 +36,7 @@ template <class T> [[nodiscard]] T quantile(std::vector<T> values, double share)
   if (values.empty())
     return T{};
   const auto last = static_cast<double>(values.size() - 1);
-  const auto at = values.begin() + static_cast<std::ptrdiff_t>(share * last + 0.5);
+  const auto at = values.begin() + std::lround(share * last);
   std::ranges::nth_element(values, at);
   return *at;
 }

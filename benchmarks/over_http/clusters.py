@@ -85,8 +85,9 @@ class Restate(Cluster):
 
     @staticmethod
     def install() -> None:
-        if not shutil.which("npm"):
-            raise SystemExit("Restate needs npm and Node.js")
+        found = subprocess.getoutput("npm --version >/dev/null && node --version")
+        if not found.startswith("v") or int(found[1:].partition(".")[0]) < 22:
+            raise SystemExit(f"Restate needs npm and Node.js 22 or later in PATH; found: {found}")
         if not (RESTATE / "node_modules").exists():
             subprocess.run(["npm", "install", "--ignore-scripts", "--prefix", str(RESTATE),
                             *RESTATE_PACKAGES], check=True)
