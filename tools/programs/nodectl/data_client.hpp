@@ -96,13 +96,13 @@ public:
 
   /// Sends a request to a route of named actors.
   json_tree ask_mailboxes(request what) {
-    what.query.emplace_back("member", told_.data.member);
+    what.query.push_back({"member", told_.data.member});
     return ask(std::move(what));
   }
 
   /// Passes each new response to a query of a kind to `use`, until that returns false.
   void follow(request what, const std::function<bool(const json_tree&)>& use) {
-    what.query.emplace_back("member", told_.data.member);
+    what.query.push_back({"member", told_.data.member});
     what.query.emplace_back("wait", nlohmann::json(told_.timeout).dump());
     what = with_options(std::move(what));
     for (auto got = send(what); got.status == 304 || use(parse(got)); got = send(what))
