@@ -11,8 +11,8 @@ namespace understudy {
 
 /// Returns a function that passes `result` to `slot`, and that can be copied.
 [[nodiscard]] inline auto answering(call_slot&& slot, expected<reply>&& result) {
-  using call = std::pair<call_slot, expected<reply>>;
-  return [what = std::make_shared<call>(std::move(slot), std::move(result))] {
+  using task = std::pair<call_slot, expected<reply>>;
+  return [what = std::make_shared<task>(std::move(slot), std::move(result))] {
     what->first.answer(std::move(what->second));
   };
 }
