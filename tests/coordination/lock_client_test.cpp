@@ -86,9 +86,9 @@ TEST_CASE_FIXTURE(hall, "a held lock renews itself, and learns that its lease wa
   await(doors::describe{"door"},
         [&](const lock_state& is) { return is != before || is.permits == 0; });
   REQUIRE(got(first.submit(doors::release{"door", held.holder()})));
+  REQUIRE_FALSE(got(held.ended())); // otherwise no message would arrive
   self->receive([&](const lock_lost& lost) { CHECK(lost.token == held.token()); });
   CHECK_FALSE(held.is_held());
-  CHECK_FALSE(got(held.ended()));
   CHECK(got(held.release()));
 }
 

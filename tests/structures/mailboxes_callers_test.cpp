@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(keyed_office,
   finish_first({{.reply = bytes{std::string(10'000, 'x')}}});
   apply(mailboxes::set_key_limits{{.bytes_max = 100}});
   send("", {"k/b"});
-  apply(mailboxes::set_limits{{.bytes_max = usage().bytes + 500}});
+  apply(mailboxes::set_limits{{.bytes_max = usage().bytes / 2 + 500}}); // leaves 1,000 bytes
   CHECK(finish_first({{.state = text(std::string(200, 'x'))}}) == verdict::done);
 }
 
@@ -294,6 +294,7 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(submission_of<cash>(till::add{0}));
   CHECK_FALSE(passes(encode_command<store>(to_member<cash>(till::add{0}))));
   CHECK_FALSE(passes(wire::address_request(9, good)));
+  CHECK(apply(batch).refusals.at(0)); // as in an older build, which lacks this member
   CHECK_FALSE(passes(good.part(0, good.size() - 1)));
   CHECK_THROWS_AS(apply(batch), std::runtime_error); // as in a build with another type
 }
