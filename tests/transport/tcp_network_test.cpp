@@ -4,6 +4,7 @@
 #include <understudy/client.hpp>
 #include <understudy/node.hpp>
 #include <understudy/start/last_place.hpp>
+#include <understudy/storage/store_in.hpp>
 #include <understudy/transport/dialer.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>
