@@ -42,13 +42,25 @@ foreach(file IN LISTS current released)
     if(NOT hash IN_LIST built)
       understudy_released(${target} "${source}" understudy_public_code understudy::compiled_testing)
     endif()
-    # A header-only build takes a minute or more.
-    if(CMAKE_BUILD_TYPE STREQUAL "Release")
-      understudy_released(${target}_header_only "${source}" understudy::understudy)
-    endif()
+    list(APPEND programs "${source}")
   endif()
   list(APPEND built ${hash})
 endforeach()
+
+# Each program must also work with the headers alone. An optimized build of one takes five minutes.
+# So most are only compiled, which finds a missing definition too, and the largest are linked.
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_library(released_header_only OBJECT ${programs})
+  add_dependencies(system_tests released_header_only)
+  understudy_program(released_header_only understudy::service)
+  set_target_properties(released_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
+    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
+  foreach(name IN ITEMS bank job_service)
+    understudy_released(${name}_header_only "${tests}/compatibility/fifth_release/${name}.cpp"
+      understudy::understudy)
+    target_compile_options(${name}_header_only PRIVATE -O0)
+  endforeach()
+endif()
 
 # The order service of the fifth release. Its test also reads the data that this release has stored.
 if(TARGET orders)
