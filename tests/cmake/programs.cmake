@@ -12,6 +12,10 @@ elseif(NOT UNDERSTUDY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Release")
   endif()
 endif()
 understudy_first_source_options(understudy_compiled_testing ${understudy_optimization})
+if(UNDERSTUDY_SHARE_CODE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # In shared code, constructors and destructors would be aliases, which clang never inlines.
+  understudy_first_source_options(understudy_compiled_testing -Xclang -mno-constructor-aliases)
+endif()
 
 # Checked containers, only without CAF, because the headers of CAF 0.17 form null references.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
