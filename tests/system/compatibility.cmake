@@ -42,7 +42,7 @@ foreach(file IN LISTS current released)
     if(NOT hash IN_LIST built)
       understudy_released(${target} "${source}" understudy_public_code understudy::compiled_testing)
     endif()
-    list(APPEND programs "${source}")
+    list(APPEND released_sources "${source}")
   endif()
   list(APPEND built ${hash})
 endforeach()
@@ -50,7 +50,7 @@ endforeach()
 # Each program must also work with the headers alone. An optimized build of one takes five minutes.
 # So most are only compiled, which finds a missing definition too, and the largest are linked.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  add_library(released_header_only OBJECT ${programs})
+  add_library(released_header_only OBJECT ${released_sources})
   add_dependencies(system_tests released_header_only)
   understudy_program(released_header_only understudy::service)
   set_target_properties(released_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
