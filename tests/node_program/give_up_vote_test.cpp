@@ -40,7 +40,7 @@ frozen_node restarted() {
 
 expected<void> outcome_of(frozen_node& node) {
   std::optional<expected<void>> done;
-  node_program::give_up_vote(node, std::chrono::seconds{1}, [&](const auto& got) { done = got; });
+  web::give_up_vote(node, std::chrono::seconds{1}, [&](const auto& got) { done = got; });
   REQUIRE(done);
   return *done;
 }
