@@ -11,6 +11,7 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/succession.hpp>
 
 #include <algorithm>
 #include <map>
