@@ -52,7 +52,7 @@ set(packages "${CMAKE_CURRENT_BINARY_DIR}/package")
 understudy_system_test(install.debian_package 300
   "${tests}/install/package" "${PROJECT_BINARY_DIR}" "${packages}" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(install.debian_package PROPERTIES FIXTURES_SETUP packages)
-understudy_system_test(install.lintian 300
+understudy_system_test(install.lintian 900 # the archives of a release build take minutes
   "${tests}/install/lintian" "${packages}" ${CMAKE_BUILD_TYPE})
 set_tests_properties(install.lintian PROPERTIES FIXTURES_REQUIRED packages)
 if(TARGET node)
