@@ -150,7 +150,7 @@ private:
   void finish_restore() {
     const auto host = std::exchange(restoring_, std::nullopt).value();
     random_source ids{random_.next()};
-    member founder{.name = names_[host], .address = names_[host], .durable = true};
+    member founder{.id = {}, .name = names_[host], .address = names_[host], .durable = true};
     run.choose_build(founder, backup_.kept);
     const auto plan = plan_recovery(founder, backup_.node, backup_.kept, ids);
     const auto first = refound(backup_, plan.founder, plan.cluster, make_port(counter{}),

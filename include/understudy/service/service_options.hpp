@@ -24,8 +24,8 @@ struct service_options {
   bool rejoin = true; ///< replaces `node.rejoin`
   /// The defaults from which `service_options_from` makes `node.network`. SIGHUP reloads its
   /// certificates.
-  tcp_options tcp = tcp_options(); // g++ 12 warns about {} at -O3
-  admin_options admin = {};        ///< the service sets `on_leave`, `on_failure` and `log`
+  tcp_options tcp = {};
+  admin_options admin = {}; ///< the service sets `on_leave`, `on_failure` and `log`
 
   /// The path of a backup, from which an empty directory founds a cluster. A restart resumes that
   /// cluster. With `node.expect`, the nodes choose the node that restores.

@@ -149,12 +149,15 @@ private:
     return table[index_];
   }
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wuninitialized" // it also copies the bytes that no value uses
   void fill(void (*construct)(void* to, void* from), const flat_variant& from) {
     if (construct)
       construct(memory(), from.memory());
     else
       std::memcpy(memory(), from.memory(), sizeof buffer_);
   }
+#pragma GCC diagnostic pop
 
   void destroy() noexcept {
     if (const auto end = lifetime().destroy)
