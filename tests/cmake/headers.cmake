@@ -8,7 +8,7 @@ understudy_include_all("${understudy_every_header}" ${understudy_inline_headers}
 
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
 # It takes minutes, so only `tools/test release` builds it.
-function(understudy_headers_alone target library)
+function(understudy_headers_alone target library definitions)
   set(sources "")
   foreach(header IN LISTS ARGN)
     set(source "${CMAKE_CURRENT_BINARY_DIR}/alone/${header}.cpp")
@@ -17,17 +17,24 @@ function(understudy_headers_alone target library)
   endforeach()
   add_library(${target} OBJECT EXCLUDE_FROM_ALL ${sources})
   target_link_libraries(${target} PRIVATE understudy_warnings ${library})
-  target_compile_definitions(${target} PRIVATE UNDERSTUDY_COMPILED)
+  target_compile_definitions(${target} PRIVATE ${definitions})
   set_target_properties(${target} PROPERTIES
     CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
   add_dependencies(headers_alone ${target})
 endfunction()
 add_custom_target(headers_alone)
-understudy_headers_alone(pure_headers_alone understudy::pure ${understudy_pure_headers})
+understudy_headers_alone(pure_headers_alone understudy::pure UNDERSTUDY_COMPILED
+  ${understudy_pure_headers})
 if(UNDERSTUDY_CAF)
-  understudy_headers_alone(caf_headers_alone understudy::understudy ${understudy_caf_headers})
-  understudy_headers_alone(service_headers_alone understudy::service
+  understudy_headers_alone(caf_headers_alone understudy::understudy UNDERSTUDY_COMPILED
+    ${understudy_caf_headers})
+  understudy_headers_alone(service_headers_alone understudy::service UNDERSTUDY_COMPILED
     ${understudy_http_headers} ${understudy_service_headers})
+
+  # The headers in the top folder must also compile with the engine headers that they include.
+  set(top ${understudy_inline_headers} ${understudy_http_headers} ${understudy_service_headers})
+  list(FILTER top EXCLUDE REGEX "^understudy/(engine|.*/)")
+  understudy_headers_alone(top_headers_alone understudy::service "" ${top})
 endif()
 
 # Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's

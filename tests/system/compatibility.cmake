@@ -47,8 +47,9 @@ foreach(file IN LISTS current released)
   list(APPEND built ${hash})
 endforeach()
 
-# Each program must also work with the headers alone. An optimized build of one takes five minutes.
-# So most are only compiled, which finds a missing definition too, and the largest are linked.
+# Each program must also work with the headers alone. An optimized build of one takes minutes.
+# So most are only compiled, which finds a missing inline function too. Two services are linked.
+# The program header_only below has the link line of a program that is no service.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_library(released_header_only OBJECT ${released_sources})
   add_dependencies(system_tests released_header_only)

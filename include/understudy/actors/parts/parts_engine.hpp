@@ -11,6 +11,7 @@
 #include <understudy/actors/puller_actor.hpp>
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/actors/shell/workplace.hpp>
+#include <understudy/api/node_body.hpp>
 #include <understudy/api/parts.hpp>
 #include <understudy/parts/added_part.hpp>
 #include <understudy/parts/with_part.hpp>
