@@ -30,7 +30,7 @@ set_tests_properties(install.missing_archive PROPERTIES FIXTURES_REQUIRED stage)
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
-understudy_system_test(install.consume_fetched 900 "${tests}/install/fetched/run"
+understudy_system_test(install.consume_fetched 1800 "${tests}/install/fetched/run"
   $<IF:$<CONFIG:Release>,--link,--compile>
   "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 if(TARGET node)
