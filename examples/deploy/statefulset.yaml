@@ -72,7 +72,7 @@ spec:
             matchLabels: {app: store}
       containers:
         - name: node
-          image: understudy-node:0.6.0
+          image: understudy-node:0.7.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

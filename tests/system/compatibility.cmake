@@ -63,17 +63,21 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   endforeach()
 endif()
 
-# The order service of the fifth release. Its test also reads the data that this release has stored.
+# The order service of each release. Its test also reads the data that this release has stored.
 if(TARGET orders)
-  set(folder "${tests}/compatibility/fifth_release/orders")
-  understudy_released(fifth_release_orders_service "${folder}/service.cpp" understudy_public_code
-    understudy::httplib)
-  add_executable(fifth_release_orders_test "${folder}/test.cpp")
-  add_dependencies(system_tests fifth_release_orders_test)
-  understudy_program(fifth_release_orders_test understudy_public_code)
-  target_link_libraries(fifth_release_orders_test PRIVATE understudy::compiled_testing)
-  understudy_system_test(compatibility.fifth_release_orders_test 60
-    fifth_release_orders_test "${folder}/releases")
+  understudy_glob(services "${tests}/compatibility" *_release/orders/service.cpp)
+  foreach(service IN LISTS services)
+    string(REGEX REPLACE "/.*" "" release ${service})
+    set(folder "${tests}/compatibility/${release}/orders")
+    understudy_released(${release}_orders_service "${folder}/service.cpp" understudy_public_code
+      understudy::httplib)
+    add_executable(${release}_orders_test "${folder}/test.cpp")
+    add_dependencies(system_tests ${release}_orders_test)
+    understudy_program(${release}_orders_test understudy_public_code)
+    target_link_libraries(${release}_orders_test PRIVATE understudy::compiled_testing)
+    understudy_system_test(compatibility.${release}_orders_test 60
+      ${release}_orders_test "${folder}/releases")
+  endforeach()
 endif()
 
 # This program compiles the engine with its own code. It includes every header, so that the test odr

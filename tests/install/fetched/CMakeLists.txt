@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 1ca6968ed610da5297b848183aba03ddf82cf366) # 0.5.0
+  GIT_TAG a63e605c45b5982a788e406703aedc197b62609b) # 0.6.0
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
