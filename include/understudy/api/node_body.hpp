@@ -12,7 +12,6 @@
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/notices.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/seam.hpp>
@@ -23,6 +22,7 @@
 #include <understudy/status/status.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <future>
 #include <memory>
@@ -41,6 +41,9 @@ namespace detail {
 class open_endings;
 class node_guests;
 class view_shelf;
+
+/// The public calls that end a node.
+enum class way_to_end : std::uint8_t { leave, shut_down, step_aside };
 } // namespace detail
 
 /// The actors that applications send to. Their types depend on the state machine.
@@ -97,7 +100,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void announce_stop() const;
 
   /// If `then` is set, it receives the result in place of the future.
-  std::future<expected<leave_result>> end(leave_cluster how,
+  std::future<expected<leave_result>> end(detail::way_to_end how, interval limit,
                                           result_taker<leave_result> then = {}) const;
   std::future<expected<log_index>> give_order(order what, result_taker<log_index> then = {}) const;
   std::future<expected<log_index>> snapshot_now(result_taker<log_index> then = {}) const;

@@ -236,9 +236,11 @@ UNDERSTUDY_SEAM void node_body::announce_stop() const {
 }
 
 UNDERSTUDY_SEAM std::future<expected<leave_result>>
-node_body::end(leave_cluster how, result_taker<leave_result> then) const {
-  const char* const broken = how.keep_seat ? "the node stopped before its calls were answered"
-                                           : "the node stopped before it left the cluster";
+node_body::end(detail::way_to_end how, interval limit, result_taker<leave_result> then) const {
+  const bool keep_seat = how != detail::way_to_end::leave;
+  const bool steps_aside = how == detail::way_to_end::step_aside;
+  const char* const broken = keep_seat ? "the node stopped before its calls were answered"
+                                       : "the node stopped before it left the cluster";
   auto slot = std::make_shared<result_slot<leave_result>>(failure{errc::stopped, broken},
                                                           std::move(then));
   auto result = slot->future();
@@ -246,17 +248,15 @@ node_body::end(leave_cluster how, result_taker<leave_result> then) const {
   const auto now = newest();
   if (now->shared->closed)
     return result;
-  if (how.steps_aside)
+  if (steps_aside)
     announce_stop();
-  const auto limit = how.limit;
   const bool has_limit = limit > interval{0};
-  auto begin
-      = [=, to = now->engine->monitor, &clock = system.clock(), asked = system.clock().now()] {
-          const auto rest
-              = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 4 * 3) : limit;
-          post_from_outside(
-              to, monitor_control{leave_from_outside{rest, how.keep_seat, slot, how.steps_aside}});
-        };
+  auto begin = [=, to = now->engine->monitor, &clock = system.clock(),
+                asked = system.clock().now()] {
+    const auto rest
+        = has_limit ? std::max(limit - (clock.now() - asked), limit - limit / 4 * 3) : limit;
+    post_from_outside(to, monitor_control{leave_from_outside{rest, keep_seat, slot, steps_aside}});
+  };
   const auto whole = has_limit ? limit : interval::max();
   auto after_hooks = [&in = system, open = endings, whole, begin = std::move(begin)] {
     detail::after_endings(in, *open, whole / 4, begin);
