@@ -28,6 +28,10 @@ endfunction()
 
 # --- Tests ------------------------------------------------------------------------------------
 
+include(cmake/registry.cmake)
+include(cmake/stages.cmake)
+cmake_language(DEFER CALL understudy_check_tests)
+
 include(cmake/programs.cmake)
 if(UNDERSTUDY_CAF)
   include(cmake/caf_modules.cmake)
@@ -46,4 +50,7 @@ if(NOT UNDERSTUDY_SANITIZE) # sanitizers add nothing to these tests
     include(cmake/gcc.cmake)
   endif()
   add_subdirectory(system EXCLUDE_FROM_ALL)
+endif()
+if(TARGET all_benchmarks)
+  add_dependencies(stage_benchmarks all_benchmarks)
 endif()

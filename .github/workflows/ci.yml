@@ -8,12 +8,30 @@ on:
 permissions:
   contents: read
 
+# Each stage of `tools/test all` is one job.
 jobs:
-  test:
+  list:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        shell: bash
+        run: |
+          stages=$(tools/test --stages | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+
+  stage:
+    name: ${{ matrix.stage }}
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.list.outputs.stages) }}
+    runs-on: ubuntu-latest
     env:
-      JOBS: 2 # two builds run side by side, and the runner has 16 GB for their compilers
+      JOBS: 3 # the runner has 16 GB, and g++ needs up to 5 GB for a file
     container:
       image: debian:12
       # The system tests make namespaces and mounts, and need an init that reaps processes.
@@ -25,6 +43,4 @@ jobs:
           apt-get install --yes --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # .ci/run repeats two slow tests only if their files have changed
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}

@@ -6,6 +6,7 @@ find_package(understudy 0.7 REQUIRED COMPONENTS service OPTIONAL_COMPONENTS comp
 
 add_executable(guest_service service.cpp)
 target_link_libraries(guest_service PRIVATE understudy::compiled_service)
+target_precompile_headers(guest_service PRIVATE <understudy/service.hpp>) # for quicker edits
 
 add_executable(guest_client client.cpp)
 target_link_libraries(guest_client PRIVATE understudy::compiled)

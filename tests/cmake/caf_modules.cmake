@@ -1,5 +1,8 @@
 # Tests each module that needs CAF, and the parts of the programs.
 
+if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only CAF 0.17 needs the fallback
+  understudy_module(api understudy_compiled api/caf_fallback_test.cpp)
+endif()
 foreach(row IN LISTS understudy_rooms)
   cmake_path(GET row STEM module)
   if(understudy_${row}_kind MATCHES "caf|service")
@@ -9,9 +12,6 @@ endforeach()
 
 understudy_with_examples(test_service)
 target_link_libraries(test_service PRIVATE understudy::compiled_service)
-if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
-  set_tests_properties(api.caf_fallback PROPERTIES DISABLED ON) # only CAF 0.17 needs the fallback
-endif()
 
 # These tests run whole clusters in one thread, in real time. They need a processor of their own.
 # Their cost makes them start first, so that other tests use the second processor meanwhile.
@@ -33,9 +33,8 @@ if(TARGET nodectl)
   set_target_properties(json_service PROPERTIES EXCLUDE_FROM_ALL ON)
   add_dependencies(test_service json_service nodectl)
   target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="$<TARGET_FILE:nodectl>")
-  add_test(NAME service.json COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/service/json_service"
+  understudy_test(service.json "${CMAKE_CURRENT_SOURCE_DIR}/service/json_service"
     $<TARGET_FILE:json_service> $<TARGET_FILE:nodectl>)
-  set_tests_properties(service.json PROPERTIES LABELS service TIMEOUT 600 SKIP_RETURN_CODE 77)
 else()
   target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="")
   set_tests_properties(service.gate service.rescue PROPERTIES DISABLED ON)

@@ -13,10 +13,9 @@ endforeach()
 # output of a program.
 function(understudy_exit test program status text)
   if(TARGET ${program})
-    add_test(NAME example.${program}.${test} COMMAND
+    understudy_test(example.${program}.${test}
       "${PROJECT_SOURCE_DIR}/tests/support/exits_with" ${status} "${text}"
       $<TARGET_FILE:${program}> ${ARGN})
-    set_tests_properties(example.${program}.${test} PROPERTIES LABELS example TIMEOUT 60)
   endif()
 endfunction()
 set(histories "${PROJECT_SOURCE_DIR}/tests/testing/histories")
@@ -62,9 +61,9 @@ understudy_exit(port node 3 "cannot listen at 203.0.113.1:9" --found --http 203.
 
 # No symbol of Boost may have its usual name, or the linker mixes it with an application's Boost.
 if(TARGET node)
-  add_test(NAME example.node.private_boost COMMAND "${CMAKE_NM}" --extern-only
+  understudy_test(example.node.private_boost "${CMAKE_NM}" --extern-only
     $<TARGET_FILE:understudy_compiled_http> $<TARGET_FILE:understudy_compiled_service>)
-  set_tests_properties(example.node.private_boost PROPERTIES LABELS example
+  set_tests_properties(example.node.private_boost PROPERTIES
     FAIL_REGULAR_EXPRESSION "5boost[A-Za-z0-9_]*\n")
 endif()
 
@@ -75,31 +74,31 @@ understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.
 # These scripts run the node program, and control it with signals and with nodectl.
 if(TARGET node)
   foreach(case IN ITEMS reloads restores)
-    add_test(NAME example.node.${case} COMMAND
+    understudy_test(example.node.${case}
       "${PROJECT_SOURCE_DIR}/tests/node_program/protected" $<TARGET_FILE:node> ${case})
-    set_tests_properties(example.node.${case} PROPERTIES LABELS example TIMEOUT 60)
   endforeach()
   set(lives leaves comes_back loads stops_at_once)
   if(TARGET node_allocator)
     list(APPEND lives shrinks)
   endif()
   foreach(case IN LISTS lives)
-    add_test(NAME example.node.${case} COMMAND
+    understudy_test(example.node.${case}
       "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})
-    set_tests_properties(example.node.${case} PROPERTIES LABELS example TIMEOUT 60)
   endforeach()
   foreach(script IN ITEMS operate stays_away recover backup large remote_admin keys contact
       restore_together)
-    add_test(NAME example.node.${script} COMMAND
+    understudy_test(example.node.${script}
       "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" $<TARGET_FILE:node>
       $<TARGET_FILE:nodectl>)
-    set_tests_properties(example.node.${script} PROPERTIES LABELS example TIMEOUT 120)
   endforeach()
-  add_test(NAME example.node.bad_requests COMMAND
+  understudy_test(example.node.bad_requests
     "${PROJECT_SOURCE_DIR}/tests/node_program/bad_requests" $<TARGET_FILE:node>)
-  # The presets asan and gcc run these tests too.
-  set_tests_properties(example.node.bad_requests example.node.keys example.node.operate
-    example.node.backup PROPERTIES LABELS server TIMEOUT 300)
+  # The preset asan runs these tests too.
+  foreach(script IN ITEMS backup bad_requests keys operate)
+    get_test_property(example.node.${script} LABELS labels)
+    list(TRANSFORM labels REPLACE "^example$" server)
+    set_tests_properties(example.node.${script} PROPERTIES LABELS "${labels}")
+  endforeach()
 endif()
 
 understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --input no/such/file)

@@ -7,7 +7,7 @@ set(understudy_every_header "${CMAKE_CURRENT_BINARY_DIR}/odr/every_header.hpp")
 understudy_include_all("${understudy_every_header}" ${understudy_inline_headers})
 
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
-# It takes minutes, so only `tools/test release` builds it.
+# The headers of the top folder also compile with them.
 function(understudy_headers_alone target library definitions)
   set(sources "")
   foreach(header IN LISTS ARGN)
@@ -23,6 +23,7 @@ function(understudy_headers_alone target library definitions)
   add_dependencies(headers_alone ${target})
 endfunction()
 add_custom_target(headers_alone)
+add_dependencies(stage_headers headers_alone)
 understudy_headers_alone(pure_headers_alone understudy::pure UNDERSTUDY_COMPILED
   ${understudy_pure_headers})
 if(UNDERSTUDY_CAF)
@@ -31,7 +32,6 @@ if(UNDERSTUDY_CAF)
   understudy_headers_alone(service_headers_alone understudy::service UNDERSTUDY_COMPILED
     ${understudy_http_headers} ${understudy_service_headers})
 
-  # The headers in the top folder must also compile with the engine headers that they include.
   set(top ${understudy_inline_headers} ${understudy_http_headers} ${understudy_service_headers})
   list(FILTER top EXCLUDE REGEX "^understudy/(engine|.*/)")
   understudy_headers_alone(top_headers_alone understudy::service "" ${top})
@@ -54,25 +54,28 @@ if(UNDERSTUDY_CAF)
   target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
   target_compile_definitions(understudy_caf_hidden PRIVATE UNDERSTUDY_COMPILED)
   target_compile_options(understudy_caf_hidden PRIVATE -E) # preprocessing finds these errors
+  add_dependencies(stage_modules understudy_caf_hidden)
 endif()
+
+understudy_test(headers.reach "${CMAKE_CURRENT_SOURCE_DIR}/style/reach")
 
 # Without the compiled library, node_body.hpp includes its definitions, which need the supervisor.
 # So no header that the supervisor includes may include node_body.hpp.
 if(UNDERSTUDY_CAF)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  add_test(NAME headers.no_cycle COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -MM ${caf_flags}
+  understudy_test(headers.no_cycle "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -MM ${caf_flags}
     "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
   set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
 
-  add_test(NAME headers.light_service COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -M
+  understudy_test(headers.light_service "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -M
     ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.light_service PROPERTIES
     FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/")
 
   # The names of unused structures would collide with a program's own names.
-  add_test(NAME headers.service_without_structures COMMAND "${CMAKE_CXX_COMPILER}" -std=c++20
+  understudy_test(headers.service_without_structures "${CMAKE_CXX_COMPILER}" -std=c++20
     -x c++ -MM ${caf_flags} "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.service_without_structures PROPERTIES

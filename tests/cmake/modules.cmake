@@ -13,11 +13,18 @@ foreach(row IN LISTS understudy_rooms)
   cmake_path(GET row STEM module)
   if(understudy_${row}_kind MATCHES "caf|service")
     continue()
-  elseif(module MATCHES "^(${understudy_simulated_modules}|protocol)$")
+  elseif(module STREQUAL "structures") # its random runs need the simulator
     understudy_module(${module} understudy_compiled_testing)
+  elseif(module MATCHES "^(${understudy_simulated_modules}|protocol)$")
+    understudy_module(${module} understudy_checked_headers)
   else()
     understudy_module(${module} understudy_compiled_pure)
   endif()
+endforeach()
+
+# These programs have the long random tests that the first stage leaves out.
+foreach(module IN ITEMS forwarding membership storage)
+  target_compile_options(test_${module} PRIVATE ${understudy_optimization})
 endforeach()
 
 understudy_with_examples(test_http)

@@ -23,9 +23,14 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_definitions(understudy_compiled_testing PRIVATE _GLIBCXX_ASSERTIONS)
 endif()
 
-# For tests that compile their headers themselves, such as with optimization.
+# For tests that compile their headers themselves. They wait for no library after an edit.
 add_library(understudy_checked_headers INTERFACE)
 target_compile_definitions(understudy_checked_headers INTERFACE _GLIBCXX_ASSERTIONS)
+
+function(understudy_test_of out source)
+  string(REGEX REPLACE "^(.*)/(.*)_test[.]cpp$" "\\1.\\2" test ${source})
+  set(${out} ${test} PARENT_SCOPE)
+endfunction()
 
 # understudy_tests(<program> <library> <source>...) builds a program from sources that are named as
 # <module>/<header>_test.cpp. They form one translation unit, because the common headers take most
@@ -40,10 +45,8 @@ function(understudy_tests program library)
   understudy_reuse_code(${program} ${library})
   foreach(source IN LISTS ARGN)
     target_sources(${program} PRIVATE "${PROJECT_SOURCE_DIR}/tests/${source}")
-    cmake_path(GET source PARENT_PATH module)
-    string(REGEX REPLACE "^.*/(.*)_test[.]cpp$" "${module}.\\1" test ${source})
-    add_test(NAME ${test} COMMAND ${program} "--source-file=*/tests/${source}")
-    set_tests_properties(${test} PROPERTIES LABELS ${module} TIMEOUT 1200 SKIP_RETURN_CODE 77)
+    understudy_test_of(test ${source})
+    understudy_test(${test} ${program} "--source-file=*/tests/${source}")
   endforeach()
 endfunction()
 
@@ -67,14 +70,28 @@ add_custom_target(module_tests)
 
 # understudy_module(<module> <library> [<source>...]) builds the program test_<module> from the
 # files tests/<module>/*_test.cpp, except for the given sources. `tools/test <module>` runs it.
+# If the first stage has only some of the files, they form the program test_<module>_first.
 function(understudy_module module library)
   understudy_glob(sources . ${module}/*_test.cpp)
   list(REMOVE_ITEM sources ${ARGN})
-  if(sources AND TARGET ${library} AND NOT TARGET test_${module})
-    understudy_tests(test_${module} ${library} ${sources})
-    add_dependencies(module_tests test_${module})
-    if(module MATCHES "^(system|${UNDERSTUDY_LEFT_OUT})$")
-      set_target_properties(test_${module} PROPERTIES EXCLUDE_FROM_ALL ON)
+  if(NOT sources OR NOT TARGET ${library} OR TARGET test_${module})
+    return()
+  endif()
+  set(first "")
+  foreach(source IN LISTS sources)
+    understudy_test_of(test ${source})
+    understudy_stage_of(stage ${test})
+    if(stage STREQUAL "first")
+      list(APPEND first ${source})
     endif()
+  endforeach()
+  if(first AND NOT first STREQUAL sources)
+    list(REMOVE_ITEM sources ${first})
+    understudy_tests(test_${module}_first ${library} ${first})
+  endif()
+  understudy_tests(test_${module} ${library} ${sources})
+  add_dependencies(module_tests test_${module})
+  if(TARGET test_${module}_first)
+    add_dependencies(test_${module} test_${module}_first)
   endif()
 endfunction()

@@ -1,4 +1,4 @@
-# Plays the scenario scripts in the simulator.
+# Plays the scenario scripts and sweeps of seeds in the simulator.
 
 # Each script is a separate test, so that a failure names it. The example `play` runs the scripts if
 # examples are built.
@@ -19,10 +19,17 @@ set(scripts_on_files "^(B10|B13|D14|E12_a_failed|E17|M12|N8)_")
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
   set(script "${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${script}")
-  add_test(NAME scenario.${name} COMMAND ${player} "${script}")
-  set_tests_properties(scenario.${name} PROPERTIES LABELS scenario TIMEOUT 120)
+  understudy_test(scenario.${name} ${player} "${script}")
   if(name MATCHES "${scripts_on_files}")
-    add_test(NAME scenario.${name}.on_files COMMAND ${player} ${on_files} "${script}")
-    set_tests_properties(scenario.${name}.on_files PROPERTIES LABELS scenario TIMEOUT 120)
+    understudy_test(scenario.${name}.on_files ${player} ${on_files} "${script}")
   endif()
 endforeach()
+
+# The seeds of these sweeps follow those of the test testing.seeds.
+if(TARGET simulate AND NOT UNDERSTUDY_SANITIZE)
+  understudy_test(simulator.short_sweep simulate --seed 3201 --seeds 40)
+  if(CMAKE_BUILD_TYPE STREQUAL "Release") # only an optimized build is fast enough
+    understudy_test(sweep simulate --seed 2001 --seeds 1200)
+    set_tests_properties(sweep PROPERTIES PROCESSORS 2)
+  endif()
+endif()

@@ -1,13 +1,12 @@
 # Lists the final output of the current examples, and of the examples of the releases.
 include_guard()
 
-# understudy_example_test(<label> <program> <example>) runs a program, and expects the output of the
+# understudy_example_test(<group> <program> <example>) runs a program, and expects the output of the
 # example. An example without an output here checks its own results.
-function(understudy_example_test label program example)
-  add_test(NAME ${label}.${program} COMMAND ${program})
-  set_tests_properties(${label}.${program} PROPERTIES LABELS ${label} TIMEOUT 60)
+function(understudy_example_test group program example)
+  understudy_test(${group}.${program} ${program})
   if(DEFINED ${example}_output)
-    set_property(TEST ${label}.${program} PROPERTY PASS_REGULAR_EXPRESSION "${${example}_output}")
+    set_property(TEST ${group}.${program} PROPERTY PASS_REGULAR_EXPRESSION "${${example}_output}")
   endif()
 endfunction()
 

@@ -4,37 +4,30 @@
 set_directory_properties(PROPERTIES LABELS system)
 set(tests "${PROJECT_SOURCE_DIR}/tests")
 add_custom_target(system_tests)
-
-# understudy_system_test(<group>.<name> <seconds> <command>...) adds a test with a time limit. The
-# test is skipped if it exits with 77, which means that this host lacks a requirement.
-function(understudy_system_test name seconds)
-  add_test(NAME ${name} COMMAND ${ARGN})
-  cmake_path(GET name STEM group)
-  set_tests_properties(${name} PROPERTIES LABELS ${group} TIMEOUT ${seconds} SKIP_RETURN_CODE 77)
-endfunction()
+add_dependencies(system_tests
+  stage_first stage_processes stage_manual stage_released stage_packages stage_browser)
+cmake_language(DEFER CALL understudy_check_tests)
 
 include(applications.cmake)
 include(compatibility.cmake)
 if(UNDERSTUDY_INSTALL)
   include(install.cmake)
 endif()
-understudy_system_test(deploy.manifests 60 "${tests}/deploy/manifests")
-understudy_system_test(monitoring.rules 120 "${tests}/monitoring/rules")
+understudy_test(deploy.manifests "${tests}/deploy/manifests")
+understudy_test(monitoring.rules "${tests}/monitoring/rules")
 if(TARGET job_service)
-  understudy_system_test(example.job_service 300
+  understudy_test(example.job_service
     "${tests}/system/job_service" $<TARGET_FILE:job_service>)
   set_tests_properties(example.job_service PROPERTIES RUN_SERIAL ON)
   understudy_tests(test_bank understudy_compiled processes/bank_test.cpp)
   target_link_libraries(test_bank PRIVATE understudy::httplib)
   target_compile_definitions(test_bank PRIVATE "UNDERSTUDY_BANK_PROGRAM=\"$<TARGET_FILE:bank>\"")
   add_dependencies(test_bank bank)
-  add_dependencies(system_tests job_service test_bank)
   foreach(name IN ITEMS blocked_service worker_service)
     add_executable(${name} ${name}.cpp)
     understudy_program(${name} understudy_public_code)
     target_link_libraries(${name} PRIVATE understudy::compiled_service)
-    understudy_system_test(example.${name} 300 "${tests}/system/${name}" $<TARGET_FILE:${name}>)
-    add_dependencies(system_tests ${name})
+    understudy_test(example.${name} "${tests}/system/${name}" $<TARGET_FILE:${name}>)
   endforeach()
   set_tests_properties(example.worker_service PROPERTIES PROCESSORS 2)
 endif()
@@ -57,11 +50,11 @@ list(TRANSFORM lives PREPEND processes.)
 set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free processors
 
 if(TARGET orders)
-  understudy_system_test(example.orders.bench 60
+  understudy_test(example.orders.bench
     orders_test "${PROJECT_SOURCE_DIR}/examples/orders/releases")
-  understudy_system_test(example.orders.kills 120
+  understudy_test(example.orders.kills
     "${tests}/system/orders" $<TARGET_FILE:orders> ${nodectl})
-  understudy_system_test(example.orders.deployment 200
+  understudy_test(example.orders.deployment
     "${tests}/system/orders_deployment" $<TARGET_FILE:orders>)
 endif()
 
@@ -69,8 +62,7 @@ endif()
 add_executable(callers_service "${tests}/service/callers_service.cpp")
 understudy_program(callers_service understudy_public_code)
 target_link_libraries(callers_service PRIVATE understudy::compiled_service)
-add_dependencies(system_tests callers_service)
-understudy_system_test(example.callers_service 300
+understudy_test(example.callers_service
   "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
 
 # An update of a cluster that begins with table version 1.
@@ -78,43 +70,47 @@ add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)
 target_link_libraries(node_1 PRIVATE understudy::compiled_service)
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
-understudy_system_test(example.node.update 120
+understudy_test(example.node.update
   "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})
-understudy_system_test(example.node.update_with_work 120
+understudy_test(example.node.update_with_work
   "${tests}/node_program/update_with_work" ${node} ${nodectl})
 
 # The first command of the README, with fewer nodes.
-understudy_system_test(example.cluster_demo 300
+understudy_test(example.cluster_demo
   cluster_demo --strict --plain --nodes 4 --max-voters 3 --rate 1000)
-understudy_system_test(example.cluster_demo.paused 300
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  understudy_test(optimized.demo cluster_demo --strict --plain)
+  set_tests_properties(optimized.demo PROPERTIES RUN_SERIAL ON)
+endif()
+understudy_test(example.cluster_demo.paused
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
-understudy_system_test(ui.browser 400 "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
-understudy_system_test(example.node.readers 200 "${tests}/node_program/readers" ${node})
-understudy_system_test(example.node.openapi 60 "${tests}/node_program/openapi" ${node})
+understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
+understudy_test(example.node.readers "${tests}/node_program/readers" ${node})
+understudy_test(example.node.openapi "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
-  understudy_system_test(example.node.${script} 900 "${tests}/node_program/${script}" ${node})
+  understudy_test(example.node.${script} "${tests}/node_program/${script}" ${node})
 endforeach()
 set_tests_properties(example.node.scale PROPERTIES COST 100) # the longest test starts first
 
 foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
-  understudy_system_test(namespaces.${script} 300 "${tests}/namespaces/${script}" ${node})
+  understudy_test(namespaces.${script} "${tests}/namespaces/${script}" ${node})
 endforeach()
 foreach(recipe IN ITEMS systemd compose kubernetes)
-  understudy_system_test(namespaces.deploy.${recipe} 300
+  understudy_test(namespaces.deploy.${recipe}
     "${tests}/namespaces/deploy" ${recipe} ${node} ${nodectl})
 endforeach()
 
 foreach(script IN ITEMS container systemd)
-  understudy_system_test(deploy.${script} 300 "${tests}/deploy/${script}" ${node} ${nodectl})
+  understudy_test(deploy.${script} "${tests}/deploy/${script}" ${node} ${nodectl})
 endforeach()
-understudy_system_test(monitoring.scrape 120 "${tests}/monitoring/scrape" ${node} ${nodectl})
+understudy_test(monitoring.scrape "${tests}/monitoring/scrape" ${node} ${nodectl})
 
 # The shell commands and the scenario scripts of the manual.
 understudy_glob(pages "${PROJECT_SOURCE_DIR}" *.md docs/*.md docs/*/*.md tests/*/*.md)
-understudy_system_test(docs.commands 300 "${tests}/docs/commands" $<TARGET_FILE_DIR:node> ${pages})
+understudy_test(docs.commands "${tests}/docs/commands" $<TARGET_FILE_DIR:node> ${pages})
 
 # The manual runs most programs of examples/.
 get_directory_property(examples DIRECTORY "${PROJECT_SOURCE_DIR}/examples" BUILDSYSTEM_TARGETS)
-add_dependencies(system_tests test_processes test_lives node_1 ${examples})
+understudy_test_needs(docs.commands ${examples})

@@ -6,7 +6,6 @@ foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   if(TARGET ${name})
     understudy_example_test(example ${name} ${name})
-    add_dependencies(system_tests ${name})
   endif()
 endforeach()
 
@@ -14,11 +13,10 @@ endforeach()
 understudy_glob(misuses "${tests}" compile_fail/*.cpp)
 foreach(misuse IN LISTS misuses)
   cmake_path(GET misuse STEM name)
-  add_test(NAME compile_fail.${name} COMMAND "${CMAKE_COMMAND}"
+  understudy_test(compile_fail.${name} "${CMAKE_COMMAND}"
     "-DSOURCE=${tests}/${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
     "-DINCLUDES=${PROJECT_SOURCE_DIR}/include;${UnderstudyCAF_INCLUDE_DIRS}"
     -P "${tests}/compile_fail/check.cmake")
-  set_tests_properties(compile_fail.${name} PROPERTIES LABELS compile_fail TIMEOUT 120)
 endforeach()
 
 # The C++ in the manual comes from the examples and from these files. tests/style/docs checks that.
@@ -28,11 +26,11 @@ if(UNDERSTUDY_CAF)
   understudy_program(shown_on_pages understudy_public_code)
   set_target_properties(shown_on_pages PROPERTIES
     CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
-  add_dependencies(system_tests shown_on_pages)
+  add_dependencies(stage_manual shown_on_pages)
 endif()
 
-understudy_system_test(docs.signatures 300 "${tests}/docs/signatures")
+understudy_test(docs.signatures "${tests}/docs/signatures")
 if(TARGET understudy::service)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  understudy_system_test(docs.calls 300 "${tests}/docs/calls" "${CMAKE_CXX_COMPILER}" ${caf_flags})
+  understudy_test(docs.calls "${tests}/docs/calls" "${CMAKE_CXX_COMPILER}" ${caf_flags})
 endif()

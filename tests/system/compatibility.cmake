@@ -8,7 +8,6 @@ endif()
 function(understudy_released target source library)
   cmake_path(GET source STEM name)
   add_executable(${target} "${source}")
-  add_dependencies(system_tests ${target})
   understudy_program(${target} ${library})
   target_link_libraries(${target} PRIVATE SQLite::SQLite3 ${ARGN})
   file(STRINGS "${source}" is_service REGEX "<understudy/service.hpp>")
@@ -18,7 +17,7 @@ function(understudy_released target source library)
     target_link_libraries(${target} PRIVATE understudy::compiled_service)
   endif()
   if(name STREQUAL "job_service")
-    understudy_system_test(compatibility.${target} 300
+    understudy_test(compatibility.${target}
       "${tests}/system/job_service" $<TARGET_FILE:${target}>)
     set_tests_properties(compatibility.${target} PROPERTIES RUN_SERIAL ON)
   elseif(NOT name MATCHES "^(bank|client|service)$") # these need a cluster, and are only built
@@ -41,6 +40,7 @@ foreach(file IN LISTS current released)
     string(MAKE_C_IDENTIFIER ${CMAKE_MATCH_1}_${CMAKE_MATCH_2} target)
     if(NOT hash IN_LIST built)
       understudy_released(${target} "${source}" understudy_public_code understudy::compiled_testing)
+      add_dependencies(stage_released ${target})
     endif()
     list(APPEND released_sources "${source}")
   endif()
@@ -52,7 +52,7 @@ endforeach()
 # The program header_only below has the link line of a program that is no service.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_library(released_header_only OBJECT ${released_sources})
-  add_dependencies(system_tests released_header_only)
+  add_dependencies(stage_headers released_header_only)
   understudy_program(released_header_only understudy::service)
   set_target_properties(released_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
     CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
@@ -60,6 +60,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
     understudy_released(${name}_header_only "${tests}/compatibility/fifth_release/${name}.cpp"
       understudy::understudy)
     target_compile_options(${name}_header_only PRIVATE -O0)
+    add_dependencies(stage_headers ${name}_header_only)
   endforeach()
 endif()
 
@@ -71,18 +72,25 @@ if(TARGET orders)
     set(folder "${tests}/compatibility/${release}/orders")
     understudy_released(${release}_orders_service "${folder}/service.cpp" understudy_public_code
       understudy::httplib)
+    add_dependencies(stage_released ${release}_orders_service)
     add_executable(${release}_orders_test "${folder}/test.cpp")
-    add_dependencies(system_tests ${release}_orders_test)
     understudy_program(${release}_orders_test understudy_public_code)
     target_link_libraries(${release}_orders_test PRIVATE understudy::compiled_testing)
-    understudy_system_test(compatibility.${release}_orders_test 60
+    understudy_test(compatibility.${release}_orders_test
       ${release}_orders_test "${folder}/releases")
   endforeach()
 endif()
+
+# This program only has to compile.
+add_library(own_names OBJECT "${tests}/compatibility/own_names.cpp")
+understudy_program(own_names understudy_public_code)
+set_target_properties(own_names PROPERTIES
+  CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
+add_dependencies(stage_manual own_names)
 
 # This program compiles the engine with its own code. It includes every header, so that the test odr
 # finds definitions that lack `inline`.
 understudy_released(header_only "${tests}/compatibility/first_release/smallest_cluster.cpp"
   understudy::understudy)
 target_compile_options(header_only PRIVATE "-include${understudy_every_header}")
-understudy_system_test(compatibility.odr 120 "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)
+understudy_test(compatibility.odr "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)

@@ -1,13 +1,19 @@
 # Uses the package from a separate project: whole, without CAF, and as a subdirectory.
 
 set(stage "${CMAKE_CURRENT_BINARY_DIR}/stage")
-add_dependencies(system_tests understudy_compiled_testing)
-understudy_system_test(install.prefix 60
+understudy_test(install.prefix
   "${CMAKE_COMMAND}" --install "${PROJECT_BINARY_DIR}" --prefix "${stage}")
 set_tests_properties(install.prefix PROPERTIES FIXTURES_SETUP stage)
 
+# Both stages use the installation.
+function(understudy_installs)
+  add_dependencies(stage_manual ${ARGN})
+  add_dependencies(stage_packages ${ARGN})
+endfunction()
+understudy_installs(understudy_compiled_testing)
+
 function(understudy_consumer name mode)
-  understudy_system_test(install.${name} 300 "${CMAKE_CTEST_COMMAND}"
+  understudy_test(install.${name} "${CMAKE_CTEST_COMMAND}"
     --build-and-test "${tests}/install" "${CMAKE_CURRENT_BINARY_DIR}/${name}"
     --build-generator "${CMAKE_GENERATOR}"
     --build-options -DCONSUME=${mode}
@@ -22,25 +28,36 @@ understudy_consumer(consume_pure pure)
 if(NOT UNDERSTUDY_CAF)
   return()
 endif()
-add_dependencies(system_tests understudy_compiled_service)
-understudy_system_test(install.caf_choice 300 "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
-understudy_system_test(install.missing_archive 120 "${tests}/install/missing_archive" "${stage}"
+understudy_installs(understudy_compiled_service)
+understudy_test(install.caf_choice "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
+understudy_test(install.missing_archive "${tests}/install/missing_archive" "${stage}"
   "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")
 set_tests_properties(install.missing_archive PROPERTIES FIXTURES_REQUIRED stage)
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
-understudy_system_test(install.consume_fetched 1800 "${tests}/install/fetched/run"
+understudy_test(install.consume_fetched "${tests}/install/fetched/run"
   $<IF:$<CONFIG:Release>,--link,--compile>
   "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 if(TARGET node)
-  understudy_system_test(install.starter 600 "${tests}/install/starter" $<TARGET_FILE_DIR:node>
-    -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
-    "-DCMAKE_PREFIX_PATH=${stage}")
-  understudy_system_test(docs.tutorial 900 "${CMAKE_COMMAND}" -E env "CXX=${CMAKE_CXX_COMPILER}"
+  understudy_installs(node nodectl)
+
+  # The starter uses the system's compiler, as in the tutorial. CAF 1.x needs that of the archives.
+  set(compiler c++)
+  if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
+    set(compiler "${CMAKE_CXX_COMPILER}")
+  elseif(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
+    understudy_test(docs.first_step "${tests}/install/first_step")
+    set_tests_properties(docs.first_step PROPERTIES RUN_SERIAL ON) # it configures this build again
+  endif()
+  understudy_test(install.starter "${tests}/install/starter" $<TARGET_FILE_DIR:node>
+    -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${compiler}" "-DCMAKE_PREFIX_PATH=${stage}")
+  understudy_test(docs.tutorial "${CMAKE_COMMAND}" -E env "CXX=${compiler}"
     "${tests}/docs/tutorial" "${stage}" $<TARGET_FILE_DIR:node>)
   set_tests_properties(install.starter docs.tutorial
     PROPERTIES PROCESSORS 2 ENVIRONMENT "STARTER_PROGRAMS=${CMAKE_CURRENT_BINARY_DIR}/starter")
+  get_test_property(docs.tutorial TIMEOUT timeout)
+  set_property(TEST docs.tutorial APPEND PROPERTY ENVIRONMENT "TEST_TIMEOUT=${timeout}")
   set_tests_properties(docs.tutorial PROPERTIES FIXTURES_REQUIRED stage FIXTURES_SETUP starter)
   set_tests_properties(install.starter PROPERTIES FIXTURES_REQUIRED "stage;starter")
 endif()
@@ -49,13 +66,13 @@ if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
   return()
 endif()
 set(packages "${CMAKE_CURRENT_BINARY_DIR}/package")
-understudy_system_test(install.debian_package 300
+understudy_test(install.debian_package
   "${tests}/install/package" "${PROJECT_BINARY_DIR}" "${packages}" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(install.debian_package PROPERTIES FIXTURES_SETUP packages)
-understudy_system_test(install.lintian 900 # the archives of a release build take minutes
+understudy_test(install.lintian
   "${tests}/install/lintian" "${packages}" ${CMAKE_BUILD_TYPE})
 set_tests_properties(install.lintian PROPERTIES FIXTURES_REQUIRED packages)
 if(TARGET node)
-  understudy_system_test(install.programs 60 "${tests}/install/programs" "${packages}" "${stage}")
+  understudy_test(install.programs "${tests}/install/programs" "${packages}" "${stage}")
   set_tests_properties(install.programs PROPERTIES FIXTURES_REQUIRED "packages;stage")
 endif()

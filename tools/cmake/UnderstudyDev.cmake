@@ -1,5 +1,5 @@
-# understudy_warnings holds the warning flags for our own code. Only the test presets make warnings
-# errors (CMAKE_COMPILE_WARNING_AS_ERROR), so that untested compilers can still build the demo.
+# understudy_warnings holds the warning flags for our own code. Only CI makes warnings errors
+# (CMAKE_COMPILE_WARNING_AS_ERROR), so that untested compilers can still build and test.
 # understudy_dev adds the requested sanitizers, for our own programs. Neither target is installed.
 
 add_library(understudy_warnings INTERFACE)
@@ -45,7 +45,8 @@ endmacro()
 
 include(UnderstudySharedCode)
 
-# The simulator has an optimized copy of these modules, which also serves their tests.
+# The simulator has an optimized copy of these modules. The other libraries leave them out, so that
+# an edit there compiles little again.
 set(understudy_simulated_modules
   "forwarding|listener|membership|parts|raft|recovery|replica|status|storage|structures|timing")
 
