@@ -18,6 +18,10 @@ function(understudy_share_code library)
     -Xclang -building-pch-with-obj -Xclang -fno-validate-pch)
   # Unused inline functions of libstdc++ call functions that it does not export.
   target_link_options(${library} INTERFACE LINKER:--gc-sections)
+  if(UNDERSTUDY_HAS_MOLD) # GNU ld needs ten seconds for these archives, in each edit of a service
+    target_link_options(${library} INTERFACE
+      $<$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,12.1>:-fuse-ld=mold>)
+  endif()
   set_target_properties(${library} PROPERTIES CXX_COMPILER_LAUNCHER "") # they defeat ccache
 endfunction()
 
