@@ -19,8 +19,8 @@ jobs:
       - id: list
         shell: bash
         run: |
-          stages=$(tools/test --stages | jq --raw-input --null-input --compact-output '[inputs]')
-          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+          stages=$(tools/test --stages)
+          echo "stages=$(jq -Rnc '[inputs]' <<<"$stages")" >>"$GITHUB_OUTPUT"
 
   stage:
     name: ${{ matrix.stage }}
