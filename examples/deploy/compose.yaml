@@ -1,8 +1,8 @@
 # Three nodes on one host:
 #   (umask 077; head -c 32 /dev/urandom > cluster.key); docker compose up --detach
 x-node: &node
-  build: {context: ../.., dockerfile: examples/deploy/Dockerfile}
   image: understudy-node
+  pull_policy: never
   restart: unless-stopped
   stop_grace_period: 30s
   secrets: [{source: cluster.key, target: /etc/understudy/cluster.key}]
@@ -10,6 +10,7 @@ x-node: &node
 services:
   a:
     <<: *node
+    build: {context: ../.., dockerfile: examples/deploy/Dockerfile} # for all three services
     command: understudy-node --name a --expect 3 --seed a:7000 --seed b:7000 --seed c:7000 --listen 0.0.0.0:7000 --advertise a:7000 --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy --http 0.0.0.0:8080 --admin 127.0.0.1:9080
     volumes: ["a:/var/lib/understudy"]
     ports: ["127.0.0.1:8081:8080"]

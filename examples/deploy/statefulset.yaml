@@ -40,7 +40,8 @@ metadata:
 spec:
   serviceName: store
   replicas: 3
-  # All nodes start at once. A majority of them must run before any of them is ready.
+  # All nodes start at once. A majority of them must run before any of them is ready, so the
+  # default OrderedReady would wait for ever.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update stops a pod even while another pod is down. So update by evicting
   # the pods. The null removes the default of an existing StatefulSet, which OnDelete does not allow.
@@ -87,11 +88,12 @@ spec:
             # Kubernetes 1.35 and later copy this label from the host. Without it, the zone is empty.
             - name: POD_ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-          # --expect is the number of replicas at the first start. Later it has no effect, so keep it
-          # when you scale. --advertise gives the other nodes the pod's DNS name, because its IP
-          # address changes with every restart.
+          # --expect is the number of replicas at the first start. Keep it when you scale. The seeds
+          # name each of these first pods, so that later pods never found a second cluster without
+          # them. --advertise gives the other nodes the pod's DNS name, because its IP address
+          # changes with every restart.
           #
-          # Both DNS names are complete and end with a dot. While a pod is replaced, the resolver would
+          # All DNS names are complete and end with a dot. While a pod is replaced, the resolver would
           # look up a shorter name outside the cluster, where .store is a public domain.
           command:
             - /bin/sh
@@ -99,6 +101,9 @@ spec:
             - >-
               exec understudy-node --name "$POD_NAME" --zone "$POD_ZONE" --expect 3 --listen 0.0.0.0:7000
               --seed "store.$POD_NAMESPACE.svc.cluster.local.:7000"
+              --seed "store-0.store.$POD_NAMESPACE.svc.cluster.local.:7000"
+              --seed "store-1.store.$POD_NAMESPACE.svc.cluster.local.:7000"
+              --seed "store-2.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --advertise "$POD_NAME.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy
               --http 0.0.0.0:8080 --admin 127.0.0.1:9080
