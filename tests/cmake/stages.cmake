@@ -38,6 +38,7 @@ understudy_stage(optimized optimized.* sweep)
 understudy_stage(headers compatibility.job_service_header_only)
 
 # The usual times above a minute, in seconds on an idle host with two slow processors.
-understudy_usual_time(150 testing.seeds transport.faulty_network)
-understudy_usual_time(300 model sweep docs.tutorial install.starter install.consume_fetched
-  install.lintian example.node.scale)
+understudy_usual_time(150
+  docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
+  example.node.scale install.* processes.identity testing.seeds ui.browser)
+understudy_usual_time(300 install.consume_fetched model sweep)
