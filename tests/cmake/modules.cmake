@@ -7,7 +7,7 @@ target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
 target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
 
 understudy_module(testing understudy_compiled_testing ${long_runs})
-add_dependencies(test_testing test_long_runs)
+add_dependencies(module_testing test_long_runs)
 
 foreach(row IN LISTS understudy_rooms)
   cmake_path(GET row STEM module)

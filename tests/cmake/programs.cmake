@@ -69,8 +69,9 @@ endfunction()
 add_custom_target(module_tests)
 
 # understudy_module(<module> <library> [<source>...]) builds the program test_<module> from the
-# files tests/<module>/*_test.cpp, except for the given sources. `tools/test <module>` runs it.
+# files tests/<module>/*_test.cpp, except for the given sources.
 # If the first stage has only some of the files, they form the program test_<module>_first.
+# The target module_<module> builds both, for `tools/test <module>`.
 function(understudy_module module library)
   understudy_glob(sources . ${module}/*_test.cpp)
   list(REMOVE_ITEM sources ${ARGN})
@@ -85,13 +86,13 @@ function(understudy_module module library)
       list(APPEND first ${source})
     endif()
   endforeach()
+  add_custom_target(module_${module})
+  add_dependencies(module_tests module_${module})
   if(first AND NOT first STREQUAL sources)
     list(REMOVE_ITEM sources ${first})
     understudy_tests(test_${module}_first ${library} ${first})
+    add_dependencies(module_${module} test_${module}_first)
   endif()
   understudy_tests(test_${module} ${library} ${sources})
-  add_dependencies(module_tests test_${module})
-  if(TARGET test_${module}_first)
-    add_dependencies(test_${module} test_${module}_first)
-  endif()
+  add_dependencies(module_${module} test_${module})
 endfunction()
