@@ -53,4 +53,7 @@ if(NOT UNDERSTUDY_SANITIZE) # sanitizers add nothing to these tests
 endif()
 if(TARGET all_benchmarks)
   add_dependencies(stage_benchmarks all_benchmarks)
+else()
+  add_custom_command(TARGET stage_benchmarks POST_BUILD
+    COMMAND echo "This configuration leaves the benchmarks out: run tools/setup" COMMAND false)
 endif()
